@@ -59,20 +59,21 @@
       <artifactId>holdfast-testkit</artifactId>
       <optional>true</optional>
     </dependency>
-
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
+    <!-- For the test slice. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
+      <optional>true</optional>
+    </dependency>
+
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -6,12 +6,14 @@ import com.example.orders.OrderCommand.Ship;
 import com.example.orders.OrderEvent.OrderPlaced;
 import com.example.orders.OrderEvent.OrderShipped;
 import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.spring.Aggregate;
 import java.util.List;
 
 /**
  * The rules of an order. A command that is repeated leads to no further event, so clients may
  * repeat a request that got no answer.
  */
+@Aggregate(entityType = "Order")
 final class OrderRules implements Decider<OrderCommand, Order, OrderEvent> {
   @Override
   public Order initialState() {

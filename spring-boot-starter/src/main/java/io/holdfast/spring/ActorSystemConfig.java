@@ -4,7 +4,6 @@ package io.holdfast.spring;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import io.holdfast.spring.HoldfastProperties.Store;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -23,7 +22,7 @@ final class ActorSystemConfig {
   /**
    * @param given the settings of Spring's environment
    */
-  static Config create(Store store, Config given, ClassLoader loader) {
+  static Config create(StoreType store, Config given, ClassLoader loader) {
     Config defaults = ConfigFactory.parseResources(ActorSystemConfig.class, "defaults.conf");
     Config reference = ConfigFactory.defaultReferenceUnresolved(loader);
     Config application =

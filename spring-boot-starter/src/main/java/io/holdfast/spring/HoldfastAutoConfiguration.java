@@ -8,7 +8,6 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.IdGenerator;
 import io.holdfast.serialization.EventSerializer;
-import io.holdfast.spring.HoldfastProperties.Store;
 import java.time.InstantSource;
 import java.util.Map;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -39,8 +38,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * The actor system, the event store and the subscriptions of an application. A bean of the
- * application of type {@link ActorSystem} or {@link EventStore} replaces the one here.
+ * The actor system, the event store, the command services and the subscriptions of an application.
+ * A bean of the application of type {@link ActorSystem} or {@link EventStore} replaces the one
+ * here.
  */
 @AutoConfiguration(
     beforeName = {
@@ -58,9 +58,9 @@ public final class HoldfastAutoConfiguration {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
       return Binder.get(context.getEnvironment())
-              .bind("holdfast.spring.store", Store.class)
-              .orElse(Store.CASSANDRA)
-          == Store.TEST_CASSANDRA;
+              .bind("holdfast.spring.store", StoreType.class)
+              .orElse(StoreType.CASSANDRA)
+          == StoreType.TEST_CASSANDRA;
     }
   }
 
@@ -104,7 +104,7 @@ public final class HoldfastAutoConfiguration {
     Config config = ActorSystemConfig.create(properties.store(), given, loader);
     ActorSystemSetup setup =
         ActorSystemSetup.create(BootstrapSetup.create(config).withClassloader(loader));
-    if (properties.store() != Store.CASSANDRA || ActorSystemConfig.hasContactPoints(config)) {
+    if (properties.store() != StoreType.CASSANDRA || ActorSystemConfig.hasContactPoints(config)) {
       return setup;
     }
     CqlSession session = open(sessions);
@@ -166,25 +166,31 @@ public final class HoldfastAutoConfiguration {
   }
 
   @Bean
+  static Aggregates holdfastAggregates() {
+    return new Aggregates();
+  }
+
+  @Bean
   @ConditionalOnMissingBean
   EventStore eventStore(
       ActorSystem<?> system,
       HoldfastProperties properties,
+      Aggregates aggregates,
       ObjectProvider<EventSerializer> serializer,
       ObjectProvider<IdGenerator> idGenerator,
       ObjectProvider<InstantSource> clock,
       ObjectProvider<EventStoreCustomizer> customizers,
       ObjectProvider<StoreDecorator> decorators) {
-    if (properties.store() == Store.TEST_CASSANDRA
+    if (properties.store() == StoreType.TEST_CASSANDRA
         && ActorSystemConfig.isAlone(system.settings().config())
         && Cluster.get(system).selfMember().status() == MemberStatus.removed()) {
       joinItself(system); // one of the application's own, for which tests have no seed nodes
     }
     EventStoreBuilder builder =
-        properties.store() == Store.MEMORY
+        properties.store() == StoreType.MEMORY
             ? TestStores.inMemory(system.settings().config())
             : EventStore.builder(system);
-    serializer.ifAvailable(builder::serializer);
+    builder.serializer(serializer.getIfAvailable(aggregates::serializer));
     idGenerator.ifAvailable(builder::idGenerator);
     clock.ifUnique(builder::clock);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));

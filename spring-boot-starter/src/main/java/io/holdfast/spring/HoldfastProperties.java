@@ -13,14 +13,4 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("holdfast.spring")
 record HoldfastProperties(
-    @DefaultValue("cassandra") Store store, @DefaultValue("holdfast") String systemName) {
-  /** Where events are stored. */
-  enum Store {
-    /** The Cassandra of the driver's settings. */
-    CASSANDRA,
-    /** The memory of this process, without a cluster and without Cassandra. */
-    MEMORY,
-    /** A new keyspace in the Cassandra that the tests of this JVM share. */
-    TEST_CASSANDRA
-  }
-}
+    @DefaultValue("cassandra") StoreType store, @DefaultValue("holdfast") String systemName) {}

@@ -5,7 +5,6 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventStoreBuilder;
-import io.holdfast.spring.HoldfastProperties.Store;
 import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.util.Locale;
@@ -19,8 +18,8 @@ final class TestStores {
   /**
    * @throws IllegalStateException if a store of tests is chosen, and the test kit is missing
    */
-  static void check(Store store, ClassLoader loader) {
-    if (store != Store.CASSANDRA
+  static void check(StoreType store, ClassLoader loader) {
+    if (store != StoreType.CASSANDRA
         && !ClassUtils.isPresent("io.holdfast.testkit.InMemoryEventStore", loader)) {
       throw new IllegalStateException(
           "holdfast.spring.store = %s: is for tests, and needs io.holdfast:holdfast-testkit on the class path"

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.holdfast.spring.HoldfastProperties.Store;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -16,26 +15,26 @@ import org.junit.jupiter.api.io.TempDir;
 class ActorSystemConfigTest {
   private static final String PORT = "pekko.remote.artery.canonical.port";
 
-  private static Config create(Store store, String given) {
+  private static Config create(StoreType store, String given) {
     return ActorSystemConfig.create(
         store, ConfigFactory.parseString(given), ActorSystemConfigTest.class.getClassLoader());
   }
 
   @Test
   void isAloneOnLoopbackUnlessItIsToldWhomToJoin() {
-    Config alone = create(Store.CASSANDRA, "");
+    Config alone = create(StoreType.CASSANDRA, "");
     assertThat(ActorSystemConfig.isAlone(alone)).isTrue();
     assertThat(alone.getString("pekko.remote.artery.canonical.hostname")).isEqualTo("127.0.0.1");
     assertThat(alone.getInt(PORT)).isZero();
 
     Config joining =
-        create(Store.CASSANDRA, "pekko.cluster.seed-nodes = [\"pekko://holdfast@a:17355\"]");
+        create(StoreType.CASSANDRA, "pekko.cluster.seed-nodes = [\"pekko://holdfast@a:17355\"]");
     assertThat(ActorSystemConfig.isAlone(joining)).isFalse();
     assertThat(joining.getInt(PORT)).isEqualTo(17355);
 
     Config searching =
         create(
-            Store.CASSANDRA,
+            StoreType.CASSANDRA,
             "pekko.extensions = [org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap]");
     assertThat(ActorSystemConfig.isAlone(searching)).isFalse();
     assertThat(searching.getInt(PORT)).isEqualTo(17355);
@@ -43,12 +42,13 @@ class ActorSystemConfigTest {
 
   @Test
   void keepsTheAddressOfANodeThatIsAlone() {
-    assertThat(create(Store.CASSANDRA, PORT + " = 2552").getInt(PORT)).isEqualTo(2552);
+    assertThat(create(StoreType.CASSANDRA, PORT + " = 2552").getInt(PORT)).isEqualTo(2552);
   }
 
   @Test
   void needsNoClusterForAStoreInMemory() {
-    Config memory = create(Store.MEMORY, "pekko.cluster.seed-nodes = [\"pekko://holdfast@a:1\"]");
+    Config memory =
+        create(StoreType.MEMORY, "pekko.cluster.seed-nodes = [\"pekko://holdfast@a:1\"]");
 
     assertThat(memory.getString("pekko.actor.provider")).isEqualTo("local");
     assertThat(ActorSystemConfig.isAlone(memory)).isFalse();
@@ -58,7 +58,7 @@ class ActorSystemConfigTest {
   void looksForNoOtherNodesInTests() {
     Config memory =
         create(
-            Store.MEMORY,
+            StoreType.MEMORY,
             "pekko.extensions = [org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap, another]");
 
     assertThat(memory.getStringList("pekko.extensions")).containsExactly("another");
@@ -75,7 +75,7 @@ class ActorSystemConfigTest {
     try (URLClassLoader loader =
         new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
       Config holdfast =
-          ActorSystemConfig.create(Store.CASSANDRA, given, loader).getConfig("holdfast");
+          ActorSystemConfig.create(StoreType.CASSANDRA, given, loader).getConfig("holdfast");
 
       assertThat(holdfast.getString("cassandra.keyspace")).isEqualTo("spring");
       assertThat(holdfast.getString("feed.poll-interval")).isEqualTo("1 s");

@@ -60,6 +60,9 @@ class SpringBootGuideTest {
           super(port);
         }
       }
+
+      @org.springframework.test.annotation.DirtiesContext
+      class EndingSliceTest extends OrderCommandsTest {}
       """;
 
   @TempDir private Path folder;
@@ -100,7 +103,7 @@ class SpringBootGuideTest {
     configure(
         Files.readString(EXAMPLE.resolve("main/resources/application.properties")),
         Files.readString(EXAMPLE.resolve("test/resources/config/application.properties")));
-    assertThat(run("OrderRulesTest", "EndingTest")).isEqualTo(5);
+    assertThat(run("OrderRulesTest", "EndingSliceTest", "EndingTest")).isEqualTo(6);
   }
 
   private void configure(String main, String test) throws IOException {

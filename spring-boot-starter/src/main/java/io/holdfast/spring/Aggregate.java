@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.spring;
+
+import io.holdfast.eventstore.decider.CommandService;
+import io.holdfast.eventstore.decider.Decider;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.stereotype.Component;
+
+/**
+ * Marks a {@link Decider} for which the starter creates a {@link CommandService}. Put it on the
+ * class of the decider, which then is a component, or on its {@code @Bean} method.
+ *
+ * <pre>{@code
+ * @Aggregate(entityType = "Order")
+ * class OrderRules implements Decider<OrderCommand, Order, OrderEvent> { ... }
+ *
+ * @RestController
+ * class OrderController {
+ *   OrderController(CommandService<OrderCommand, Order, OrderEvent> orders) { ... }
+ * }
+ * }</pre>
+ *
+ * <p>The service has the type arguments of the decider. Its bean has the name of the decider's
+ * bean, followed by {@code CommandService}. It has the default options; for others, such as
+ * snapshots, leave the annotation out and declare the service as a bean.
+ *
+ * <p>If the application has no bean of type {@link io.holdfast.serialization.EventSerializer}, the
+ * event store writes JSON, and knows the event types of all aggregates.
+ *
+ * <p>The application does not start if the bean is no {@code Decider}, or if its class or the
+ * return type of its method does not name all three type arguments.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Component
+public @interface Aggregate {
+  /**
+   * The beginning of the stream ids, up to the {@code |}: {@code Order} for {@code Order|17}. It is
+   * stored with each event, so it must not change later.
+   */
+  String entityType();
+}
