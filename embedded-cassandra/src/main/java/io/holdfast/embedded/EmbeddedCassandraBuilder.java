@@ -154,7 +154,8 @@ public final class EmbeddedCassandraBuilder {
    * Starts a node for tests that never restart it. {@link EmbeddedCassandra#restart} and a data
    * folder are refused. Such a node starts with two thirds of the work, and creates keyspaces and
    * tables with a fifth of the work. For this, it does not write the schema to disk at each change,
-   * and compiles its code for a short life. Not for measurements. Default: off.
+   * compiles its code for a short life, and lets idle threads sleep longer. Not for measurements.
+   * Default: off.
    */
   public EmbeddedCassandraBuilder disposable() {
     this.disposable = true;

@@ -62,7 +62,9 @@ final class Replicas implements AutoCloseable {
               .commitLogSync(planted.commitLogSync())
               .setting("concurrent_writes", CONCURRENT_WRITES)
               // By default, a node reads the time every 2 ms, with a tenth of all its work.
-              .jvmOption("-Dcassandra.approximate_time_precision_ms=20");
+              .jvmOption("-Dcassandra.approximate_time_precision_ms=20")
+              // Idle workers look for requests every 60 µs, with a fifth of it.
+              .jvmOption("-Dholdfast.child.timer-slack-micros=400");
       settings.jvmOptions().forEach(builder::jvmOption);
       planted.cassandraSettings().forEach(builder::setting);
       EmbeddedCassandraCluster cluster = builder.start();

@@ -22,6 +22,14 @@ public final class NodeMain {
   /** System property: the file whose lock shows that a node is running on its folder. */
   public static final String LOCK_FILE = "holdfast.child.lock-file";
 
+  /**
+   * System property: by how many microseconds Linux may delay the end of a sleep. Idle workers of
+   * Cassandra sleep for 10 µs and then look for work. Under light load, these wake-ups are a fifth
+   * of a node's processor time. More slack makes them rarer, and each request slower by that time
+   * at most.
+   */
+  private static final String TIMER_SLACK_MICROS = "holdfast.child.timer-slack-micros";
+
   /** The exit status if another node is running on the data folder. */
   public static final int FOLDER_IN_USE = 97;
 
@@ -42,6 +50,10 @@ public final class NodeMain {
     if (lock == null) {
       System.err.println("Another node runs on this data folder.");
       Runtime.getRuntime().halt(FOLDER_IN_USE);
+    }
+    Long timerSlackMicros = Long.getLong(TIMER_SLACK_MICROS);
+    if (timerSlackMicros != null) {
+      LinuxThread.setTimerSlack(timerSlackMicros);
     }
     Class.forName("org.apache.cassandra.service.CassandraDaemon")
         .getMethod("main", String[].class)

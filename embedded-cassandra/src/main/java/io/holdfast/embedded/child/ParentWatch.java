@@ -12,9 +12,9 @@ import java.nio.charset.StandardCharsets;
  * <p>There are two mechanisms, because neither is sufficient alone. First, the parent holds the
  * other end of our standard input, and the operating system closes it when the parent dies. This
  * works on every system, but not while this process is stopped. Second, on Linux the kernel is
- * asked to kill this process (see {@link ParentDeathSignal}). This also works on a stopped process.
- * The kernel forgets the request when the thread that made it ends. So this thread makes the
- * request, because it never ends.
+ * asked to kill this process (see {@link LinuxThread#dieWithParent}). This also works on a stopped
+ * process. The kernel forgets the request when the thread that made it ends. So this thread makes
+ * the request, because it never ends.
  */
 final class ParentWatch extends Thread {
 
@@ -30,7 +30,7 @@ final class ParentWatch extends Thread {
 
   @Override
   public void run() {
-    ParentDeathSignal.request();
+    LinuxThread.dieWithParent();
     // The parent may have died before the request. Then no signal would come.
     if (ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L) != parentPid) {
       Runtime.getRuntime().halt(PARENT_DIED);
