@@ -104,7 +104,7 @@
 
     <!-- Where the Cassandra of the tests comes from: auto, testcontainers or embedded. -->
     <holdfast.test.cassandra>auto</holdfast.test.cassandra>
-    <!-- JaCoCo puts its agent here; empty where it is skipped. -->
+    <!-- JaCoCo puts its agent here; empty without the profile "coverage". -->
     <jacoco.agent />
     <!-- Tests that take many minutes; the profile of that name runs them. -->
     <test.excluded-groups>exhaustive</test.excluded-groups>
@@ -634,18 +634,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>prepare-agent</goal>
-              <goal>report</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -656,6 +644,26 @@
         <test.excluded-groups />
         <test.jvm.options>-Xmx6g -XX:+UseParallelGC</test.jvm.options>
       </properties>
+    </profile>
+
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <profile>

@@ -3,7 +3,7 @@
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /build
 COPY . .
-RUN mvn -B -ntp -pl sample-app -am package -Dmaven.test.skip=true -Dspotless.check.skip -Djacoco.skip
+RUN mvn -B -ntp -pl sample-app -am package -Dmaven.test.skip=true -Dspotless.check.skip
 # Apart: what changes with each build, and what does not. A node in a container starts no Cassandra of its own.
 RUN mkdir -p /image/lib /image/app \
   && rm sample-app/target/lib/holdfast-cassandra-distribution-*.jar \

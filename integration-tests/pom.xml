@@ -162,11 +162,12 @@
 
   <build>
     <plugins>
-      <!-- They wait more than they compute: two processes, each with a Cassandra of its own. -->
+      <!-- Four processes, each with a Cassandra of its own. Tests wait a lot, and the time that Cassandra needs to
+           create a table grows with the number of tables that it has. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
+          <forkCount>4</forkCount>
         </configuration>
       </plugin>
       <!-- No other project uses this module. -->
