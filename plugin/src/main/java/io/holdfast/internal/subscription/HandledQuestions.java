@@ -38,7 +38,7 @@ final class HandledQuestions {
     final AwaitedEvents events;
     final Consumer<HandledAnswer> reply;
     EventLoop.@Nullable Timer end;
-    boolean isWaiting = true;
+    boolean isDone;
     boolean isLookedFor;
 
     Waiter(AwaitedEvents events, Consumer<HandledAnswer> reply) {
@@ -85,7 +85,8 @@ final class HandledQuestions {
   /**
    * Asks whether events are handled.
    *
-   * @param waitTime how long to wait for them. After that, there is no answer
+   * @param waitTime how long to wait for them. After that, only a read of the events ahead that is
+   *     under way still answers. Otherwise, slow reads would never answer anybody
    * @param reply receives {@link HandledAnswer.Behind} any number of times, and then at most one
    *     other answer
    */
@@ -95,7 +96,7 @@ final class HandledQuestions {
       return;
     }
     Waiter waiter = new Waiter(events, reply);
-    waiter.end = environment.loop().after(waitTime, () -> remove(waiter));
+    waiter.end = environment.loop().after(waitTime, () -> forget(waiter));
     waiting.computeIfAbsent(events.streamId(), added -> new ArrayList<>()).add(waiter);
     lookAfter(min(timeToDeliver(events), waitTime.dividedBy(2)));
   }
@@ -110,10 +111,14 @@ final class HandledQuestions {
   }
 
   private void remove(Waiter waiter) {
-    waiter.isWaiting = false;
+    waiter.isDone = true;
     if (waiter.end != null) {
       waiter.end.cancel();
     }
+    forget(waiter);
+  }
+
+  private void forget(Waiter waiter) {
     waiting.computeIfPresent(
         waiter.events.streamId(),
         (streamId, waiters) -> waiters.remove(waiter) && waiters.isEmpty() ? null : waiters);
@@ -215,7 +220,7 @@ final class HandledQuestions {
     boolean hasAnswered = false;
     for (Waiter waiter : waiters) {
       AwaitedEvents events = waiter.events;
-      if (!waiter.isWaiting) {
+      if (waiter.isDone) {
         continue;
       }
       if (ahead != null && ahead.isPassed(events.streamId(), events.toVersion())) {

@@ -38,13 +38,12 @@ final class WaitingCalls {
 
   private static final class Waiting {
     final Call call;
-    Duration left;
+    EventLoop.@Nullable Timer deadline;
     EventLoop.@Nullable Timer next;
     HandledAnswer.@Nullable Behind lastReport;
 
     Waiting(Call call) {
       this.call = call;
-      this.left = call.timeout();
     }
   }
 
@@ -64,19 +63,32 @@ final class WaitingCalls {
     long number = ++lastNumber;
     Waiting added = new Waiting(call);
     calls.put(number, added);
-    askUntilTimeout(number, added);
+    // A timer of its own: the pauses between questions are all a little late, and that adds up.
+    added.deadline =
+        loop.after(
+            call.timeout(),
+            () -> {
+              remove(number, added);
+              call.result().completeExceptionally(timedOut(added));
+            });
+    ask(number, added);
   }
 
-  private void askUntilTimeout(long number, Waiting waiting) {
-    Duration pause = waiting.left.compareTo(INTERVAL) < 0 ? waiting.left : INTERVAL;
-    if (pause.isZero()) {
-      calls.remove(number);
-      waiting.call.result().completeExceptionally(timedOut(waiting));
-      return;
+  private void ask(long number, Waiting waiting) {
+    Call call = waiting.call;
+    Duration waitTime = call.timeout().compareTo(INTERVAL) < 0 ? call.timeout() : INTERVAL;
+    sender.ask(call.instance(), number, call.events(), waitTime);
+    waiting.next = loop.after(INTERVAL, () -> ask(number, waiting));
+  }
+
+  private void remove(long number, Waiting waiting) {
+    calls.remove(number);
+    if (waiting.deadline != null) {
+      waiting.deadline.cancel();
     }
-    waiting.left = waiting.left.minus(pause);
-    sender.ask(waiting.call.instance(), number, waiting.call.events(), pause);
-    waiting.next = loop.after(pause, () -> askUntilTimeout(number, waiting));
+    if (waiting.next != null) {
+      waiting.next.cancel();
+    }
   }
 
   /** An instance runs on another node now. */
@@ -99,10 +111,7 @@ final class WaitingCalls {
       waiting.lastReport = report;
       return;
     }
-    calls.remove(number);
-    if (waiting.next != null) {
-      waiting.next.cancel();
-    }
+    remove(number, waiting);
     if (answer instanceof HandledAnswer.Parked parked) {
       waiting.call.result().completeExceptionally(parked(waiting.call.events(), parked));
     } else {

@@ -177,6 +177,20 @@ class HandledQuestionsTest {
     assertThat(again).last().isEqualTo(HANDLED);
   }
 
+  /** The caller asks again and again, but no question would outlast a read. */
+  @Test
+  void answersAlthoughTheReadAheadTakesLongerThanTheQuestionWaits() {
+    feed.append(3);
+    start().stop();
+    TestInstance instance = start();
+    CompletableFuture<Void> looking = feed.delayLook();
+    List<HandledAnswer> answers = instance.ask(2);
+    instance.pass(TestInstance.WAIT_TIME.plus(SECOND));
+    looking.complete(null);
+    instance.run();
+    assertThat(answers).containsExactly(HANDLED);
+  }
+
   @Test
   void answersNobodyWhoWaitsNoLonger() {
     TestInstance instance = start();

@@ -16,6 +16,7 @@ final class ManualLoop implements EventLoop {
   private final PriorityQueue<Alarm> alarms =
       new PriorityQueue<>(Comparator.comparing(Alarm::at).thenComparing(Alarm::number));
   private Instant now = Instant.EPOCH;
+  private Duration lateness = Duration.ZERO;
   private long number;
   private boolean hasEnded;
 
@@ -26,7 +27,7 @@ final class ManualLoop implements EventLoop {
 
   @Override
   public Timer after(Duration pause, Runnable action) {
-    Alarm alarm = new Alarm(now.plus(pause), number++, action);
+    Alarm alarm = new Alarm(now.plus(pause).plus(lateness), number++, action);
     alarms.add(alarm);
     return () -> alarms.remove(alarm);
   }
@@ -34,6 +35,11 @@ final class ManualLoop implements EventLoop {
   @Override
   public Instant now() {
     return now;
+  }
+
+  /** Each timer that is set from now on is late by this time. */
+  void delayTimers(Duration time) {
+    lateness = time;
   }
 
   /** Runs everything that is ready. */

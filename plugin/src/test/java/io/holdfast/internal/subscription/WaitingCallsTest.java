@@ -79,6 +79,18 @@ class WaitingCallsTest {
   }
 
   @Test
+  void failInTimeAlthoughEachTimerIsLate() {
+    Duration late = Duration.ofMillis(20);
+    loop.delayTimers(late);
+    CompletableFuture<Void> call = call(3, Duration.ofMinutes(10));
+    loop.pass(Duration.ofMinutes(10).plus(late));
+    assertThat(failure(call).reason()).isEqualTo(Reason.TIMED_OUT);
+    int questions = asked.size();
+    loop.pass(Duration.ofMinutes(1));
+    assertThat(asked).hasSize(questions);
+  }
+
+  @Test
   void sayThatNoInstanceAnswers() {
     CompletableFuture<Void> call = call(3, Duration.ofMillis(10));
     loop.pass(Duration.ofMillis(10));
