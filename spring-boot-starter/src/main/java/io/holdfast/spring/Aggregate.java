@@ -25,14 +25,18 @@ import org.springframework.stereotype.Component;
  * }</pre>
  *
  * <p>The service has the type arguments of the decider. Its bean has the name of the decider's
- * bean, followed by {@code CommandService}. It has the default options; for others, such as
- * snapshots, leave the annotation out and declare the service as a bean.
+ * bean, followed by {@code .commandService}.
  *
  * <p>If the application has no bean of type {@link io.holdfast.serialization.EventSerializer}, the
- * event store writes JSON, and knows the event types of all aggregates.
+ * starter's event store writes JSON, and knows the event types of all aggregates. Otherwise that
+ * bean must know them.
  *
- * <p>The application does not start if the bean is no {@code Decider}, or if its class or the
- * return type of its method does not name all three type arguments.
+ * <p>The service has the default options. For others, such as snapshots, leave the annotation out,
+ * and declare the service and a serializer as beans.
+ *
+ * <p>The application does not start if the bean is not a {@code Decider}, or if its class or the
+ * return type of its method does not name all three type arguments. Aggregates with the same entity
+ * type must have the same event type.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -2,12 +2,14 @@
 package io.holdfast.spring;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -17,7 +19,8 @@ import org.springframework.core.ResolvableType;
 
 /** Defines a {@link CommandService} bean for each bean that is an {@link Aggregate}. */
 final class Aggregates implements BeanDefinitionRegistryPostProcessor {
-  private final Set<Class<?>> eventTypes = new LinkedHashSet<>();
+  /** By entity type. */
+  private final Map<String, Class<?>> eventTypes = new LinkedHashMap<>();
 
   @Override
   public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
@@ -28,20 +31,29 @@ final class Aggregates implements BeanDefinitionRegistryPostProcessor {
       if (aggregate != null) {
         ResolvableType[] arguments = typeArguments(beans, name);
         Class<?> eventType = arguments[2].toClass();
-        eventTypes.add(eventType);
+        addEventType(name, aggregate.entityType(), eventType);
         RootBeanDefinition service =
             new RootBeanDefinition(
                 CommandService.class, () -> service(beans, name, aggregate, eventType));
         service.setTargetType(ResolvableType.forClassWithGenerics(CommandService.class, arguments));
-        registry.registerBeanDefinition(name + "CommandService", service);
+        registry.registerBeanDefinition(name + ".commandService", service);
       }
+    }
+  }
+
+  private void addEventType(String name, String entityType, Class<?> eventType) {
+    Class<?> other = eventTypes.putIfAbsent(entityType, eventType);
+    if (other != null && other != eventType) {
+      throw new IllegalStateException(
+          "the @Aggregate '%s' has events of %s, but the streams of the entity type '%s' have events of %s: give it another entityType"
+              .formatted(name, eventType.getName(), entityType, other.getName()));
     }
   }
 
   /** The serializer of an application that has none. */
   EventSerializer serializer() {
     try {
-      return JsonEventSerializer.create(eventTypes.toArray(Class<?>[]::new));
+      return JsonEventSerializer.create(eventTypes.values().toArray(Class<?>[]::new));
     } catch (IllegalArgumentException e) {
       throw new IllegalStateException(
           "the event types of the aggregates need a bean of type EventSerializer: "
@@ -54,20 +66,20 @@ final class Aggregates implements BeanDefinitionRegistryPostProcessor {
   private static ResolvableType[] typeArguments(
       ConfigurableListableBeanFactory beans, String name) {
     ResolvableType type = beans.getMergedBeanDefinition(name).getResolvableType();
-    ResolvableType decider = type.as(Decider.class);
-    if (decider.resolve() == null || decider.hasUnresolvableGenerics()) {
+    ResolvableType[] arguments = type.as(Decider.class).getGenerics();
+    if (arguments.length == 0 || Stream.of(arguments).anyMatch(one -> one.resolve() == null)) {
       throw new IllegalStateException(
           "the @Aggregate '%s' has the type %s. It must be a Decider that names its types, such as Decider<OrderCommand, Order, OrderEvent>"
               .formatted(name, type));
     }
-    return decider.getGenerics();
+    return arguments;
   }
 
   @SuppressWarnings("unchecked") // The event type is that of this decider.
   private static <E> CommandService<?, ?, E> service(
       BeanFactory beans, String name, Aggregate aggregate, Class<E> eventType) {
     return CommandService.of(
-        beans.getBean(EventStore.class).streams(aggregate.entityType(), eventType),
+        new TypedStreams<>(beans.getBean(EventStore.class), aggregate.entityType(), eventType),
         (Decider<?, ?, E>) beans.getBean(name));
   }
 }

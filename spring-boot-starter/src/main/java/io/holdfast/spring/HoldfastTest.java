@@ -25,19 +25,22 @@ import org.springframework.test.context.ContextCustomizerFactories;
  * }
  * }</pre>
  *
- * <p>The test has these beans of the application:
+ * <p>The test contains these beans of the application:
  *
  * <ul>
- *   <li>each {@link Aggregate}, and its command service;
+ *   <li>each class with {@link Aggregate}, and its command service;
  *   <li>components of type {@code EventSerializer}, {@code IdGenerator} and {@link
  *       EventStoreCustomizer};
  *   <li>the {@code @Bean} methods of the class with {@code @SpringBootApplication}, as in all
  *       slices.
  * </ul>
  *
- * <p>Add others with {@code @Import}, for example an {@link EventSubscription} or a configuration
- * class. Test classes with the same configuration share one application, and therefore its events:
- * use other stream ids in each test.
+ * <p>Add others with {@code @Import}, for example an {@link EventSubscription}. Configuration
+ * classes are left out, too: import the one that declares the serializer, or the test uses the
+ * default one.
+ *
+ * <p>Test classes with the same configuration share one application, and therefore its events: use
+ * different stream ids in each test.
  */
 @Documented
 @Inherited

@@ -25,7 +25,7 @@ import org.springframework.test.context.TestContextAnnotationUtils;
  * Reduces an application to the beans of a {@link HoldfastTest}. Spring Boot's own annotations for
  * slices cannot be used, because they are in different packages in Boot 3 and Boot 4.
  *
- * <p>Spring uses an application for several tests if their customizers are equal.
+ * <p>Spring reuses an application context for other tests if their customizers are equal.
  */
 record TestSlice(StoreType store) implements ContextCustomizer {
   static final class Factory implements ContextCustomizerFactory {

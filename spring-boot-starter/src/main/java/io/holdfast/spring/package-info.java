@@ -11,8 +11,10 @@
  * }
  * }</pre>
  *
- * <p>A bean that is an {@link io.holdfast.spring.EventSubscription} handles events. {@code
- * docs/spring-boot.md} has a whole application.
+ * <p>A decider with {@link io.holdfast.spring.Aggregate} handles commands, and a bean that is an
+ * {@link io.holdfast.spring.EventSubscription} handles events. {@link
+ * io.holdfast.spring.HoldfastTest} is a test slice. {@code docs/spring-boot.md} has a whole
+ * application.
  */
 @NullMarked
 package io.holdfast.spring;

@@ -74,7 +74,7 @@ class AggregatesTest {
                   .isEqualTo(new Added(5));
               assertThat(get(store.readLastEvent("Notebook|17")).orElseThrow().payload())
                   .isEqualTo(new Noted("milk"));
-              assertThat(context.getBean("notesCommandService")).isSameAs(client.second());
+              assertThat(context.getBean("notes.commandService")).isSameAs(client.second());
             });
   }
 
@@ -111,6 +111,25 @@ class AggregatesTest {
               assertThat(get(notes.handle("17", "milk")).events().get(0).type())
                   .isEqualTo("note-taken");
             });
+  }
+
+  static class SecondCounter {
+    @Bean
+    @Aggregate(entityType = "Counter")
+    Notes<Noted> notes() {
+      return new Notes<>(Noted::new);
+    }
+  }
+
+  @Test
+  void refusesTwoEventTypesForOneEntityType() {
+    application
+        .withUserConfiguration(Counter.class, SecondCounter.class)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContainingAll("'Counter'", "Noted", "Added", "another entityType"));
   }
 
   static class NoDecider {

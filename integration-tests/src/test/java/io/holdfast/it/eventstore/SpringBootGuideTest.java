@@ -49,7 +49,55 @@ class SpringBootGuideTest {
       class EndingTest extends OrdersTest {}
       """;
 
-  /** The same for the example. */
+  /** The page's slice, with each store. */
+  private static final String SLICES =
+      """
+      package com.example.orders;
+
+      import static org.assertj.core.api.Assertions.assertThat;
+
+      import com.datastax.oss.driver.api.core.CqlSession;
+      import io.holdfast.spring.*;
+      import io.holdfast.testkit.CassandraExtension;
+      import org.junit.jupiter.api.AfterEach;
+      import org.springframework.beans.factory.annotation.*;
+      import org.springframework.test.annotation.DirtiesContext;
+      import org.springframework.test.context.*;
+
+      @DirtiesContext
+      class InMemory extends OrderRulesTest {}
+
+      @DirtiesContext
+      @HoldfastTest(store = StoreType.TEST_CASSANDRA)
+      class InTestCassandra extends OrderRulesTest {
+        @AfterEach
+        void hasTheEvent(
+            @Autowired CqlSession session, @Autowired org.apache.pekko.actor.typed.ActorSystem<?> system) {
+          String keyspace = system.settings().config().getString("holdfast.cassandra.keyspace");
+          assertThat(session.execute("SELECT * FROM " + keyspace + ".events").all()).hasSize(1);
+        }
+      }
+
+      @HoldfastTest(store = StoreType.CASSANDRA)
+      class InGivenCassandra extends InTestCassandra {
+        @DynamicPropertySource
+        static void connect(DynamicPropertyRegistry properties) {
+          CassandraExtension cassandra = CassandraExtension.shared();
+          String keyspace = cassandra.newKeyspaceName();
+          properties.add("holdfast.cassandra.keyspace", () -> keyspace);
+          properties.add(
+              "spring.cassandra.contact-points",
+              () -> cassandra.contactPoint().getHostString() + ":" + cassandra.contactPoint().getPort());
+          properties.add("spring.cassandra.local-datacenter", cassandra::localDatacenter);
+          properties.add("spring.cassandra.request.timeout", () -> "60s");
+          properties.add("spring.cassandra.connection.connect-timeout", () -> "60s");
+          properties.add("spring.cassandra.connection.init-query-timeout", () -> "60s");
+          properties.add("spring.cassandra.controlconnection.timeout", () -> "60s");
+        }
+      }
+      """;
+
+  /** The example's tests, but their applications end with them. */
   private static final String ENDING_EXAMPLE =
       """
       package com.example.orders;
@@ -80,21 +128,27 @@ class SpringBootGuideTest {
 
   @Test
   void passesItsTestInMemory() throws Exception {
-    runPage();
+    runPage(ENDING_TEST, "EndingTest");
   }
 
   @Test
   void passesItsTestWithCassandra() throws Exception {
     System.setProperty(STORE, "test-cassandra");
-    runPage();
+    runPage(ENDING_TEST, "EndingTest");
   }
 
-  private void runPage() throws Exception {
+  @Test
+  void passesItsSliceWithEachStore() throws Exception {
+    runPage(SLICES, "InMemory", "InTestCassandra", "InGivenCassandra");
+  }
+
+  /** Runs classes of a further source file, with one test each. */
+  private void runPage(String source, String... classes) throws Exception {
     Page page = Page.ofDocs("spring-boot.md");
-    PageCompiler.compile(page, folder, ENDING_TEST);
+    PageCompiler.compile(page, folder, source);
     List<Page.Block> properties = page.blocks("properties");
     configure(properties.get(0).code(), properties.get(1).code());
-    assertThat(run("EndingTest")).isEqualTo(1);
+    assertThat(run(classes)).isEqualTo(classes.length);
   }
 
   @Test
