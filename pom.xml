@@ -559,6 +559,10 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
               <holdfast.test.cassandra>${holdfast.test.cassandra}</holdfast.test.cassandra>
+              <!-- By default, an actor system does not start if a busy machine stalls for some seconds. -->
+              <pekko.actor.creation-timeout>5m</pekko.actor.creation-timeout>
+              <pekko.logger-startup-timeout>5m</pekko.logger-startup-timeout>
+              <pekko.remote.artery.bind.bind-timeout>5m</pekko.remote.artery.bind.bind-timeout>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -22,7 +22,7 @@ jobs:
           - name: random histories
             options: -pl integration-tests -Dtest=RandomHistoriesTest -Dholdfast.test.seeds=100
           - name: replicas
-            options: -pl integration-tests -Pexhaustive -Dtest=LostReplicasTest,ThreeReplicasTest,RaisedReplicationTest,ManyStreamsMoveTest,StoppedProcessTest,ManyWritersTest
+            options: -pl integration-tests -Pexhaustive -Dtest=LostReplicasTest,ThreeReplicasTest,RaisedReplicationTest,ManyStreamsMoveTest,StoppedProcessTest,ManyWritersTest,StartFailuresTest,SharedStreamsTest
           - name: backup and restore
             options: -pl cli -Pexhaustive -Dtest=RunbookTest
           - name: embedded Cassandra

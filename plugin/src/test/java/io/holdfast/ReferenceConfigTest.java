@@ -10,6 +10,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.settings.Section;
 import java.lang.reflect.Method;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -145,6 +146,13 @@ class ReferenceConfigTest {
     String path = shorter.replace("REQUEST", REQUEST_TIMEOUT);
     assertThat(ALL.getDuration(longer))
         .isGreaterThanOrEqualTo(ALL.getDuration(path).multipliedBy(times));
+  }
+
+  /** These limit how long a caller waits to be told that Cassandra or the cluster is missing. */
+  @ParameterizedTest
+  @CsvSource({"holdfast.cassandra.connect.timeout", "holdfast.event-store.cluster-timeout"})
+  void aFailedStartIsReportedWithinFiveSeconds(String path) {
+    assertThat(ALL.getDuration(path)).isLessThan(Duration.ofSeconds(5));
   }
 
   /** Whether the key is the path, or in the section that was read as a whole. */

@@ -76,7 +76,7 @@ public record Application(ActorSystem<Void> system, EventStore store) implements
                         datastax-java-driver {
                           profiles.holdfast.basic.request.timeout = 60 s
                           advanced {
-                            connection.init-query-timeout = 60 s
+                            connection { connect-timeout = 60 s, init-query-timeout = 60 s }
                             control-connection.timeout = 60 s
                             heartbeat.timeout = 60 s
                           }

@@ -25,6 +25,7 @@ final class Cql {
                 .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Patience.LIMIT)
                 .withDuration(DefaultDriverOption.CONTROL_CONNECTION_TIMEOUT, Patience.LIMIT)
                 .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, Patience.LIMIT)
+                .withDuration(DefaultDriverOption.CONNECTION_CONNECT_TIMEOUT, Patience.LIMIT)
                 .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, Patience.LIMIT)
                 .withDuration(DefaultDriverOption.RECONNECTION_BASE_DELAY, Duration.ofMillis(200))
                 .build())

@@ -33,10 +33,18 @@ final class CassandraEventStore {
         }
       }
       # Busy machines are slow. Only a failure takes this long.
-      holdfast.event-store { append-timeout = 3 minutes, read-timeout = 3 minutes }
+      holdfast {
+        cassandra.connect.timeout = 1 minute
+        event-store { cluster-timeout = 1 minute, append-timeout = 3 minutes, read-timeout = 3 minutes }
+      }
+      pekko {
+        actor.creation-timeout = 3 minutes
+        logger-startup-timeout = 3 minutes
+        remote.artery.bind.bind-timeout = 3 minutes
+      }
       datastax-java-driver {
         advanced {
-          connection.init-query-timeout = 1 minute
+          connection { connect-timeout = 1 minute, init-query-timeout = 1 minute }
           control-connection.timeout = 1 minute
           heartbeat.timeout = 1 minute
         }

@@ -32,6 +32,7 @@ final class Sessions {
     options.put(TypedDriverOption.REQUEST_TIMEOUT, TIMEOUT);
     options.put(TypedDriverOption.CONTROL_CONNECTION_TIMEOUT, TIMEOUT);
     options.put(TypedDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, TIMEOUT);
+    options.put(TypedDriverOption.CONNECTION_CONNECT_TIMEOUT, TIMEOUT);
     options.put(TypedDriverOption.HEARTBEAT_TIMEOUT, TIMEOUT);
     // Otherwise, each CREATE, ALTER and DROP waits a second for others, and the driver reads all
     // tables again.

@@ -30,6 +30,7 @@ public final class ConnectionOptions {
           Section.DEFAULT_STORE + ".cassandra.connect.timeout", "60 s",
           DRIVER + "advanced.connection.connect-timeout", "10 s",
           DRIVER + "advanced.connection.init-query-timeout", "30 s",
+          DRIVER + "advanced.control-connection.timeout", "30 s",
           DRIVER + "profiles.holdfast.basic.request.timeout", "30 s");
 
   @Option(

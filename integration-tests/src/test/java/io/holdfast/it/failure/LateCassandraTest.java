@@ -20,6 +20,7 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.test.FreePort;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
@@ -128,7 +129,7 @@ class LateCassandraTest {
     assertThat(failure(cluster.store(0).readStream("stream"), UnavailableException.class))
         .hasMessageContaining("Connection refused");
     assertThat(ready).isNotDone();
-    return EmbeddedCassandra.builder().cqlPort(port).disposable().start();
+    return TestConfig.patient(EmbeddedCassandra.builder()).cqlPort(port).disposable().start();
   }
 
   private static boolean logged(ListAppender<ILoggingEvent> log, String text) {

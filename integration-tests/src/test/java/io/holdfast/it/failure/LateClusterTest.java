@@ -21,14 +21,18 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** The application is there before its cluster. */
 class LateClusterTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
   @Test
-  void isUnavailableUntilTheNodeHasJoined() {
+  @ExtendWith(OutputCaptureExtension.class)
+  void isUnavailableUntilTheNodeHasJoined(CapturedOutput log) {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -39,6 +43,7 @@ class LateClusterTest {
                 "holdfast.event-store.cluster-timeout = 1 s\n"));
     try {
       EventStore store = EventStore.start(system);
+      assertThat(log).contains("This node is no member of a cluster yet");
       CompletableFuture<Void> ready = store.ready().toCompletableFuture();
       AppendEventInput<?> event = AppendEventInput.of("stream", "A", Map.of());
       // This event must not be stored later, either.

@@ -61,7 +61,7 @@ class NodeOutageTest {
   }
 
   private static EmbeddedCassandra startNode() {
-    return EmbeddedCassandra.builder()
+    return TestConfig.patient(EmbeddedCassandra.builder())
         .dataFolder(folder.resolve("node"))
         .jvmOption("-XX:TieredStopAtLevel=1")
         .start();

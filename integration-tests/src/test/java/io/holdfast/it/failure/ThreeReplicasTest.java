@@ -7,8 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.WriteTimeoutException;
@@ -26,6 +24,7 @@ import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.SingleTries;
 import io.holdfast.it.fixtures.StateWriter;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Duration;
@@ -267,10 +266,7 @@ class ThreeReplicasTest {
                 peer.getEndPoint().resolve().equals(node.contactPoint())
                     ? null
                     : com.datastax.oss.driver.api.core.loadbalancing.NodeDistance.IGNORED)
-        .withConfigLoader(
-            DriverConfigLoader.programmaticBuilder()
-                .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(60))
-                .build())
+        .withConfigLoader(TestConfig.driver(""))
         .build();
   }
 

@@ -241,7 +241,7 @@ class DurableSubscriptionTest implements AwaitHandledContract {
     Handled view = new Handled();
     append(store, "Order|1", 3);
 
-    DurableSubscription orders = OrderList.start(system, store, view);
+    DurableSubscription orders = get(OrderList.start(system, store, view).started());
 
     CompletionStage<SubscriptionStatus> status = orders.status();
     CompletionStage<ReplayedEvents> replayed = orders.replayParked();
@@ -266,7 +266,7 @@ class DurableSubscriptionTest implements AwaitHandledContract {
               events.forEach(event -> index.update(event.event()));
               return CompletableFuture.completedFuture(null);
             });
-    get(search.awaitHandled("Order|2", 1, Patience.LIMIT));
+    get(search.awaitHandled("Order|1", 3, Patience.LIMIT));
     assertThat(index.ofStream("Order|1")).containsExactlyElementsOf(events("Order|1", 1, 3));
     awaitAll(
         orders,
@@ -406,6 +406,7 @@ class DurableSubscriptionTest implements AwaitHandledContract {
                   throw failures.get((int) event.event().version() - 1);
                 });
 
+    get(subscription.started());
     eventually().until(() -> get(subscription.parked()).size() == failures.size());
     assertThat(get(subscription.parked()))
         .extracting(ParkedEvent::error)
@@ -600,6 +601,7 @@ class DurableSubscriptionTest implements AwaitHandledContract {
     DurableSubscription subscription =
         of(category).start(cluster.node(0).system(), store, event -> handled.update(event.event()));
 
+    get(subscription.started());
     eventually().until(() -> get(subscription.parked()).size() == 4);
     assertThat(handled.all()).containsExactlyElementsOf(events(stream, 4, 5));
     List<ParkedEvent> parked = get(subscription.parked());
