@@ -49,7 +49,10 @@ class SpringBootGuideTest {
       class EndingTest extends OrdersTest {}
       """;
 
-  /** The page's slice, with each store. */
+  /**
+   * The page's slice, with each store. Slices name their application here: Spring Boot remembers
+   * the class that it found for a package, and would take that of an earlier test's class loader.
+   */
   private static final String SLICES =
       """
       package com.example.orders;
@@ -65,11 +68,11 @@ class SpringBootGuideTest {
       import org.springframework.test.context.*;
 
       @DirtiesContext
+      @ContextConfiguration(classes = OrdersApplication.class)
       class InMemory extends OrderRulesTest {}
 
-      @DirtiesContext
       @HoldfastTest(store = StoreType.TEST_CASSANDRA)
-      class InTestCassandra extends OrderRulesTest {
+      class InTestCassandra extends InMemory {
         @AfterEach
         void hasTheEvent(
             @Autowired CqlSession session, @Autowired org.apache.pekko.actor.typed.ActorSystem<?> system) {
@@ -110,6 +113,7 @@ class SpringBootGuideTest {
       }
 
       @org.springframework.test.annotation.DirtiesContext
+      @org.springframework.test.context.ContextConfiguration(classes = OrdersApplication.class)
       class EndingSliceTest extends OrderCommandsTest {}
       """;
 
