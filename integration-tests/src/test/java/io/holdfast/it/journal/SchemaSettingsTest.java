@@ -71,6 +71,7 @@ class SchemaSettingsTest {
       journal.store("a", 1, "1");
     }
     assertThat(minSstableSize("events")).isEqualTo("1048576");
+    assertThat(minSstableSize("streams")).isEqualTo("1048576");
     assertThat(minSstableSize("commit_log")).isEqualTo("1048576");
 
     CASSANDRA

@@ -31,8 +31,8 @@ final class StreamsTable {
             properties text,
             births set<frozen<tuple<timeuuid, bigint>>>,
             checked_by uuid)
-          WITH read_repair = 'BLOCKING'\
-          """,
+          WITH read_repair = 'BLOCKING'"""
+              + TableDefinition.COMPACTION,
           "properties text",
           "births set<frozen<tuple<timeuuid, bigint>>>",
           "checked_by uuid");

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
  */
 final class TableDefinition {
   /**
-   * The compaction of the tables that only grow. By default, Cassandra compacts all SSTables below
-   * 50 MiB together, even if their sizes differ a lot. Data that compresses well would then be
-   * written again after every few flushes.
+   * The compaction of the tables that keep growing. By default, Cassandra compacts all SSTables
+   * below 50 MiB together, even if their sizes differ a lot. Data that compresses well would then
+   * be written again after every few flushes.
    */
   static final String COMPACTION =
       " AND compaction = {'class': 'SizeTieredCompactionStrategy', 'min_sstable_size': '1048576'}";
