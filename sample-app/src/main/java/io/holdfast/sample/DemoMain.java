@@ -4,6 +4,7 @@ package io.holdfast.sample;
 import io.holdfast.sample.cluster.NodeCommand;
 import io.holdfast.sample.cluster.ServeCommand;
 import io.holdfast.sample.common.Commands;
+import io.holdfast.sample.common.CommonPool;
 import io.holdfast.sample.common.Console;
 import io.holdfast.sample.demo.DemoCommand;
 import picocli.CommandLine;
@@ -13,6 +14,7 @@ public final class DemoMain {
   private DemoMain() {}
 
   public static void main(String[] arguments) {
+    CommonPool.enable();
     System.exit(run(Console.ofThisProcess(), arguments));
   }
 

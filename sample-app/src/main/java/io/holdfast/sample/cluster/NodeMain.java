@@ -2,6 +2,7 @@
 package io.holdfast.sample.cluster;
 
 import io.holdfast.sample.common.Commands;
+import io.holdfast.sample.common.CommonPool;
 import io.holdfast.sample.common.Console;
 import picocli.CommandLine;
 
@@ -10,6 +11,7 @@ final class NodeMain {
   private NodeMain() {}
 
   public static void main(String[] arguments) {
+    CommonPool.enable();
     Console console = Console.ofThisProcess();
     System.exit(Commands.run(console, new CommandLine(new NodeCommand(console)), arguments));
   }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
@@ -87,6 +88,12 @@ final class Bodies {
     private long counted;
 
     CompletionStage<byte[]> read(HttpRequest request) {
+      // A body that has come with the headers needs no stream and no timer.
+      if (request.entity() instanceof HttpEntity.Strict complete) {
+        add(complete.getData());
+        end(null);
+        return whole;
+      }
       request
           .entity()
           .withSizeLimit(settings.maxBodyBytes())

@@ -68,6 +68,11 @@ class ServerTest {
   }
 
   private RawHttp.Answer send(String head, String body) throws IOException {
+    return send(node, head, body);
+  }
+
+  /** Sends head and body in one write. */
+  private static RawHttp.Answer send(URI node, String head, String body) throws IOException {
     return RawHttp.send(
         node,
         RawHttp.request(
@@ -309,6 +314,21 @@ class ServerTest {
         "GET /latest-events?category=unread HTTP/1.1\r\nHost: localhost\r\nConnection: close"
             + headers,
         new byte[0]);
+  }
+
+  @Test
+  void limitsTheMemoryForBodiesThatComeWithTheirHeaders() throws Exception {
+    URI small = server.bind(server.settings("max-bytes-in-flight = 2 KiB"));
+    assertThat(appendText(small, 3_000)).as("no room for the bytes").isEqualTo(429);
+    assertThat(appendText(small, 1_000)).as("no room to parse them").isEqualTo(429);
+    // Each of these fits only if the memory of all earlier ones was released.
+    assertThat(appendText(small, 500)).isEqualTo(201);
+    assertThat(appendText(small, 500)).isEqualTo(201);
+  }
+
+  private static int appendText(URI node, int length) throws IOException {
+    String event = "{\"type\":\"A\",\"data\":\"%s\"}".formatted("x".repeat(length));
+    return send(node, "POST /streams/with-headers", event).status();
   }
 
   @Test
