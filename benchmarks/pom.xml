@@ -79,10 +79,12 @@
     </dependency>
 
     <dependency>
+      <!-- For its relay, which delays the network. -->
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-test-support</artifactId>
-      <scope>test</scope>
+      <scope>compile</scope>
     </dependency>
+
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

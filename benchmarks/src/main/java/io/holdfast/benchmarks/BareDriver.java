@@ -3,6 +3,8 @@ package io.holdfast.benchmarks;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.BatchType;
@@ -34,7 +36,8 @@ final class BareDriver implements Subject {
     this.session = session;
     this.servers = servers;
     session.execute(
-        "CREATE KEYSPACE bare WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+        "CREATE KEYSPACE bare WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %d}"
+            .formatted(servers.size()));
     session.execute(
         "CREATE TABLE bare.events (stream bigint, version bigint, event blob, PRIMARY KEY (stream, version))");
     insert = session.prepare("INSERT INTO bare.events (stream, version, event) VALUES (?, ?, ?)");
@@ -45,9 +48,17 @@ final class BareDriver implements Subject {
     return new BareDriver(connect(cassandra), cassandra.processes());
   }
 
-  /** A session of the driver with its default settings. */
+  /**
+   * A session of the driver that works at quorum, as the journals do, and waits as long as the
+   * peer.
+   */
   static CqlSession connect(Contact cassandra) {
     return CqlSession.builder()
+        .withConfigLoader(
+            DriverConfigLoader.programmaticBuilder()
+                .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
+                .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(30))
+                .build())
         .addContactPoint(new InetSocketAddress(cassandra.host(), cassandra.port()))
         .withLocalDatacenter(cassandra.datacenter())
         .build();

@@ -17,8 +17,10 @@ import picocli.CommandLine.Command;
       FencingCommand.class,
       FeedCommand.class,
       DeletionsCommand.class,
+      GrowthCommand.class,
       AccordCommand.class,
-      HttpCommand.class
+      HttpCommand.class,
+      CassandraCommand.class
     })
 public final class BenchmarkMain {
   private BenchmarkMain() {}

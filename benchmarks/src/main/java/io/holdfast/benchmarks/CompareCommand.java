@@ -3,13 +3,12 @@ package io.holdfast.benchmarks;
 
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
-import io.holdfast.embedded.EmbeddedCassandra;
-import io.holdfast.embedded.EmbeddedCassandraBuilder;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -31,13 +30,14 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class CompareCommand implements Callable<Integer> {
   @Mixin private final RunOptions options = new RunOptions();
+  @Mixin private final CassandraOptions cassandra = new CassandraOptions();
 
   @Option(
       names = "--cases",
       paramLabel = "CASE",
       split = ",",
       description =
-          "What to measure: any of ${COMPLETION-CANDIDATES} (default: all but those with 1000000).",
+          "What to measure: any of ${COMPLETION-CANDIDATES} (default: all but take-over and those with 1000000).",
       completionCandidates = CaseNames.class)
   private List<String> cases = ComparedCase.defaultNames();
 
@@ -70,11 +70,12 @@ final class CompareCommand implements Callable<Integer> {
   private List<String> jvmOptions = List.of();
 
   @Option(
-      names = "--cassandra-setting",
-      paramLabel = "NAME=VALUE",
+      names = "--round-trip",
+      paramLabel = "MILLISECONDS",
+      defaultValue = "0",
       description =
-          "One more setting of Cassandra, as in cassandra.yaml, with its value on one line.")
-  private Map<String, String> cassandraSettings = Map.of();
+          "The time that the network adds to a request and its answer, to Cassandra and between its nodes (default: ${DEFAULT-VALUE}).")
+  private int roundTripMillis;
 
   /** Provides the names for the help text. */
   static final class CaseNames extends ArrayList<String> {
@@ -87,20 +88,33 @@ final class CompareCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (baseline != null && (cassandra.replicas() != 1 || roundTripMillis != 0)) {
+      throw new IllegalArgumentException(
+          "another build may not know --replicas and --round-trip; leave them out, or --baseline");
+    }
     List<ComparedCase> compared = compared();
-    EmbeddedCassandraBuilder node = EmbeddedCassandra.builder().heap("2g");
-    cassandraSettings.forEach(node::setting);
-    try (EmbeddedCassandra cassandra = node.start();
+    Plan plan = options.plan();
+    try (CassandraNodes nodes = cassandra.start(Duration.ofMillis(roundTripMillis));
         Comparison comparison =
             new Comparison(
-                HoldfastNode.contact(cassandra),
-                options.plan(),
+                nodes,
+                plan,
                 compared,
                 measured(),
                 baseline == null ? WorkerProcess.self() : jar(baseline),
                 jvmOptions)) {
       Results results = comparison.run();
-      options.report("compare", results, Tables.blocks(results), Map.of("cases", cases));
+      options.report(
+          "compare",
+          results,
+          Tables.blocks(results),
+          Map.of(
+              "cases",
+              cases,
+              "replicas",
+              cassandra.replicas(),
+              "roundTripMillis",
+              roundTripMillis));
     }
     return 0;
   }

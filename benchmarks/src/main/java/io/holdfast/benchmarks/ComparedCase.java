@@ -31,6 +31,7 @@ import io.holdfast.benchmarks.Load.Read;
 import io.holdfast.benchmarks.Load.Recover;
 import io.holdfast.benchmarks.Load.Replay;
 import io.holdfast.benchmarks.Load.StoredStreams;
+import io.holdfast.benchmarks.Load.TakeOver;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +83,7 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
               API_CLUSTER),
           of("api-zipf", "1,000 streams by Zipf's law", new Append(ZIPF, 1_000, 200, 1), API),
           of("api-cold", "new streams, 1 event each", new Append(NEW, 1, 100, 1), API_AND_ENTITIES),
+          of("api-cold-1", "1 new stream at a time", new Append(NEW, 1, 1, 1), API_AND_ENTITIES),
           of("conditions", "1 stream, 200 in flight", new Append(SAME, 1, 200, 1), GUARANTEES),
           of("two-streams-1", "1 client, 2 streams", new AppendToTwo(SAME, 2, 1), GUARANTEES),
           of(
@@ -144,6 +146,7 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
               "a stream of 1,000,000 events",
               new Activate(new StoredStreams(1, 1_000_000)),
               List.of(HOLDFAST_API)),
+          of("take-over", "streams of another writer", new TakeOver(), List.of(HOLDFAST_API)),
           of(
               "decide-100",
               "first command after 100 events",
@@ -200,9 +203,14 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
     return ALL.stream().map(ComparedCase::name).toList();
   }
 
-  /** The cases that are measured if none are named: all whose preparation does not take minutes. */
+  /**
+   * The cases that are measured if none are named. The preparation of the others takes minutes, or
+   * leaves a second writer in the process.
+   */
   static List<String> defaultNames() {
-    return names().stream().filter(name -> !name.endsWith("-1000000")).toList();
+    return names().stream()
+        .filter(name -> !name.endsWith("-1000000") && !name.equals("take-over"))
+        .toList();
   }
 
   /**

@@ -9,19 +9,15 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Measures cases with all their variants in interleaved rounds. Each variant runs in its own
  * process. Use an instance for one run only.
  */
 final class Comparison implements AutoCloseable {
-  private static final long POLL_MILLIS = 250;
-  private static final int MAX_POLLS = 1_200;
-
   /**
    * The warm-up of the first case of a process takes this many times as long, because its JIT
    * compiler has done nothing yet.
@@ -31,26 +27,24 @@ final class Comparison implements AutoCloseable {
   /** The minimum number of warm-ups of all cases together, which Cassandra's JIT compiler needs. */
   private static final int WARM_UPS = 24;
 
-  /** The share of one core below which Cassandra counts as idle. */
-  private static final double IDLE_CORES = 0.2;
-
   private record Measured(ComparedCase compared, Variant variant) {}
 
   /**
    * Cassandra's processor time for events, until it was idle again. It is summed over the rounds,
    * because a compaction merges the events of several rounds.
    */
-  private record ServerWork(double events, long nanos) {
+  private record ServerWork(double events, double micros) {
     ServerWork plus(ServerWork more) {
-      return new ServerWork(events + more.events, nanos + more.nanos);
+      return new ServerWork(events + more.events, micros + more.micros);
     }
 
     double microsPerEvent() {
-      return nanos / 1e3 / events;
+      return micros / events;
     }
   }
 
   private final Contact cassandra;
+  private final CassandraMeter meter;
   private final Plan plan;
   private final List<ComparedCase> cases;
   private final Set<Variant> variants;
@@ -66,18 +60,19 @@ final class Comparison implements AutoCloseable {
    * @param jvmOptions of their processes, as {@link WorkerProcess} takes them
    */
   Comparison(
-      Contact cassandra,
+      CassandraNodes nodes,
       Plan plan,
       List<ComparedCase> cases,
       Set<Variant> variants,
       Path baseline,
       List<String> jvmOptions) {
-    this.cassandra = cassandra;
+    this.cassandra = nodes.contact();
+    this.meter = new CassandraMeter(nodes.direct());
     this.plan = plan;
     this.cases = List.copyOf(cases);
     this.variants = variants;
     this.baseline = baseline;
-    this.jvmOptions = List.copyOf(jvmOptions);
+    this.jvmOptions = Stream.concat(nodes.jvmOptions().stream(), jvmOptions.stream()).toList();
   }
 
   Results run() throws Exception {
@@ -89,7 +84,7 @@ final class Comparison implements AutoCloseable {
         }
       }
     } while (System.nanoTime() - began < plan.warmUp().multipliedBy(WARM_UPS).toNanos());
-    settle(cassandra);
+    meter.settle();
     for (int round = 0; round < plan.rounds(); round++) {
       System.err.printf("round %d of %d%n", round + 1, plan.rounds());
       for (ComparedCase each : cases) {
@@ -129,29 +124,20 @@ final class Comparison implements AutoCloseable {
 
   /** Begins and ends with an idle Cassandra, so that each variant pays for its own work only. */
   private void measure(ComparedCase compared, Variant variant) throws Exception {
-    CpuTimes before = CpuTimes.now(cassandra.processes());
-    Figures figures = process(variant).measure(compared.load(), plan.window());
-    settle(cassandra);
-    Map<String, Double> values = figures.values();
-    StringBuilder line = new StringBuilder();
-    values.forEach(
-        (figure, value) -> {
-          results.add(compared.name(), figure, variant.toString(), value);
-          line.append(progress(figure, value));
-        });
-    if (compared.load().writes() && values.containsKey(Figures.SERVER)) {
+    Figures figures =
+        meter.measure(process(variant), compared.load(), plan.window(), variant.lateWritesPause());
+    Map<String, Double> values = new LinkedHashMap<>(figures.values());
+    Double untilIdle = values.remove(Figures.SERVER_UNTIL_IDLE);
+    if (untilIdle != null) {
       double events = values.getOrDefault(Figures.RATE, 0.0) * plan.window().toNanos() / 1e9;
-      long nanos = CpuTimes.now(cassandra.processes()).minus(before).serverNanos();
-      ServerWork work = new ServerWork(events, nanos);
-      serverWork.merge(new Measured(compared, variant), work, ServerWork::plus);
-      line.append(progress(Figures.SERVER_UNTIL_IDLE, work.microsPerEvent()));
+      serverWork.merge(
+          new Measured(compared, variant),
+          new ServerWork(events, events * untilIdle),
+          ServerWork::plus);
     }
-    System.err.printf("  %-14s %-12s%s%n", compared.name(), variant, line);
-  }
-
-  /** A figure in a line that shows the progress of a run. */
-  static String progress(String figure, double value) {
-    return String.format(Locale.ROOT, "  %s %,.1f", figure, value);
+    values.forEach(
+        (figure, value) -> results.add(compared.name(), figure, variant.toString(), value));
+    System.err.printf("  %-14s %-12s%s%n", compared.name(), variant, figures.line());
   }
 
   private WorkerProcess process(Variant variant) throws IOException {
@@ -165,27 +151,9 @@ final class Comparison implements AutoCloseable {
     return process;
   }
 
-  /**
-   * Lets Cassandra flush and compact what was stored, so that this work does not count against the
-   * next measurement.
-   */
-  static void settle(Contact cassandra) throws IOException, InterruptedException {
-    for (long process : cassandra.processes()) {
-      CassandraFlush.of(process);
-    }
-    for (int poll = 0; poll < MAX_POLLS; poll++) {
-      CpuTimes before = CpuTimes.now(cassandra.processes());
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      CpuTimes used = CpuTimes.now(cassandra.processes()).minus(before);
-      if (used.serverNanos() < IDLE_CORES * TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
-        return;
-      }
-    }
-    System.err.println("Cassandra is still busy after five minutes; the next figures include it.");
-  }
-
   @Override
   public void close() {
     processes.values().forEach(WorkerProcess::close);
+    meter.close();
   }
 }

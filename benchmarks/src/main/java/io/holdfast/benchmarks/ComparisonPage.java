@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Presents the results of a benchmark as drawings and tables of a page. */
@@ -111,12 +110,7 @@ final class ComparisonPage {
       low += rounds.stream().mapToDouble(Double::doubleValue).min().orElse(0);
       high += rounds.stream().mapToDouble(Double::doubleValue).max().orElse(0);
     }
-    String text =
-        String.join(
-            " + ",
-            parts.stream()
-                .map(part -> String.format(Locale.ROOT, part < 100 ? "%,.1f" : "%,.0f", part))
-                .toList());
+    String text = String.join(" + ", parts.stream().map(Tables::number).toList());
     return new BarChart.Bar(variant, parts, low, high, Variant.colourOf(variant), text);
   }
 

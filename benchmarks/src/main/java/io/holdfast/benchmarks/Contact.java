@@ -13,6 +13,11 @@ record Contact(String host, int port, String datacenter, List<Long> processes) {
     processes = List.copyOf(processes);
   }
 
+  /** The replication factor of all keyspaces: every node has all data. */
+  int replicas() {
+    return processes.size();
+  }
+
   /** The driver's settings for this address. */
   String driverSettings() {
     return """

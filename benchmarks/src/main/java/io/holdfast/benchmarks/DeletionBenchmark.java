@@ -69,7 +69,8 @@ final class DeletionBenchmark {
                 "holdfast.snapshot-store",
                 RetentionCriteria.snapshotEvery(10, 2).withDeleteEventsOnSnapshot());
         Subject deleted = EventStoreSubject.start(cassandra, "deleted", 1);
-        CqlSession session = BareDriver.connect(cassandra)) {
+        CqlSession session = BareDriver.connect(cassandra);
+        CassandraMeter meter = new CassandraMeter(cassandra)) {
       List<Month> months =
           List.of(
               new Month(
@@ -100,37 +101,29 @@ final class DeletionBenchmark {
         month.subject.measure(month.write, plan.warmUp());
         month.subject.measure(month.read, readTime(plan.warmUp()));
       }
-      Comparison.settle(cassandra);
+      meter.settle();
       for (int round = 0; round < rounds(); round++) {
         System.err.printf("round %d of %d%n", round + 1, rounds());
         int before = round * PARTS / rounds() * DAYS;
         String days = "days %d–%d".formatted(before + 1, before + DAYS);
         for (Month month : months) {
-          StringBuilder line = new StringBuilder();
-          measure(session, month)
-              .forEach(
-                  (figure, value) -> {
-                    results.add(month.scenario, figure, days, value);
-                    line.append(Comparison.progress(figure, value));
-                  });
-          System.err.printf("  %-28s%s%n", month.scenario, line);
+          Figures figures = measure(session, meter, month);
+          figures.values().forEach((name, value) -> results.add(month.scenario, name, days, value));
+          System.err.printf("  %-28s%s%n", month.scenario, figures.line());
         }
       }
     }
     return results;
   }
 
-  private Map<String, Double> measure(CqlSession session, Month month) throws Exception {
-    CpuTimes before = CpuTimes.now(cassandra.processes());
-    Map<String, Double> written = month.subject.measure(month.write, plan.window()).values();
-    double rate = written.getOrDefault(Figures.RATE, 0.0);
-    Comparison.settle(cassandra);
-    long nanos = CpuTimes.now(cassandra.processes()).minus(before).serverNanos();
+  private Figures measure(CqlSession session, CassandraMeter meter, Month month) throws Exception {
+    Map<String, Double> written = meter.measure(month.subject, month.write, plan.window()).values();
     Map<String, Double> answered =
         month.subject.measure(month.read, readTime(plan.window())).values();
     Map<String, Double> values = new LinkedHashMap<>();
-    values.put(Figures.RATE, rate);
-    values.put(Figures.SERVER_UNTIL_IDLE, nanos / 1e3 / (rate * plan.window().toSeconds()));
+    for (String figure : List.of(Figures.RATE, Figures.SERVER_UNTIL_IDLE)) {
+      values.put(figure, written.getOrDefault(figure, Double.NaN));
+    }
     for (String figure : List.of(Figures.P50, Figures.P99)) {
       values.put(figure, answered.getOrDefault(figure, Double.NaN));
     }
@@ -146,7 +139,7 @@ final class DeletionBenchmark {
             .filter(row -> !LOG.equals(row.getString(1)))
             .mapToDouble(DeletionBenchmark::number)
             .sum());
-    return values;
+    return new Figures(values);
   }
 
   private static void shortenGrace(CqlSession session, String keyspace, Duration grace) {

@@ -26,6 +26,8 @@ final class EntitySubject implements Subject, Appends.Streams {
   static final String SETTINGS =
       WriterSystem.CLUSTER
           + """
+          # Otherwise entities stop between two rounds, and replay their events in the next one.
+          pekko.cluster.sharding.passivation.strategy = none
           pekko.actor {
             serializers.stream-event = "io.holdfast.benchmarks.StreamEventSerializer"
             serialization-bindings."io.holdfast.benchmarks.StreamEvent" = stream-event

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
+import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
@@ -14,13 +17,16 @@ import io.holdfast.serialization.JsonEventSerializer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.jspecify.annotations.Nullable;
 
 /** Holdfast's event store, used through its Java API over sharded streams. */
 final class EventStoreSubject implements Subject, Appends.Streams {
@@ -29,6 +35,9 @@ final class EventStoreSubject implements Subject, Appends.Streams {
   /** The time after which the last of many streams has ended. */
   private static final long STOP_ALL_MILLIS = 3_000;
 
+  /** The time after which a writer has ended all work on its last append. */
+  private static final long QUIET_MILLIS = 50;
+
   private final StoreCluster cluster;
   private final EventStore store;
   private final EntityTypeKey<StreamCommand> streams;
@@ -36,10 +45,17 @@ final class EventStoreSubject implements Subject, Appends.Streams {
   private final Commands commands;
   private final Set<Load.StoredStreams> prepared = new HashSet<>();
   private final AtomicInteger deleted = new AtomicInteger();
+  private final Callable<StoreCluster> clusters;
+  private @Nullable StoreCluster rival;
+  private int takeOvers;
   private int occupations;
 
-  private EventStoreSubject(StoreCluster cluster) {
-    this.cluster = cluster;
+  /**
+   * @param clusters starts a cluster on the subject's keyspace
+   */
+  private EventStoreSubject(Callable<StoreCluster> clusters) throws Exception {
+    this.clusters = clusters;
+    cluster = clusters.call();
     store = cluster.store();
     streams =
         EntityTypeKey.create(
@@ -48,17 +64,17 @@ final class EventStoreSubject implements Subject, Appends.Streams {
     commands = new Commands(cluster.system(), store, streams);
   }
 
-  static EventStoreSubject start(Contact cassandra, String keyspace, int nodes)
-      throws InterruptedException {
+  static EventStoreSubject start(Contact cassandra, String keyspace, int nodes) throws Exception {
     return new EventStoreSubject(
-        StoreCluster.start(
-            cassandra,
-            keyspace,
-            nodes,
-            JsonEventSerializer.builder()
-                .register(StreamEvent.Written.class)
-                .register("Count", Long.class)
-                .build()));
+        () ->
+            StoreCluster.start(
+                cassandra,
+                keyspace,
+                nodes,
+                JsonEventSerializer.builder()
+                    .register(StreamEvent.Written.class)
+                    .register("Count", Long.class)
+                    .build()));
   }
 
   @Override
@@ -78,6 +94,10 @@ final class EventStoreSubject implements Subject, Appends.Streams {
       store(handle.stored());
     } else if (load instanceof Load.Replay replay) {
       appends.prepare(replay);
+    } else if (load instanceof Load.Subscribed subscribed) {
+      appends.prepare(subscribed.replay());
+    } else if (load instanceof Load.TakeOver && rival == null) {
+      rival = clusters.call();
     } else if (load instanceof Load.AppendToLimited limited) {
       store(limited.stored());
       StreamMetadata limit = StreamMetadata.none().withMaxCount(limited.stored().events());
@@ -112,6 +132,13 @@ final class EventStoreSubject implements Subject, Appends.Streams {
       return Appends.measure(pairs, cluster.recorder(window), this::appendToBoth);
     } else if (load instanceof Load.Replay replay) {
       return appends.measure(replay, cluster.recorder(window));
+    } else if (load instanceof Load.Subscribed subscribed) {
+      return new Subscribers(store, cluster.system(), subscribed.subscribers())
+          .during(() -> measure(subscribed.replay(), window), window);
+    } else if (load instanceof Load.TakeOver) {
+      return takeOver(requireNonNull(rival, "the load is not prepared").store(), window);
+    } else if (load instanceof Load.UseHeap) {
+      return new Figures(Map.of(Figures.HEAP, UsedHeap.bytes() / 1e6));
     } else if (load instanceof Load.AppendToLimited limited) {
       return Figures.of(
           inTurn(
@@ -159,6 +186,25 @@ final class EventStoreSubject implements Subject, Appends.Streams {
       return occupy(occupy.streams());
     }
     throw Subject.cannot(this, load);
+  }
+
+  /** The other store is in another cluster, so it does not hand its streams over. */
+  private Figures takeOver(EventStore other, Duration window) throws Exception {
+    NewEvent<Object> event = newEvent(StreamEvent.written(1).get(0));
+    Measurement.Recorder recorder = cluster.recorder(window);
+    while (recorder.isOpen()) {
+      String stream = "taken-" + takeOvers++;
+      Blocking.await(other.append(new AppendEventInput<>(stream, event, ExpectedVersion.any())));
+      TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
+      long start = System.nanoTime();
+      long version = version(stream);
+      recorder.record(System.nanoTime() - start);
+      stop(stream);
+      if (version != 1) {
+        throw new IllegalStateException("%s has version %d, not 1".formatted(stream, version));
+      }
+    }
+    return Figures.ofLatencies(recorder.close());
   }
 
   private CompletionStage<?> append(String stream, int events) {
@@ -250,6 +296,9 @@ final class EventStoreSubject implements Subject, Appends.Streams {
 
   @Override
   public void close() {
+    if (rival != null) {
+      rival.close();
+    }
     cluster.close();
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import io.holdfast.benchmarks.report.Tables;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -17,12 +18,23 @@ record Figures(Map<String, Double> values) {
   static final String CLIENT = "client µs/event";
   static final String SERVER = "server µs/event";
   static final String SERVER_UNTIL_IDLE = "server µs/event until idle";
+  static final String REQUESTS = "requests/event";
+  static final String MESSAGES = "replica messages/event";
+  static final String DELIVERED = "delivered/s";
+  static final String HEAP = "MB of heap";
 
   static final String TOMBSTONES = "tombstones";
   static final String DISK = "MB on disk";
 
   static final String ACTIVE = "bytes, active";
   static final String IDLE = "bytes, idle";
+
+  /** The figures in one line, which shows the progress of a run. */
+  String line() {
+    StringBuilder line = new StringBuilder();
+    values.forEach((name, value) -> line.append("  %s %s".formatted(name, Tables.number(value))));
+    return line.toString();
+  }
 
   /**
    * The figures of requests.

@@ -4,11 +4,17 @@ package io.holdfast.benchmarks;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.query.HoldfastReadJournal;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 
 /** Starts nodes of Holdfast, as actor systems in this JVM. */
 final class HoldfastNode {
+  private static final Duration START = Duration.ofMinutes(5);
+  private static final Duration RETRY = Duration.ofSeconds(5);
+
   private HoldfastNode() {}
 
   static Contact contact(EmbeddedCassandra cassandra) {
@@ -26,17 +32,41 @@ final class HoldfastNode {
    * @param settings override the defaults
    */
   static WriterSystem start(Contact cassandra, String keyspace, String settings) {
-    return WriterSystem.start(
-        cassandra,
-        keyspace,
-        """
+    WriterSystem node =
+        WriterSystem.start(
+            cassandra,
+            keyspace,
+            """
         holdfast.cassandra.keyspace = "%s"
-        # The first requests wait until the tables are created. Nothing here repeats them.
-        holdfast.cassandra.connect.timeout = 10 s
+        holdfast.cassandra.schema.replication { class = NetworkTopologyStrategy, %s = %d }
         pekko.persistence.journal.plugin = "holdfast.journal"
         """
-                .formatted(keyspace)
-            + settings);
+                    .formatted(keyspace, cassandra.datacenter(), cassandra.replicas())
+                + settings);
+    awaitTables(node);
+    return node;
+  }
+
+  /** The load repeats no request. On several replicas, creating the tables may take minutes. */
+  private static void awaitTables(WriterSystem node) {
+    long began = System.nanoTime();
+    while (true) {
+      try {
+        readJournal(node)
+            .currentPersistenceIds()
+            .take(1)
+            .run(node.system())
+            .toCompletableFuture()
+            .join();
+        return;
+      } catch (CompletionException e) {
+        if (System.nanoTime() - began > START.toNanos()) {
+          throw e;
+        }
+        System.err.println("Waiting for the tables: " + e.getMessage());
+        LockSupport.parkNanos(RETRY.toNanos());
+      }
+    }
   }
 
   /** Persistent actors on a new node. */

@@ -1,30 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Appends single events to streams through the HTTP API of the cluster application. */
+/**
+ * Appends single events to streams through the HTTP API of the cluster application. Each client is
+ * a thread that blocks: Java's asynchronous client needs almost as much processor time for a
+ * request as the node does, and both may share a machine.
+ */
 final class HttpAppends {
   /** The size of a request's body. */
   static final int BODY_BYTES = 470;
 
+  private static final int TIMEOUT_MILLIS = 60_000;
   private static final String BODY = "{\"type\":\"Written\",\"data\":\"%s\"}";
-  private static final String EVENT =
-      BODY.formatted("x".repeat(BODY_BYTES - BODY.formatted("").length()));
+  private static final byte[] EVENT =
+      BODY.formatted("x".repeat(BODY_BYTES - BODY.formatted("").length())).getBytes(UTF_8);
 
-  private static final int STORED = 201;
+  static {
+    // By default, only five idle connections to a node are kept, and a request without an answer
+    // is sent again.
+    System.setProperty("http.maxConnections", "10000");
+    System.setProperty("sun.net.http.retryPost", "false");
+  }
 
-  private final HttpClient client =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final List<URI> nodes;
   private final int streams;
   private final AtomicInteger next = new AtomicInteger();
@@ -43,26 +55,48 @@ final class HttpAppends {
    * stored.
    */
   Measurement measure(int clients, Duration window) throws Exception {
-    return ClosedLoop.measure(
-        clients, new Measurement.Recorder(window, List.of()), client -> append());
+    ExecutorService threads = Executors.newFixedThreadPool(clients);
+    try {
+      return ClosedLoop.measure(
+          clients,
+          new Measurement.Recorder(window, List.of()),
+          client -> CompletableFuture.runAsync(this::append, threads));
+    } finally {
+      threads.shutdownNow();
+    }
   }
 
-  private CompletionStage<?> append() {
+  private void append() {
     int number = next.getAndIncrement() & Integer.MAX_VALUE;
     URI stream = nodes.get(number % nodes.size()).resolve("/api/streams/http-" + number % streams);
-    HttpRequest request =
-        HttpRequest.newBuilder(stream)
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(EVENT))
-            .build();
-    return client.sendAsync(request, BodyHandlers.ofString()).thenApply(HttpAppends::stored);
+    try {
+      post(stream);
+    } catch (IOException e) {
+      throw new UncheckedIOException("%s gave no answer".formatted(stream), e);
+    }
   }
 
-  private static HttpResponse<String> stored(HttpResponse<String> answer) {
-    if (answer.statusCode() != STORED) {
-      throw new IllegalStateException(
-          "%s answered %d: %s".formatted(answer.uri(), answer.statusCode(), answer.body()));
+  private static void post(URI stream) throws IOException {
+    HttpURLConnection connection = (HttpURLConnection) stream.toURL().openConnection();
+    connection.setRequestProperty("Content-Type", "application/json");
+    connection.setRequestProperty("Accept", "application/json");
+    connection.setConnectTimeout(TIMEOUT_MILLIS);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
+    connection.setDoOutput(true);
+    try (OutputStream body = connection.getOutputStream()) {
+      body.write(EVENT);
     }
-    return answer;
+    int status = connection.getResponseCode();
+    // The connection is used again only if the answer was read to its end.
+    try (InputStream body =
+        status < HttpURLConnection.HTTP_BAD_REQUEST
+            ? connection.getInputStream()
+            : connection.getErrorStream()) {
+      byte[] answer = body == null ? new byte[0] : body.readAllBytes();
+      if (status != HttpURLConnection.HTTP_CREATED) {
+        throw new IllegalStateException(
+            "%s answered %d: %s".formatted(stream, status, new String(answer, UTF_8)));
+      }
+    }
   }
 }

@@ -42,6 +42,11 @@ final class HttpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (clients < 1 || streams < 1) {
+      throw new IllegalArgumentException(
+          "--clients is %d and --streams is %d; both must be at least 1"
+              .formatted(clients, streams));
+    }
     Plan plan = options.plan();
     HttpAppends appends = new HttpAppends(nodes, streams);
     appends.measure(clients, plan.warmUp());

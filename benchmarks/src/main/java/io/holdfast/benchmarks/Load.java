@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Load.AppendToLimited.class, name = "append-to-limited"),
   @JsonSubTypes.Type(value = Load.CreateAndDelete.class, name = "create-and-delete"),
   @JsonSubTypes.Type(value = Load.Replay.class, name = "replay"),
+  @JsonSubTypes.Type(value = Load.Subscribed.class, name = "subscribed"),
+  @JsonSubTypes.Type(value = Load.TakeOver.class, name = "take-over"),
+  @JsonSubTypes.Type(value = Load.UseHeap.class, name = "use-heap"),
   @JsonSubTypes.Type(value = Load.Recover.class, name = "recover"),
   @JsonSubTypes.Type(value = Load.Read.class, name = "read"),
   @JsonSubTypes.Type(value = Load.GetVersion.class, name = "get-version"),
@@ -31,6 +34,7 @@ sealed interface Load {
         || this instanceof AppendToLimited
         || this instanceof CreateAndDelete
         || this instanceof Replay
+        || this instanceof Subscribed
         || this instanceof Handle;
   }
 
@@ -120,6 +124,13 @@ sealed interface Load {
     }
   }
 
+  /** Replays a log while subscribers on the same node receive its events, each event once. */
+  record Subscribed(Replay replay, int subscribers) implements Load {
+    public Subscribed {
+      requirePositive("subscribers", subscribers);
+    }
+  }
+
   /** Starts stopped persistent actors, and waits until they have replayed all their events. */
   record Recover(StoredStreams stored, int inFlight) implements Load {
     public Recover {
@@ -143,6 +154,9 @@ sealed interface Load {
 
   /** Asks for the version of a stream that is not in memory, one at a time. */
   record Activate(StoredStreams stored) implements Load {}
+
+  /** Asks for the version of a stream that another writer has created, one at a time. */
+  record TakeOver() implements Load {}
 
   /**
    * Handles commands, one at a time, that change nothing. Nothing of the stream is in memory, as
@@ -171,6 +185,9 @@ sealed interface Load {
       requirePositive("streams", streams);
     }
   }
+
+  /** Does nothing, and measures the memory of all live objects. */
+  record UseHeap() implements Load {}
 
   /**
    * Streams that are stored before the measurement.

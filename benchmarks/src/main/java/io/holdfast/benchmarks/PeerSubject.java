@@ -11,11 +11,18 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
 /**
  * The peer: pekko-persistence-cassandra with its default configuration.
  *
- * <p>Only this is set: the address of Cassandra, the creation of the tables and the time for it,
- * and the time of the first event, as the peer's manual asks. Without the time of the first event,
- * a query from the beginning first looks for events in each hour since 2015.
+ * <p>Only this is set: the address of Cassandra, timeouts, the creation of the tables, how soon it
+ * writes its progress for tags, and the time of the first event, as the peer's manual asks. Without
+ * the time of the first event, a query from the beginning first looks for events in each hour since
+ * 2015.
  */
 final class PeerSubject implements Subject {
+  /**
+   * The pause after which the peer writes a row for each actor that has persisted events. Each
+   * measurement waits for these rows, and the default of 30 s would make that slow.
+   */
+  static final int SCANNING_FLUSH_SECONDS = 5;
+
   private static final DateTimeFormatter BUCKET = DateTimeFormatter.ofPattern("yyyyMMdd'T'HH:mm");
 
   private final WriterSystem system;
@@ -50,9 +57,12 @@ final class PeerSubject implements Subject {
         "peer",
         """
         pekko.persistence.journal.plugin = "pekko.persistence.cassandra.journal"
+        # The driver's default of 2 s is too short for a Cassandra that has just started.
+        datastax-java-driver.basic.request.timeout = 30 s
         pekko.persistence.cassandra {
           journal {
             keyspace = "%1$s"
+            replication-factor = %3$d
             keyspace-autocreate = true
             tables-autocreate = true
             # The first requests wait until the tables are created. Nothing here repeats them.
@@ -61,14 +71,20 @@ final class PeerSubject implements Subject {
           }
           snapshot {
             keyspace = "%1$s"
+            replication-factor = %3$d
             keyspace-autocreate = true
             tables-autocreate = true
             circuit-breaker.call-timeout = 60 s
           }
+          events-by-tag.scanning-flush-interval = %4$d s
           events-by-tag.first-time-bucket = "%2$s"
         }
         """
-                .formatted(keyspace, BUCKET.format(ZonedDateTime.now(ZoneOffset.UTC)))
+                .formatted(
+                    keyspace,
+                    BUCKET.format(ZonedDateTime.now(ZoneOffset.UTC)),
+                    cassandra.replicas(),
+                    SCANNING_FLUSH_SECONDS)
             + settings);
   }
 

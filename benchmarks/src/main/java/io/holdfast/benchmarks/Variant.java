@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import java.time.Duration;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -84,6 +85,13 @@ enum Variant {
   /** Whether another build runs it. */
   boolean isBaseline() {
     return inItsBuild() != this;
+  }
+
+  /** The longest pause between the writes that it makes after a load has ended; zero for none. */
+  Duration lateWritesPause() {
+    return this == PEER || this == PEER_ENTITY
+        ? Duration.ofSeconds(PeerSubject.SCANNING_FLUSH_SECONDS)
+        : Duration.ZERO;
   }
 
   /** Starts the variant in this JVM. */

@@ -30,6 +30,13 @@ public final class WorkerMain {
 
   /** Serves until the standard input ends. */
   public static void main(String[] arguments) throws Exception {
+    // If the start fails, the threads of an actor system must not keep the process alive.
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (thread, failure) -> {
+              thread.getThreadGroup().uncaughtException(thread, failure);
+              Runtime.getRuntime().exit(1);
+            });
     BlockingQueue<String> commands = new LinkedBlockingQueue<>();
     Thread reader = new Thread(() -> read(commands), "commands");
     reader.setDaemon(true);

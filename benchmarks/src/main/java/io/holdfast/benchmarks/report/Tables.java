@@ -143,8 +143,8 @@ public final class Tables {
   }
 
   /** Rounds a value to its reliable digits. */
-  static String number(double value) {
-    return String.format(Locale.ROOT, value < 100 ? "%,.1f" : "%,.0f", value);
+  public static String number(double value) {
+    return String.format(Locale.ROOT, value < 10 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
   }
 
   private static String pad(String text, int width) {

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Measures what a load costs Cassandra, including the work that follows it. Not thread-safe. */
+final class CassandraMeter implements AutoCloseable {
+  private static final long POLL_MILLIS = 250;
+  private static final int MAX_SECONDS = 300;
+  private static final Duration ANSWER = Duration.ofMinutes(1);
+
+  /** The share of one core below which Cassandra counts as idle. */
+  private static final double IDLE_CORES = 0.2;
+
+  /** The requests in a second below which clients count as idle. */
+  private static final int IDLE_REQUESTS = 100;
+
+  private final Contact cassandra;
+  private final CqlSession session;
+
+  CassandraMeter(Contact cassandra) {
+    this.cassandra = cassandra;
+    this.session = BareDriver.connect(cassandra);
+  }
+
+  /**
+   * Measures a load. If it stores events in Cassandra, the figures include the processor time until
+   * Cassandra is idle, the requests of clients, and the messages between replicas. Cassandra must
+   * be idle before the call, and is idle after it.
+   *
+   * <p>These three figures are a little too high. They include the requests that are under way when
+   * the window closes, and those of idle clients.
+   */
+  Figures measure(Subject subject, Load load, Duration window) throws Exception {
+    return measure(subject, load, window, Duration.ZERO);
+  }
+
+  /**
+   * The same for a subject that goes on writing after the load has ended.
+   *
+   * @param pause the longest pause between its late writes
+   */
+  Figures measure(Subject subject, Load load, Duration window, Duration pause) throws Exception {
+    long requestsBefore = requests();
+    long messagesBefore = messages();
+    CpuTimes before = CpuTimes.now(cassandra.processes());
+    Map<String, Double> values = new LinkedHashMap<>(subject.measure(load, window).values());
+    if (load.writes() && !pause.isZero()) {
+      awaitQuiet(pause);
+    }
+    settle();
+    long nanos = CpuTimes.now(cassandra.processes()).minus(before).serverNanos();
+    if (load.writes() && values.containsKey(Figures.SERVER)) {
+      double events = values.getOrDefault(Figures.RATE, 0.0) * window.toNanos() / 1e9;
+      values.put(Figures.SERVER_UNTIL_IDLE, nanos / 1e3 / events);
+      values.put(Figures.REQUESTS, (requests() - requestsBefore) / events);
+      if (cassandra.replicas() > 1) {
+        values.put(Figures.MESSAGES, (messages() - messagesBefore) / events);
+      }
+    }
+    return new Figures(values);
+  }
+
+  /** Waits until clients have sent hardly any request for longer than a pause. */
+  private void awaitQuiet(Duration pause) throws InterruptedException {
+    long quietSeconds = 0;
+    long before = requests();
+    for (int second = 0; second < MAX_SECONDS && quietSeconds <= pause.toSeconds(); second++) {
+      TimeUnit.SECONDS.sleep(1);
+      long now = requests();
+      quietSeconds = now - before < IDLE_REQUESTS ? quietSeconds + 1 : 0;
+      before = now;
+    }
+  }
+
+  /** The requests of the clients that are connected. */
+  private long requests() {
+    return sumOfAllNodes("SELECT request_count FROM system_views.clients");
+  }
+
+  private long messages() {
+    return sumOfAllNodes("SELECT sent_count FROM system_views.internode_outbound");
+  }
+
+  private long sumOfAllNodes(String query) {
+    long sum = 0;
+    for (Node node : session.getMetadata().getNodes().values()) {
+      for (Row row :
+          session.execute(SimpleStatement.newInstance(query).setNode(node).setTimeout(ANSWER))) {
+        sum += row.getLong(0);
+      }
+    }
+    return sum;
+  }
+
+  /**
+   * Lets Cassandra flush and compact what was stored, so that this work does not count against the
+   * next measurement.
+   */
+  void settle() throws IOException, InterruptedException {
+    for (long process : cassandra.processes()) {
+      CassandraFlush.of(process);
+    }
+    for (int poll = 0; poll < MAX_SECONDS * 1_000 / POLL_MILLIS; poll++) {
+      CpuTimes before = CpuTimes.now(cassandra.processes());
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      CpuTimes used = CpuTimes.now(cassandra.processes()).minus(before);
+      if (used.serverNanos() < IDLE_CORES * TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
+        return;
+      }
+    }
+    System.err.println("Cassandra is still busy after five minutes; the next figures include it.");
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}

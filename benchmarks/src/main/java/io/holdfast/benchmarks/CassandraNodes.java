@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import io.holdfast.embedded.EmbeddedCassandra;
+import io.holdfast.embedded.EmbeddedCassandraCluster;
+import io.holdfast.embedded.EmbeddedCassandraClusterBuilder;
+import io.holdfast.test.FreePort;
+import io.holdfast.test.TcpRelay;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The embedded Cassandra nodes of a run, perhaps behind a network with a delay. */
+final class CassandraNodes implements AutoCloseable {
+  /** The beginning of the nodes' own addresses. The number of a node, from 1, completes it. */
+  private static final String OWN = "127.0.0.";
+
+  /** The same for the addresses at which relays take the traffic between the nodes. */
+  private static final String BROADCAST = "127.0.1.";
+
+  private final List<TcpRelay> relays = new ArrayList<>();
+  private final Duration roundTrip;
+  private final EmbeddedCassandraCluster cluster;
+
+  /** The port to which clients connect, at the address of each node. */
+  private final int port;
+
+  /**
+   * Starts the nodes.
+   *
+   * @param roundTrip the time that the network adds to each request and its answer, from clients
+   *     and between the nodes; zero for direct connections
+   * @param settings as in {@code cassandra.yaml}
+   */
+  CassandraNodes(int nodes, Duration roundTrip, Map<String, String> settings) {
+    if (roundTrip.isNegative()) {
+      throw new IllegalArgumentException(
+          "the round trip is %s; it must not be negative".formatted(roundTrip));
+    }
+    this.roundTrip = roundTrip;
+    EmbeddedCassandraClusterBuilder builder =
+        EmbeddedCassandraCluster.builder().nodes(nodes).baseAddress(OWN + 1).heap("2g");
+    settings.forEach(builder::setting);
+    if (!roundTrip.isZero()) {
+      int storagePort = FreePort.on(OWN + 1);
+      builder.broadcastAddress(BROADCAST + 1).storagePort(storagePort);
+      relay(nodes, BROADCAST, storagePort, storagePort);
+    }
+    cluster = builder.start();
+    int cqlPort = direct().port();
+    port = roundTrip.isZero() ? cqlPort : FreePort.on(OWN + 1);
+    if (!roundTrip.isZero()) {
+      relay(nodes, OWN, port, cqlPort);
+    }
+  }
+
+  /** One node with direct connections. */
+  static CassandraNodes single() {
+    return new CassandraNodes(1, Duration.ZERO, Map.of());
+  }
+
+  private void relay(int nodes, String network, int listenPort, int targetPort) {
+    TcpRelay.Pump oneWay = new DelayedPump(roundTrip.dividedBy(2));
+    for (int node = 1; node <= nodes; node++) {
+      relays.add(
+          TcpRelay.start(
+              new InetSocketAddress(network + node, listenPort),
+              new InetSocketAddress(OWN + node, targetPort),
+              client -> new TcpRelay.Connection(oneWay, oneWay)));
+    }
+  }
+
+  /** The address for measured clients. Their JVMs need the {@link #jvmOptions}. */
+  Contact contact() {
+    return contact(port);
+  }
+
+  /** The address without the delay. */
+  Contact direct() {
+    return contact(cluster.node(0).contactPoint().getPort());
+  }
+
+  private Contact contact(int cqlPort) {
+    List<Long> processes = cluster.nodes().stream().map(EmbeddedCassandra::pid).toList();
+    return new Contact(OWN + 1, cqlPort, cluster.datacenter(), processes);
+  }
+
+  /** The options that let a driver reach all nodes with the delay. */
+  List<String> jvmOptions() {
+    return roundTrip.isZero() ? List.of() : RelayTranslator.jvmOptions(port);
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+    relays.forEach(TcpRelay::close);
+  }
+}

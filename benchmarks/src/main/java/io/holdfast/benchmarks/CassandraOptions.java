@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import java.time.Duration;
+import java.util.Map;
+import picocli.CommandLine.Option;
+
+/** The options that describe the embedded Cassandra. */
+final class CassandraOptions {
+  @Option(
+      names = "--replicas",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Cassandra nodes, each of which has all data: 1 to 9 (default: ${DEFAULT-VALUE}).")
+  private int replicas;
+
+  @Option(
+      names = "--cassandra-setting",
+      paramLabel = "NAME=VALUE",
+      description =
+          "One more setting of Cassandra, as in cassandra.yaml, with its value on one line.")
+  private Map<String, String> settings = Map.of();
+
+  int replicas() {
+    return replicas;
+  }
+
+  /**
+   * Starts the nodes.
+   *
+   * @param roundTrip as {@link CassandraNodes} takes it
+   */
+  CassandraNodes start(Duration roundTrip) {
+    return new CassandraNodes(replicas, roundTrip, settings);
+  }
+}
