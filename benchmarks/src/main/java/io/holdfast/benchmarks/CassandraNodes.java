@@ -56,11 +56,6 @@ final class CassandraNodes implements AutoCloseable {
     }
   }
 
-  /** One node with direct connections. */
-  static CassandraNodes single() {
-    return new CassandraNodes(1, Duration.ZERO, Map.of());
-  }
-
   private void relay(int nodes, String network, int listenPort, int targetPort) {
     TcpRelay.Pump oneWay = new DelayedPump(roundTrip.dividedBy(2));
     for (int node = 1; node <= nodes; node++) {

@@ -90,7 +90,7 @@ final class CompareCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     if (baseline != null && (cassandra.replicas() != 1 || roundTripMillis != 0)) {
       throw new IllegalArgumentException(
-          "another build may not know --replicas and --round-trip; leave them out, or --baseline");
+          "--baseline cannot be combined with --replicas or --round-trip, because the other build may not know them");
     }
     List<ComparedCase> compared = compared();
     Plan plan = options.plan();

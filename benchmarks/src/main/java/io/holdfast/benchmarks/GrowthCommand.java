@@ -3,6 +3,7 @@ package io.holdfast.benchmarks;
 
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
+import io.holdfast.embedded.EmbeddedCassandra;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -35,8 +36,8 @@ final class GrowthCommand implements Callable<Integer> {
           "--events is %s; no size may be negative".formatted(sizes));
     }
     Plan plan = options.plan();
-    try (CassandraNodes nodes = CassandraNodes.single();
-        GrowthBenchmark benchmark = new GrowthBenchmark(nodes.contact(), plan)) {
+    try (EmbeddedCassandra cassandra = EmbeddedCassandra.builder().heap("2g").start();
+        GrowthBenchmark benchmark = new GrowthBenchmark(HoldfastNode.contact(cassandra), plan)) {
       Results results = benchmark.run(sizes.stream().sorted().toList());
       options.report("growth", results, Tables.blocks(results), Map.of("events", sizes));
     }
