@@ -150,10 +150,13 @@ class SystemEndTest {
     calls.put("load", () -> accounts.load("account-" + stream()));
     calls.put(
         "decision over two streams",
-        () ->
-            accounts.stream("account-" + stream())
-                .and(accounts.stream("other-" + stream()), Long::sum)
-                .decide(sum -> Map.of("other-" + stream(), List.of(new Account.Deposited(1)))));
+        () -> {
+          // The decision runs later, when stream() may give another name.
+          String other = "other-" + stream();
+          return accounts.stream("account-" + stream())
+              .and(accounts.stream(other), Long::sum)
+              .decide(sum -> Map.of(other, List.of(new Account.Deposited(1))));
+        });
     calls.put("findOffset", () -> store.findOffset(FeedOffset.now()));
     calls.put(
         "append of a subject", () -> store.append(AppendEventInput.of(stream(), SUBJECT, "x")));
