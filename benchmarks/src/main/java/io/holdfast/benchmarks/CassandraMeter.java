@@ -44,19 +44,17 @@ final class CassandraMeter implements AutoCloseable {
   }
 
   /**
-   * The same for a subject that goes on writing after the load has ended.
+   * The same for a subject that may go on writing after the load has ended.
    *
-   * @param pause the longest pause between its late writes
+   * @param pause the longest pause between late writes. Cassandra's other work during the wait is
+   *     in the figures, so subjects that are compared must get the same value
    */
   Figures measure(Subject subject, Load load, Duration window, Duration pause) throws Exception {
     long requestsBefore = requests();
     long messagesBefore = messages();
     CpuTimes before = CpuTimes.now(cassandra.processes());
     Map<String, Double> values = new LinkedHashMap<>(subject.measure(load, window).values());
-    if (load.writes() && !pause.isZero()) {
-      awaitQuiet(pause);
-    }
-    settle();
+    settle(load.writes() ? pause : Duration.ZERO);
     long nanos = CpuTimes.now(cassandra.processes()).minus(before).serverNanos();
     if (load.writes() && values.containsKey(Figures.SERVER)) {
       double events = values.getOrDefault(Figures.RATE, 0.0) * window.toNanos() / 1e9;
@@ -67,6 +65,18 @@ final class CassandraMeter implements AutoCloseable {
       }
     }
     return new Figures(values);
+  }
+
+  /**
+   * Waits for late writes, and then {@linkplain #settle() for Cassandra}.
+   *
+   * @param pause the longest pause between late writes; zero if there are none
+   */
+  void settle(Duration pause) throws IOException, InterruptedException {
+    if (!pause.isZero()) {
+      awaitQuiet(pause);
+    }
+    settle();
   }
 
   /** Waits until clients have sent hardly any request for longer than a pause. */

@@ -4,8 +4,11 @@ package io.holdfast.benchmarks;
 import io.holdfast.benchmarks.report.Results;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,7 +87,7 @@ final class Comparison implements AutoCloseable {
         }
       }
     } while (System.nanoTime() - began < plan.warmUp().multipliedBy(WARM_UPS).toNanos());
-    meter.settle();
+    meter.settle(lateWritesPause(variants));
     for (int round = 0; round < plan.rounds(); round++) {
       System.err.printf("round %d of %d%n", round + 1, plan.rounds());
       for (ComparedCase each : cases) {
@@ -122,10 +125,21 @@ final class Comparison implements AutoCloseable {
     return compared.variants().stream().filter(variants::contains).toList();
   }
 
+  private static Duration lateWritesPause(Collection<Variant> variants) {
+    return variants.stream()
+        .map(Variant::lateWritesPause)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
   /** Begins and ends with an idle Cassandra, so that each variant pays for its own work only. */
   private void measure(ComparedCase compared, Variant variant) throws Exception {
     Figures figures =
-        meter.measure(process(variant), compared.load(), plan.window(), variant.lateWritesPause());
+        meter.measure(
+            process(variant),
+            compared.load(),
+            plan.window(),
+            lateWritesPause(variantsOf(compared)));
     Map<String, Double> values = new LinkedHashMap<>(figures.values());
     Double untilIdle = values.remove(Figures.SERVER_UNTIL_IDLE);
     if (untilIdle != null) {

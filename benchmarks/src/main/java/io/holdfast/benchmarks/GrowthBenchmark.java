@@ -71,8 +71,9 @@ final class GrowthBenchmark implements AutoCloseable {
   }
 
   private void measure(String scenario, Load load) throws Exception {
-    // The load before this one may have made the JIT compiler discard code.
-    grown.measure(load, plan.warmUp().multipliedBy(2));
+    // The load before this one may have made the JIT compiler discard code. Subscribers run code
+    // that was not compiled at all, in the node and in Cassandra.
+    grown.measure(load, plan.warmUp().multipliedBy(load.equals(LOG) ? 2 : WARM_UPS));
     control.measure(LOG, plan.warmUp());
     meter.settle();
     for (int round = 0; round < plan.rounds(); round++) {
