@@ -85,6 +85,7 @@ final class OwnerRequests {
           .use(w -> w.confirm(persistenceId))
           .thenApply(done -> new OwnerAnswer.Confirmed(request.correlation()));
     }
+    boolean expectsNew = request instanceof OwnerRequest.Recover recover && recover.expectsNew();
     CompletionStage<RecoveredStream> state =
         request instanceof OwnerRequest.Change change
             ? Stopwatch.start(measurements, TimedOperation.DELETION)
@@ -92,7 +93,9 @@ final class OwnerRequests {
                     writer.change(
                         w -> w.change(persistenceId, change.deleteTo(), change.properties())))
             : Stopwatch.start(measurements, TimedOperation.RECOVERY)
-                .stopAfter(writer.use(w -> w.recover(persistenceId)));
+                .stopAfter(
+                    writer.use(
+                        w -> expectsNew ? w.recoverNew(persistenceId) : w.recover(persistenceId)));
     return state.thenApply(
         now ->
             new OwnerAnswer.State(

@@ -39,8 +39,12 @@ final class WriterEvents implements WriterListener {
       String persistenceId, StreamOwnership previous, long nanos, @Nullable Throwable failure) {
     measurements.completed(
         TimedOperation.CLAIM, Stopwatch.outcome(TimedOperation.CLAIM, failure), nanos);
-    if (failure == null && !previous.owner().equals(writer)) {
-      log.takenOver(writer, persistenceId, previous);
+    if (failure == null) {
+      // This writer may have added a birth of its own to the other writer's stream.
+      previous.owners().stream()
+          .filter(owner -> !owner.writer().equals(writer))
+          .findFirst()
+          .ifPresent(owner -> log.takenOver(writer, persistenceId, owner));
     }
   }
 

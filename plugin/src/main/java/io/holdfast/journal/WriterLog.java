@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.journal;
 
-import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.fence.Owner;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongSupplier;
@@ -32,14 +32,14 @@ final class WriterLog {
     this.stuck = new RateLimitedLog(LOG, Level.WARN, "checks found a commit log stuck", nanoTime);
   }
 
-  void takenOver(UUID writer, String persistenceId, StreamOwnership previous) {
+  void takenOver(UUID writer, String persistenceId, Owner previous) {
     takenOver
         .next()
         .addKeyValue("persistenceId", persistenceId)
         .addKeyValue("writer", writer)
-        .addKeyValue("previousWriter", previous.owner())
+        .addKeyValue("previousWriter", previous.writer())
         .addKeyValue("previousEpoch", previous.epoch())
-        .log("Took stream '{}' over from writer {}", persistenceId, previous.owner());
+        .log("Took stream '{}' over from writer {}", persistenceId, previous.writer());
   }
 
   void lost(UUID writer, String persistenceId) {

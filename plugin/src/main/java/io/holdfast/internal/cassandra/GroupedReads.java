@@ -11,6 +11,7 @@ import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import io.holdfast.internal.DeferredActions;
 import io.holdfast.internal.Stages;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ final class GroupedReads {
   /** Reads one row. The read begins after this call. */
   CompletionStage<Optional<Row>> read(String persistenceId) {
     Read read = new Read(persistenceId);
-    Set<Node> replicas = requests.replicas(statement(List.of(read)));
+    Set<Node> replicas = requests.replicas(routingKey(persistenceId));
     if (replicas.isEmpty()) {
       send(List.of(read), () -> {});
     } else {
@@ -88,7 +89,11 @@ final class GroupedReads {
         .bind(ids, ids.size())
         .setPageSize(ids.size())
         // The driver cannot derive the node to ask from a list of keys.
-        .setRoutingKey(TypeCodecs.TEXT.encode(ids.get(0), requests.protocol()));
+        .setRoutingKey(routingKey(ids.get(0)));
+  }
+
+  private @Nullable ByteBuffer routingKey(String persistenceId) {
+    return TypeCodecs.TEXT.encode(persistenceId, requests.protocol());
   }
 
   private static void answer(

@@ -73,7 +73,7 @@ final class GroupedWrites {
    */
   CompletionStage<Void> write(List<BoundStatement> rows, Supplier<String> operation) {
     Write write = new Write(rows, operation);
-    Set<Node> replicas = requests.replicas(rows.get(0));
+    Set<Node> replicas = requests.replicas(rows.get(0).getRoutingKey());
     if (replicas.isEmpty()) {
       sendAlone(write);
     } else {
@@ -93,7 +93,7 @@ final class GroupedWrites {
             rows,
             batch ->
                 requests.sendToPartitions(
-                    batch, () -> "write events of %d streams".formatted(writes.size())))
+                    batch, () -> "write to %d streams".formatted(writes.size())))
         .whenComplete(
             (stored, failure) -> {
               answered.run();

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sends statements, and converts failures to the protocol's exceptions. */
 @SuppressWarnings("AnnotateFormatMethod") // the annotation would need a library only for itself
@@ -82,12 +83,8 @@ final class Requests {
     return session.getContext().getProtocolVersion();
   }
 
-  /**
-   * The nodes that have the rows that the statement touches; empty if the driver does not know
-   * them.
-   */
-  Set<Node> replicas(BoundStatement statement) {
-    ByteBuffer key = statement.getRoutingKey();
+  /** The nodes that have the partition with this routing key; empty if they are not known. */
+  Set<Node> replicas(@Nullable ByteBuffer key) {
     Optional<TokenMap> tokens = session.getMetadata().getTokenMap();
     return key == null || tokens.isEmpty() ? Set.of() : tokens.get().getReplicas(keyspace, key);
   }

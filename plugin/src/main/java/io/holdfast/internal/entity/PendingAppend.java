@@ -83,6 +83,17 @@ record PendingAppend(
         events, expectedVersion, idsDrawnAt, replyTo, bytes, nameBytes, result, part);
   }
 
+  /**
+   * Whether the append has events for a new stream, and nothing else decides on it. Other streams
+   * may still prevent a part of a transaction.
+   */
+  boolean createsStream() {
+    return part == null
+        && !events.isEmpty()
+        && (expectedVersion instanceof ExpectedVersion.NoStream
+            || expectedVersion.equals(ExpectedVersion.exactly(0)));
+  }
+
   /** Whether the stream is only asked if it could append the events. */
   boolean isTrial() {
     return part != null && part.transaction() == null;

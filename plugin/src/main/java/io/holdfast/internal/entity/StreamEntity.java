@@ -251,7 +251,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private void recover() {
     begin(State.RECOVERING);
-    journal.recover();
+    journal.recover(pending.peek() instanceof PendingAppend append && append.createsStream());
   }
 
   private void append() {

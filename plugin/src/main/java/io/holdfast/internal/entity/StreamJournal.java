@@ -55,10 +55,14 @@ final class StreamJournal {
     this.streamId = streamId;
   }
 
-  /** Makes this node the stream's owner, without replaying events. The answer is {@link Stands}. */
-  void recover() {
+  /**
+   * Makes this node the stream's owner, without replaying events. The answer is {@link Stands}.
+   *
+   * @param expectsNew whether an append waits that expects the stream to be new
+   */
+  void recover(boolean expectsNew) {
     attempt++;
-    journal.tell(new OwnerRequest.Recover(streamId, attempt, self), self);
+    journal.tell(new OwnerRequest.Recover(streamId, attempt, expectsNew, self), self);
   }
 
   /** Changes the whole stream. The answer is {@link Stands}. */

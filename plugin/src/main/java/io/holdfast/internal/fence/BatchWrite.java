@@ -39,7 +39,7 @@ final class BatchWrite<R> {
 
   private final FenceStorage<R> storage;
   private final UUID writer;
-  private final Claim claim;
+  private final Creation creation;
   private final Fence fence;
   private final CommitLog log;
   private final int maxBatchSize;
@@ -47,13 +47,13 @@ final class BatchWrite<R> {
   BatchWrite(
       FenceStorage<R> storage,
       UUID writer,
-      Claim claim,
+      Creation creation,
       Fence fence,
       CommitLog log,
       WriterSettings settings) {
     this.storage = storage;
     this.writer = writer;
-    this.claim = claim;
+    this.creation = creation;
     this.fence = fence;
     this.log = log;
     this.maxBatchSize = settings.maxBatchSize();
@@ -100,7 +100,7 @@ final class BatchWrite<R> {
     stream.inDoubt = true;
     CompletionStage<Long> epoch =
         stream.epoch == 0
-            ? StorageException.withoutEffect(claim.create(stream))
+            ? StorageException.withoutEffect(creation.create(stream))
             : completedFuture(stream.epoch);
     return epoch.thenCompose(
         mine ->

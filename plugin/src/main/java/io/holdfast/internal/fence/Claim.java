@@ -10,7 +10,6 @@ import io.holdfast.internal.commitlog.CommitLog;
 import io.holdfast.internal.commitlog.LogProof;
 import io.holdfast.internal.commitlog.LogProof.PreviousOwner;
 import io.holdfast.internal.commitlog.StoredBatch;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -256,46 +255,5 @@ final class Claim {
     return storage
         .readOwnership(stream.persistenceId)
         .thenCompose(current -> attempt(stream, current.orElseThrow(), attempt + 1));
-  }
-
-  /**
-   * Creates a stream that has no owner, without a conditional write. This writer adds its birth
-   * and, once the birth is stored, reads whether there are others. If two writers do so at the same
-   * time, the one that reads last finds the other. A writer that finds another birth must recover
-   * the stream, which claims it.
-   *
-   * @return the epoch in which this writer owns the stream
-   */
-  CompletionStage<Long> create(CachedStream stream) {
-    Owner birth = new Owner(writer, epochs.next(0));
-    return storage
-        .announce(stream.persistenceId, birth)
-        .thenCompose(
-            mustBeClaimed -> {
-              stream.claimed = mustBeClaimed;
-              return isAlone(stream, birth);
-            })
-        .thenApply(
-            alone -> {
-              if (!alone) {
-                throw new StorageException(
-                    "stream '%s' was new, and another writer creates it too; recover it first"
-                        .formatted(stream.persistenceId),
-                    StorageException.Effect.NONE);
-              }
-              return birth.epoch();
-            });
-  }
-
-  private CompletionStage<Boolean> isAlone(CachedStream stream, Owner birth) {
-    StreamOwnership alone = StreamOwnership.unclaimed(List.of(birth));
-    return storage
-        .readOwnership(stream.persistenceId)
-        .thenCompose(
-            row ->
-                row.equals(Optional.of(alone)) && stream.claimed
-                    ? storage.takeOwnership(
-                        stream.persistenceId, alone.takenBy(writer, birth.epoch(), 0), alone)
-                    : completedFuture(row.equals(Optional.of(alone))));
   }
 }

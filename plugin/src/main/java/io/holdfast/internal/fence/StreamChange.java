@@ -22,15 +22,19 @@ import org.jspecify.annotations.Nullable;
 final class StreamChange {
   private final FenceStorage<?> storage;
   private final UUID writer;
-  private final Claim claim;
+  private final Creation creation;
   private final Fence fence;
   private final WriterListener listener;
 
   StreamChange(
-      FenceStorage<?> storage, UUID writer, Claim claim, Fence fence, WriterListener listener) {
+      FenceStorage<?> storage,
+      UUID writer,
+      Creation creation,
+      Fence fence,
+      WriterListener listener) {
     this.storage = storage;
     this.writer = writer;
-    this.claim = claim;
+    this.creation = creation;
     this.fence = fence;
     this.listener = listener;
   }
@@ -108,7 +112,7 @@ final class StreamChange {
       CachedStream stream, long highest, long deleteTo, @Nullable String properties) {
     stream.inDoubt = true;
     CompletionStage<Long> owned =
-        stream.epoch == 0 ? claim.create(stream) : completedFuture(stream.epoch);
+        stream.epoch == 0 ? creation.create(stream) : completedFuture(stream.epoch);
     return owned.thenCompose(
         epoch ->
             store(stream, epoch, deleteTo, properties)

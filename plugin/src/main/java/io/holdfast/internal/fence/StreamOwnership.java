@@ -66,7 +66,7 @@ public record StreamOwnership(
    * The owner of a claimed stream. For other streams, all writers that may write until one claims
    * it.
    */
-  List<Owner> owners() {
+  public List<Owner> owners() {
     return isClaimed() ? List.of(new Owner(owner, epoch)) : births;
   }
 

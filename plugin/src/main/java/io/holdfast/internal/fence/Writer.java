@@ -43,6 +43,7 @@ public final class Writer<R> {
   private final StreamCache cache;
   private final CommitLog log;
   private final Claim claim;
+  private final Creation creation;
   private final Fence fence;
   private final BatchWrite<R> batchWrite;
   private final StreamChange streamChange;
@@ -89,9 +90,10 @@ public final class Writer<R> {
     this.cache = new StreamCache(settings.maxRememberedStreams());
     this.log = new CommitLog(storage, id, clocks, settings.maxOpenLogRows(), listener::logged);
     this.claim = new Claim(storage, id, clocks, log, settings, listener);
+    this.creation = new Creation(storage, id, clocks, claim);
     this.fence = new Fence(storage, id, cache, clocks, settings, listener);
-    this.batchWrite = new BatchWrite<>(storage, id, claim, fence, log, settings);
-    this.streamChange = new StreamChange(storage, id, claim, fence, listener);
+    this.batchWrite = new BatchWrite<>(storage, id, creation, fence, log, settings);
+    this.streamChange = new StreamChange(storage, id, creation, fence, listener);
   }
 
   public UUID id() {
@@ -106,6 +108,20 @@ public final class Writer<R> {
   public CompletionStage<RecoveredStream> recover(String persistenceId) {
     Moment asked = fence.now();
     return inOrder(persistenceId, stream -> own(stream, asked).thenApply(CachedStream::recovered));
+  }
+
+  /**
+   * Like {@link #recover}, for a caller that expects the stream to be new and will write to it
+   * next. If the stream is new, it may be {@linkplain Creation created} now, which saves a read.
+   */
+  public CompletionStage<RecoveredStream> recoverNew(String persistenceId) {
+    Moment asked = fence.now();
+    return inOrder(
+        persistenceId,
+        stream ->
+            creation
+                .recoverNew(stream, () -> own(stream, asked))
+                .thenApply(CachedStream::recovered));
   }
 
   /**
@@ -357,6 +373,11 @@ public final class Writer<R> {
   /** For tests. */
   StreamCache cache() {
     return cache;
+  }
+
+  /** For tests. */
+  Creation creation() {
+    return creation;
   }
 
   /** For tests. */

@@ -6,14 +6,14 @@
  *
  * <p>A <em>writer</em> ({@link Writer}) is one journal instance in one actor system. An
  * <em>epoch</em> ({@link Epochs}) is one writer's uninterrupted ownership of one stream, and the
- * write timestamp of all rows that it writes there. A <em>claim</em> ({@link Claim}) takes over a
- * stream, and begins with a <em>revocation</em> ({@link Revocation}, {@link Revoker}) in the
- * previous owner's {@link RevocationInbox}. A <em>write</em> ({@link BatchWrite}) stores its rows
- * and then passes the <em>fence</em> ({@link Fence}): one read of the writer's own inbox, which all
- * waiting operations share ({@link GroupCommit}). Deletions and properties are a {@link
- * StreamChange}. A stream is <em>in doubt</em> ({@link CachedStream}) while a request to it has no
- * certain outcome; only a claim ends the doubt. {@link SettledReads} reads a stream without its
- * owner.
+ * write timestamp of all rows that it writes there. A new stream begins with a <em>birth</em>
+ * ({@link Creation}). A <em>claim</em> ({@link Claim}) takes over a stream, and begins with a
+ * <em>revocation</em> ({@link Revocation}, {@link Revoker}) in the previous owner's {@link
+ * RevocationInbox}. A <em>write</em> ({@link BatchWrite}) stores its rows and then passes the
+ * <em>fence</em> ({@link Fence}): one read of the writer's own inbox, which all waiting operations
+ * share ({@link GroupCommit}). Deletions and properties are a {@link StreamChange}. A stream is
+ * <em>in doubt</em> ({@link CachedStream}) while a request to it has no certain outcome; only a
+ * claim ends the doubt. {@link SettledReads} reads a stream without its owner.
  *
  * <p>The writer also has a {@link CommitLog}, in which it logs every batch before it acknowledges
  * the batch. A claim logs those batches again that may be in no log.

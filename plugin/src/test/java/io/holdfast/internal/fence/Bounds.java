@@ -37,6 +37,8 @@ final class Bounds {
   private boolean claimingWriter;
   private int parts;
   private int checks;
+  private boolean earlyBirths;
+  private boolean stoppedClocks;
 
   private Bounds(int writers, int activations, int writes, String description) {
     this.writers = writers;
@@ -83,6 +85,8 @@ final class Bounds {
     copy.claimingWriter = claimingWriter;
     copy.parts = parts;
     copy.checks = checks;
+    copy.earlyBirths = earlyBirths;
+    copy.stoppedClocks = stoppedClocks;
     change.accept(copy);
     return copy;
   }
@@ -219,6 +223,25 @@ final class Bounds {
   /** Each actor's stream may be checked by transactions that do not append to it. */
   Bounds withChecks(int count) {
     return with(count + " checks", copy -> copy.checks = count);
+  }
+
+  /** Each actor may expect its stream to be new when it recovers, whether or not it is. */
+  Bounds withEarlyBirths() {
+    return with("early births", copy -> copy.earlyBirths = true);
+  }
+
+  /** The clocks show the same time at each activation. */
+  Bounds withStoppedClocks() {
+    return with("stopped clocks", copy -> copy.stoppedClocks = true);
+  }
+
+  /** An earlier build knows no births. */
+  boolean earlyBirthsOf(int writer) {
+    return earlyBirths && !(earlierBuild && writer == 0);
+  }
+
+  boolean stoppedClocks() {
+    return stoppedClocks;
   }
 
   int partsOf(int writer) {

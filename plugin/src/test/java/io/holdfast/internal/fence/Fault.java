@@ -21,6 +21,8 @@ enum Fault {
   LOOK_BEFORE_BIRTH,
   /** A writer that creates a stream writes events before it has looked for other births. */
   EVENTS_BEFORE_LOOK,
+  /** A writer does not tell an early birth from its birth of a stream that it has forgotten. */
+  OWN_BIRTHS_TAKEN_FOR_ONE,
   /** The previous owner is told after the claim's conditional update. */
   REVOCATION_AFTER_TAKING,
   /** Writes are acknowledged without a look at the inbox. */

@@ -51,7 +51,9 @@ class FencingSearchTest {
         Bounds.of(2, 1, 0).withParts(1).withDeletions(1),
         Bounds.of(2, 1, 0).withParts(1).withFeed(1),
         Bounds.of(2, 1, 1).withChecks(1),
-        Bounds.of(2, 1, 1).withSkips(1));
+        Bounds.of(2, 1, 1).withSkips(1),
+        Bounds.of(2, 2, 1).withEarlyBirths().withQuietWriter().forgetful(),
+        Bounds.of(1, 3, 2).withEarlyBirths().withStoppedClocks().forgetful());
   }
 
   @ParameterizedTest
@@ -118,7 +120,14 @@ class FencingSearchTest {
         Bounds.of(2, 1, 1).withParts(1).forgetful(),
         Bounds.of(2, 1, 1).withParts(1).withWeek(),
         Bounds.of(2, 1, 1).withParts(1).withFeed(1),
-        Bounds.of(2, 1, 1).withParts(1).withChecks(1));
+        Bounds.of(2, 1, 1).withParts(1).withChecks(1),
+        Bounds.of(2, 2, 1).withEarlyBirths(),
+        Bounds.of(2, 1, 1).withEarlyBirths().withFeed(1),
+        Bounds.of(3, 1, 1).withEarlyBirths(),
+        Bounds.of(2, 1, 2).withEarlyBirths().withEarlierBuild(),
+        Bounds.of(2, 1, 1).withEarlyBirths().withReader(),
+        Bounds.of(2, 1, 1).withEarlyBirths().withReplicas(),
+        Bounds.of(2, 1, 1).withEarlyBirths().withQuestions(1).withDeletions(1));
   }
 
   @ParameterizedTest
@@ -139,6 +148,8 @@ class FencingSearchTest {
         Arguments.of(Fault.ONE_BIRTH_REVOKED, twice),
         Arguments.of(Fault.CLAIM_LOOKS_ONCE, twice),
         Arguments.of(Fault.LOOK_BEFORE_BIRTH, once),
+        Arguments.of(
+            Fault.OWN_BIRTHS_TAKEN_FOR_ONE, Bounds.of(1, 2, 1).withEarlyBirths().forgetful()),
         Arguments.of(Fault.EVENTS_BEFORE_LOOK, once),
         Arguments.of(Fault.REVOCATION_AFTER_TAKING, once),
         Arguments.of(Fault.NO_FENCE_READ, once),
@@ -230,6 +241,8 @@ class FencingSearchTest {
         once.withWeek(),
         once.forgetful().withPartitionSize(1),
         once.withSuccessions(1),
+        once.withEarlyBirths(),
+        Bounds.of(1, 2, 1).withEarlyBirths().forgetful(),
         Bounds.of(1, 1, 2).withReplicas().withHints().withReplacement().withPartReads(1),
         Bounds.of(1, 1, 2).withFeed(1),
         Bounds.of(1, 1, 2).withFeed(1).withLogDeletions(1),

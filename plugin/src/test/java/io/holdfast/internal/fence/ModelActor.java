@@ -97,7 +97,7 @@ final class ModelActor {
 
   /** Of two births of one writer, the second may have the later epoch or the earlier one. */
   private Duration skew() {
-    int starts = bounds.activationsOf(index) - activations;
+    int starts = bounds.stoppedClocks() ? 0 : bounds.activationsOf(index) - activations;
     return Duration.ofNanos(1_000L * (index == 0 ? starts : -starts));
   }
 
@@ -111,7 +111,10 @@ final class ModelActor {
 
   void addChoices(List<World.Choice> choices) {
     if (state == State.IDLE && activations > 0) {
-      choices.add(choice("recovers", this::recover));
+      choices.add(choice("recovers", () -> recover(false)));
+      if (bounds.earlyBirthsOf(index)) {
+        choices.add(choice("recovers a stream that it expects to be new", () -> recover(true)));
+      }
     }
     if (state == State.ACTIVE) {
       for (int size = 1; size <= (bounds.pages() ? 3 : 2); size++) {
@@ -181,7 +184,7 @@ final class ModelActor {
     writer = newWriter();
   }
 
-  private void recover() {
+  private void recover(boolean expectsNew) {
     activations--;
     state = State.RECOVERING;
     toRecover = world.acknowledged();
@@ -189,7 +192,7 @@ final class ModelActor {
     Writer<String> recovering = writer();
     view.recovering = !asking && bounds.weeks() == 0 && bounds.logDeletions() == 0;
     begin(
-        () -> recovering.recover(World.STREAM),
+        () -> expectsNew ? recovering.recoverNew(World.STREAM) : recovering.recover(World.STREAM),
         (recovered, failure) -> {
           if (failure == null) {
             activate(recovering, recovered);
@@ -520,6 +523,9 @@ final class ModelActor {
         .append(epoch);
     text.append(state == State.RECOVERING ? toRecover : 0);
     text.append(answers).append(identities).append(writer.isExpired());
+    if (bounds.earlyBirthsOf(index) && (activations > 0 || state == State.RECOVERING)) {
+      text.append(writer.creation());
+    }
     Writer<String> former = predecessor;
     if (former != null) {
       text.append(successions).append(former.openRevocations());

@@ -1097,8 +1097,15 @@ final class ModelStorage {
             last.startsWith(OWNER) && row.filter(found -> !found.isClaimed()).isPresent();
         case LOOK_BEFORE_BIRTH -> last.startsWith("announce");
         case EVENTS_BEFORE_LOOK -> unannounced != null;
+        case OWN_BIRTHS_TAKEN_FOR_ONE -> last.startsWith("announce") && hasOnlyOwnBirths();
         default -> false;
       };
+    }
+
+    private boolean hasOnlyOwnBirths() {
+      return ownership == null
+          && births.size() > 1
+          && births.stream().map(Owner::writer).distinct().count() == 1;
     }
 
     @Override
@@ -1113,6 +1120,8 @@ final class ModelStorage {
         unannounced = birth;
         row = Optional.of(StreamOwnership.unclaimed(List.of(birth)));
         return completedFuture(false);
+      } else if (fault == Fault.OWN_BIRTHS_TAKEN_FOR_ONE) {
+        row = Optional.of(StreamOwnership.unclaimed(List.of(birth)));
       } else if (fault == Fault.LOOK_BEFORE_BIRTH) {
         TreeSet<Owner> all = new TreeSet<>(births);
         all.add(birth);
