@@ -59,6 +59,7 @@ final class Appends {
     StreamChooser chooser = choosers.computeIfAbsent(load, StreamChooser::of);
     String prefix =
         "%s-%d-%d-%d-".formatted(load.choice(), load.streams(), load.inFlight(), load.events());
+    boolean expectsNew = load.choice() == Load.Choice.EXPECTED_NEW;
     return Figures.of(
         ClosedLoop.measure(
             load.inFlight(),
@@ -66,8 +67,9 @@ final class Appends {
             place -> {
               String stream = prefix + chooser.next(place);
               CompletionStage<?> appended =
-                  streams.append(stream, ANY_VERSION, StreamEvent.written(load.events()));
-              return load.choice() == Load.Choice.NEW
+                  streams.append(
+                      stream, expectsNew ? 0 : ANY_VERSION, StreamEvent.written(load.events()));
+              return expectsNew || load.choice() == Load.Choice.NEW
                   ? appended.thenRun(() -> streams.stop(stream))
                   : appended;
             }),

@@ -54,7 +54,10 @@ final class CassandraMeter implements AutoCloseable {
     long messagesBefore = messages();
     CpuTimes before = CpuTimes.now(cassandra.processes());
     Map<String, Double> values = new LinkedHashMap<>(subject.measure(load, window).values());
-    settle(load.writes() ? pause : Duration.ZERO);
+    // The first late writes come up to two pauses after the load has begun.
+    Duration first = pause.multipliedBy(2).minus(window);
+    Duration longest = first.compareTo(pause) > 0 ? first : pause;
+    settle(load.writes() ? longest : Duration.ZERO);
     long nanos = CpuTimes.now(cassandra.processes()).minus(before).serverNanos();
     if (load.writes() && values.containsKey(Figures.SERVER)) {
       double events = values.getOrDefault(Figures.RATE, 0.0) * window.toNanos() / 1e9;

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         "Holdfast beside pekko-persistence-cassandra, Pekko's journal in memory and the bare driver, in turn on one Cassandra.",
     mixinStandardHelpOptions = true)
 final class CompareCommand implements Callable<Integer> {
-  @Mixin private final RunOptions options = new RunOptions();
+  @Mixin private final RunOptions options = RunOptions.withLongWindows();
   @Mixin private final CassandraOptions cassandra = new CassandraOptions();
 
   @Option(
@@ -111,6 +111,8 @@ final class CompareCommand implements Callable<Integer> {
           Map.of(
               "cases",
               cases,
+              "log",
+              log == null ? "generated" : String.valueOf(log.getFileName()),
               "replicas",
               cassandra.replicas(),
               "roundTripMillis",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import static io.holdfast.benchmarks.Load.Choice.EXPECTED_NEW;
 import static io.holdfast.benchmarks.Load.Choice.NEW;
 import static io.holdfast.benchmarks.Load.Choice.SAME;
 import static io.holdfast.benchmarks.Load.Choice.ZIPF;
@@ -84,6 +85,16 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
           of("api-zipf", "1,000 streams by Zipf's law", new Append(ZIPF, 1_000, 200, 1), API),
           of("api-cold", "new streams, 1 event each", new Append(NEW, 1, 100, 1), API_AND_ENTITIES),
           of("api-cold-1", "1 new stream at a time", new Append(NEW, 1, 1, 1), API_AND_ENTITIES),
+          of(
+              "api-new",
+              "new streams, expected at version 0",
+              new Append(EXPECTED_NEW, 1, 100, 1),
+              DECIDERS),
+          of(
+              "api-new-1",
+              "1 new stream at a time, expected at version 0",
+              new Append(EXPECTED_NEW, 1, 1, 1),
+              DECIDERS),
           of("conditions", "1 stream, 200 in flight", new Append(SAME, 1, 200, 1), GUARANTEES),
           of("two-streams-1", "1 client, 2 streams", new AppendToTwo(SAME, 2, 1), GUARANTEES),
           of(

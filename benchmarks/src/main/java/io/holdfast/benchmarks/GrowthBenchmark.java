@@ -78,10 +78,19 @@ final class GrowthBenchmark implements AutoCloseable {
     meter.settle();
     for (int round = 0; round < plan.rounds(); round++) {
       System.err.printf("%s: round %d of %d%n", scenario, round + 1, plan.rounds());
+      boolean isControlFirst = round % 2 == 1;
+      if (isControlFirst) {
+        record(scenario, "control", meter.measure(control, LOG, plan.window()));
+      }
       record(scenario, "grown", meter.measure(grown, load, plan.window()));
-      record(scenario, "control", meter.measure(control, LOG, plan.window()));
+      if (!isControlFirst) {
+        record(scenario, "control", meter.measure(control, LOG, plan.window()));
+      }
     }
-    record(scenario, "grown", grown.measure(new Load.UseHeap(), plan.window()));
+    // Subscribers measure the heap while they run.
+    if (!load.equals(SUBSCRIBED)) {
+      record(scenario, "grown", grown.measure(new Load.UseHeap(), plan.window()));
+    }
     record(scenario, "control", control.measure(new Load.UseHeap(), plan.window()));
   }
 

@@ -108,7 +108,9 @@ sealed interface Load {
     /** A random stream by Zipf's law. The first stream is chosen most often. */
     ZIPF,
     /** A new stream, which gets no other append. */
-    NEW
+    NEW,
+    /** Like {@link #NEW}, and the append expects version 0. For subjects that check versions. */
+    EXPECTED_NEW
   }
 
   /**

@@ -24,7 +24,6 @@ final class RunOptions {
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      defaultValue = "4",
       description = "How long to measure each load in a round (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
@@ -45,6 +44,20 @@ final class RunOptions {
       paramLabel = "FILE",
       description = "Where the results go (default: target/<name>.json of the module).")
   private @Nullable Path json;
+
+  /** Options with short measurements by default. */
+  RunOptions() {
+    this(4);
+  }
+
+  private RunOptions(int defaultSeconds) {
+    seconds = defaultSeconds;
+  }
+
+  /** Options whose measurements by default last long enough to include flushes and compactions. */
+  static RunOptions withLongWindows() {
+    return new RunOptions(20);
+  }
 
   /** The default folder for results. */
   static Path folder() {

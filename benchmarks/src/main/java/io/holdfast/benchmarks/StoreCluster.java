@@ -23,8 +23,10 @@ final class StoreCluster implements AutoCloseable {
   static StoreCluster start(Contact cassandra, String keyspace, int nodes, EventSerializer events)
       throws InterruptedException {
     StoreCluster cluster = new StoreCluster();
+    // Streams stay in memory between the rounds, as the entities do with which they are compared.
+    String settings = WriterSystem.CLUSTER + "\nholdfast.event-store.passivate-after = 0\n";
     for (int i = 0; i < nodes; i++) {
-      cluster.nodes.add(HoldfastNode.start(cassandra, keyspace, WriterSystem.CLUSTER));
+      cluster.nodes.add(HoldfastNode.start(cassandra, keyspace, settings));
       cluster.nodes.get(i).join(cluster.nodes.get(0));
     }
     cluster.nodes.forEach(

@@ -28,7 +28,7 @@ interface StreamChooser {
     return switch (choice) {
       case SAME -> place -> place % streams;
       case ZIPF -> zipf(streams);
-      case NEW -> {
+      case NEW, EXPECTED_NEW -> {
         AtomicInteger created = new AtomicInteger();
         yield place -> created.getAndIncrement();
       }

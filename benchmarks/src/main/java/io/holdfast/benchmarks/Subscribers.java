@@ -25,8 +25,8 @@ record Subscribers(EventStore store, ActorSystem<?> system, int count) {
   private static final long START_MILLIS = 1_000;
 
   /**
-   * Runs the subscribers during a measurement, and adds the rate of deliveries to its figures.
-   * Fails if a subscriber has failed.
+   * Runs the subscribers during a measurement, and adds the rate of deliveries and the heap to its
+   * figures. Fails if a subscriber has failed.
    */
   Figures during(Callable<Figures> measurement, Duration window) throws Exception {
     LongAdder delivered = new LongAdder();
@@ -47,6 +47,7 @@ record Subscribers(EventStore store, ActorSystem<?> system, int count) {
       TimeUnit.MILLISECONDS.sleep(START_MILLIS);
       values = new LinkedHashMap<>(measurement.call().values());
       values.put(Figures.DELIVERED, delivered.sum() * 1e9 / window.toNanos());
+      values.put(Figures.HEAP, UsedHeap.bytes() / 1e6);
     } finally {
       end.shutdown();
     }
