@@ -7,6 +7,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
@@ -25,8 +29,13 @@ import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.RecordedEvent;
 import io.holdfast.test.Patience;
+import io.holdfast.test.TcpRelay;
 import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.testkit.InMemoryEventStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -45,7 +54,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
@@ -70,9 +81,14 @@ import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.projection.jdbc.JdbcSession;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
+import org.apache.pekko.stream.connectors.cassandra.DefaultSessionProvider;
+import org.apache.pekko.stream.connectors.cassandra.javadsl.CassandraSessionRegistry;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.FutureConverters;
 
 /** Pekko Projection on the feed, its slices spread over two nodes of which one leaves. */
 class ProjectionTest {
@@ -200,6 +216,32 @@ class ProjectionTest {
               Orders.events(system, slices),
               handler)
           .withSaveOffset(10, Duration.ofMillis(100));
+    }
+  }
+
+  static class RetryingSessionProvider extends DefaultSessionProvider {
+    private final org.apache.pekko.actor.ActorSystem system;
+
+    RetryingSessionProvider(org.apache.pekko.actor.ActorSystem system, Config config) {
+      super(system, config);
+      this.system = system;
+    }
+
+    @Override
+    public Future<CqlSession> connect(ExecutionContext executor) {
+      return FutureConverters.asScala(
+          Patterns.retry(
+              () -> attempt(executor), Integer.MAX_VALUE, Duration.ofSeconds(1), system));
+    }
+
+    private CompletionStage<CqlSession> attempt(ExecutionContext executor) {
+      return FutureConverters.asJava(super.connect(executor))
+          .whenComplete(
+              (session, failure) -> {
+                if (failure != null) {
+                  system.log().warning("No session for offsets yet: {}", failure);
+                }
+              });
     }
   }
 
@@ -466,6 +508,75 @@ class ProjectionTest {
               });
       assertThat(offsets).allMatch(manifest -> manifest.contains("774600202"));
     }
+  }
+
+  /** Ends one connection when the driver asks for the nodes, which it does after connecting. */
+  private static final class FirstQueryFails implements TcpRelay.Pump {
+    private final AtomicBoolean hasFailed = new AtomicBoolean();
+
+    @Override
+    public void run(InputStream from, OutputStream to) throws IOException {
+      byte[] bytes = new byte[8_192];
+      for (int count = from.read(bytes); count >= 0; count = from.read(bytes)) {
+        String text = new String(bytes, 0, count, StandardCharsets.ISO_8859_1);
+        if (text.contains("SELECT * FROM system.local") && !hasFailed.getAndSet(true)) {
+          return;
+        }
+        to.write(bytes, 0, count);
+      }
+    }
+  }
+
+  private static CompletionStage<CqlSession> sessionOfOffsets(ActorSystem<?> system) {
+    return CassandraSessionRegistry.get(system)
+        .sessionFor("pekko.projection.cassandra.session-config")
+        .underlying();
+  }
+
+  private static void whenTheFirstQueryFails(Class<?> provider, Consumer<ActorSystem<?>> test) {
+    FirstQueryFails requests = new FirstQueryFails();
+    try (TcpRelay relay =
+        TcpRelay.start(
+            CASSANDRA.contactPoint(),
+            () -> new TcpRelay.Connection(requests, InputStream::transferTo))) {
+      Config config =
+          ConfigFactory.parseString(
+                  """
+                  pekko.projection.cassandra.session-config.session-provider = "%s"
+                  datastax-java-driver {
+                    basic.contact-points = ["127.0.0.1:%d"]
+                    advanced { reconnect-on-init = true, metadata.schema.enabled = false }
+                  }
+                  """
+                      .formatted(provider.getName(), relay.port()))
+              .withFallback(CASSANDRA.config())
+              .withFallback(ConfigFactory.load());
+      ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "offsets", config);
+      try {
+        test.accept(system);
+      } finally {
+        Stages.end(system);
+      }
+      assertThat(requests.hasFailed).isTrue();
+    }
+  }
+
+  /** If this fails, Pekko has learned to try again, and the guide can do without its provider. */
+  @Test
+  void pekkoKeepsASessionThatHasFailed() {
+    whenTheFirstQueryFails(
+        DefaultSessionProvider.class,
+        system -> {
+          DriverException first = failure(sessionOfOffsets(system), DriverException.class);
+          assertThat(failure(sessionOfOffsets(system), DriverException.class)).isSameAs(first);
+        });
+  }
+
+  @Test
+  void theProviderOfTheGuideOpensTheSessionAfterAFailure() {
+    whenTheFirstQueryFails(
+        RetryingSessionProvider.class,
+        system -> assertThat(get(sessionOfOffsets(system)).isClosed()).isFalse());
   }
 
   @Test
