@@ -83,6 +83,34 @@ class HintedLogsTest {
     }
   }
 
+  /** Each hint would otherwise begin a chain of reads that never ends. */
+  @Test
+  void hintsAreNotFollowedBeyondAMissingRow() throws Exception {
+    try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+        JournalSystem reading =
+            JournalSystem.start(
+                CASSANDRA,
+                CASSANDRA.newKeyspaceName(),
+                gate.settings()
+                    + "holdfast.feed.poll-interval = 1 hour\n"
+                    + "holdfast.advanced.feed.hinted-poll-interval = 1 hour\n")) {
+      CassandraStorage storage = new CassandraStorage(reading.system());
+      Logs logs = logs(reading);
+      logs.listen(() -> {});
+      UUID writer = UUID.fromString("00000000-0000-1000-8000-000000000001");
+      get(logs.find(writer));
+      get(storage.insertLogRow(writer, row(1)));
+      get(storage.insertLogRow(writer, row(3)));
+      assertThat(get(logs.read(writer, 1, false))).hasSize(1);
+      assertThat(logs.storedTo(writer)).isEqualTo(3);
+
+      gate.holdAnswers(request -> request.cql().contains(".commit_log WHERE"));
+      logs.hinted(writer, 4);
+      get(logs.readWriters());
+      assertThat(gate.heldAnswers()).isZero();
+    }
+  }
+
   private static LogRow row(long position) {
     return new LogRow(
         position, List.of(), position, Map.of(), Map.of(), List.of(), 1, Instant.now());

@@ -143,6 +143,27 @@ class ManyWritersTest {
   }
 
   @Test
+  void aRowThatIsGoneFromTheMiddleOfALivingLogIsAnError() {
+    IntStream.rangeClosed(1, 5).forEach(i -> journal.store("living", i, "x"));
+    CassandraStorage storage = new CassandraStorage(journal.system());
+    UUID writer = get(storage.readWriters(1)).get(0).id();
+    WriterLogs.awaitSettled(storage, writer);
+    CASSANDRA
+        .session()
+        .execute(
+            "DELETE FROM %s.commit_log WHERE writer_id = %s AND bucket = 0 AND position = 2"
+                .formatted(keyspace, writer));
+    Reader reader = Reader.of(journal);
+
+    List<Object> read =
+        reader.allAndFailure(reader.journal().allEvents(FeedFilter.all(), FeedOffset.beginning()));
+
+    assertThat(read.get(read.size() - 1))
+        .asString()
+        .contains("row 2 of the log of writer " + writer, "FeedOffset.streamsFirst");
+  }
+
+  @Test
   void aRowThatIsGoneIsAnError() {
     store(Instant.EPOCH);
     UUID writer = get(new CassandraStorage(journal.system()).readWriters(7)).get(0).id();

@@ -214,26 +214,23 @@ final class CommitLogTable {
             });
   }
 
-  private LogPage page(AsyncResultSet page, long from, int maxRows) {
-    List<LogRow> rows = rows(page, from);
-    boolean isFull = rows.size() == maxRows || page.hasMorePages();
-    boolean endsBucket = (from + rows.size()) % BUCKET_SIZE == 0;
-    return new LogPage(rows, rows.isEmpty() || !(isFull || endsBucket));
-  }
-
   /** The rows of the first page, up to the first gap or the first incomplete row. */
-  private List<LogRow> rows(AsyncResultSet page, long from) {
+  private LogPage page(AsyncResultSet page, long from, int maxRows) {
     List<LogRow> rows = new ArrayList<>();
     int largest = 0;
+    long storedTo = 0;
     for (Row row : page.currentPage()) {
       largest = Math.max(largest, sizeOf(row, ENTRIES) + sizeOf(row, ADOPTED));
-      if (row.getLong(POSITION) != from + rows.size() || !isWhole(row)) {
-        break;
+      if (row.getLong(POSITION) == from + rows.size() && isWhole(row)) {
+        rows.add(row(row));
+      } else if (isWhole(row)) {
+        storedTo = Math.max(storedTo, row.getLong(SETTLED_TO));
       }
-      rows.add(row(row));
     }
     largestRow.saw(largest);
-    return rows;
+    boolean isFull = rows.size() == maxRows || page.hasMorePages();
+    boolean endsBucket = (from + rows.size()) % BUCKET_SIZE == 0;
+    return new LogPage(rows, rows.isEmpty() || !(isFull || endsBucket), storedTo);
   }
 
   private static int sizeOf(Row row, int column) {

@@ -439,7 +439,9 @@ final class LogReader extends GraphStage<SourceShape<WantedRow>> {
       }
       Optional<List<LogRow>> latest = logs.latest(id, next);
       boolean isThere =
-          next < Math.max(range.endOf(id).orElse(0L), writers.get(numberOf(id)).end().orElse(0L));
+          next < range.endOf(id).orElse(0L)
+              || next < writers.get(numberOf(id)).end().orElse(0L)
+              || next < logs.storedTo(id);
       if (latest.isPresent() && !(latest.get().isEmpty() && isThere)) {
         merged.read(id, latest.get());
         return;

@@ -67,6 +67,9 @@ final class Logs {
   /** For each writer that sends hints, the end of its log according to the last one. */
   private final Map<UUID, Long> hintedEnds = new ConcurrentHashMap<>();
 
+  /** For each log in which a read has met a gap, its {@link LogPage#storedTo}. */
+  private final Map<UUID, Long> storedTo = new ConcurrentHashMap<>();
+
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private boolean receivesHints;
   private boolean polling;
@@ -137,6 +140,7 @@ final class Logs {
       latestRows.remove(writer);
     }
     hintedEnds.remove(writer);
+    storedTo.remove(writer);
   }
 
   private synchronized void replaced() {
@@ -198,9 +202,9 @@ final class Logs {
       LatestRows latest = latestRows.get(writer);
       boolean isOther =
           latest != null && latest.reading != null && (isThere || latest.readFrom != from);
-      if (latest == null || latest.end() != from || isOther) {
-        return storage
-            .readLogPage(writer, from)
+      boolean mayBeDeleted = from < storedTo(writer);
+      if (latest == null || latest.end() != from || isOther || mayBeDeleted) {
+        return readPage(writer, from)
             .thenCompose(
                 page ->
                     page.rows().isEmpty()
@@ -232,10 +236,31 @@ final class Logs {
     return readOn(writer, from, joined);
   }
 
+  /**
+   * A position below which all rows of a log were stored, although a read has missed one of them; 0
+   * if that has not happened.
+   */
+  long storedTo(UUID writer) {
+    return storedTo.getOrDefault(writer, 0L);
+  }
+
+  /** Tells the readers if a row is missing, since they would wait for it for ever. */
+  private CompletionStage<LogPage> readPage(UUID writer, long from) {
+    return storage
+        .readLogPage(writer, from)
+        .thenApply(
+            page -> {
+              if (page.storedTo() > Math.max(from + page.rows().size(), storedTo(writer))) {
+                storedTo.merge(writer, page.storedTo(), Math::max);
+                notifyListeners();
+              }
+              return page;
+            });
+  }
+
   private CompletionStage<List<LogRow>> readOn(
       UUID writer, long from, CompletableFuture<List<LogRow>> result) {
-    storage
-        .readLogPage(writer, from)
+    readPage(writer, from)
         .whenComplete(
             (page, failure) -> {
               boolean isNews = false;
@@ -309,7 +334,7 @@ final class Logs {
 
   /**
    * Reads the rows of a log up to the end that the last hint named. Does nothing while no reader
-   * waits for them.
+   * waits for them, or if the next row is missing: readers then look for it themselves.
    */
   private void followHints(UUID writer) {
     long hinted = hintedEnds.getOrDefault(writer, LogRow.FIRST_POSITION);
@@ -317,7 +342,7 @@ final class Logs {
     CompletionStage<List<LogRow>> earlier;
     synchronized (this) {
       LatestRows latest = latestRows.get(writer);
-      if (latest == null || latest.end() >= hinted) {
+      if (latest == null || latest.end() >= hinted || latest.end() < storedTo(writer)) {
         return;
       }
       end = latest.end();

@@ -16,7 +16,7 @@ class LatestRowsTest {
 
   private static LogPage page(long from, long to, boolean isLast) {
     return new LogPage(
-        LongStream.rangeClosed(from, to).mapToObj(LatestRowsTest::row).toList(), isLast);
+        LongStream.rangeClosed(from, to).mapToObj(LatestRowsTest::row).toList(), isLast, 0);
   }
 
   private static LogRow row(long position) {
