@@ -12,8 +12,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Keeps what runs have shown, and puts it into the documentation. */
 @Command(
@@ -22,11 +25,13 @@ import picocli.CommandLine.Parameters;
         "Keeps the results of runs in chaos-testing/runs, and writes all that are there into docs/reliability.md and docs/images.",
     mixinStandardHelpOptions = true)
 final class PageCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
   @Parameters(
       paramLabel = "VERDICT",
       arity = "0..*",
       description =
-          "The verdict.json of a run to keep, or a folder for those of all runs in it. Replaces an earlier run with the same seed.")
+          "The verdict.json of a run to keep, its folder, or the folder of a series. Replaces an earlier run with the same seed.")
   private List<Path> verdicts = List.of();
 
   @Option(
@@ -47,11 +52,22 @@ final class PageCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     for (Path given : verdicts) {
       for (Path verdict : Files.isDirectory(given) ? verdictsIn(given) : List.of(given)) {
-        RunResult.read(verdict).keep(runs);
+        keep(verdict);
       }
     }
     write(runs, page);
     return 0;
+  }
+
+  private void keep(Path verdict) throws IOException {
+    RunResult result = RunResult.read(verdict);
+    if (result.isInconclusive()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "%s is not kept, because its run was not checked completely; repeat the run. %s"
+              .formatted(verdict, String.join(" ", result.notices())));
+    }
+    result.keep(runs);
   }
 
   /** Writes the page from all results in a folder. */
@@ -64,8 +80,19 @@ final class PageCommand implements Callable<Integer> {
     new ReliabilityPage(results, bugs).write(page);
   }
 
-  private static List<Path> verdictsIn(Path folder) throws IOException {
-    return filesIn(folder).stream().map(Runs::verdict).filter(Files::exists).toList();
+  private List<Path> verdictsIn(Path folder) throws IOException {
+    List<Path> found =
+        Stream.concat(Stream.of(folder), filesIn(folder).stream())
+            .map(Runs::verdict)
+            .filter(Files::exists)
+            .toList();
+    if (found.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "%s has no verdict.json, and neither have the folders in it; give the folder of a run or of a series"
+              .formatted(folder));
+    }
+    return found;
   }
 
   private static List<Path> filesIn(Path folder) throws IOException {

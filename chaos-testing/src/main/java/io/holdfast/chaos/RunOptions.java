@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.holdfast.chaos.run.FaultSort;
 import io.holdfast.chaos.run.PlantedBug;
 import io.holdfast.chaos.run.RunSettings;
@@ -48,16 +50,14 @@ final class RunOptions {
   @Option(
       names = "--clients",
       paramLabel = "N",
-      defaultValue = "600",
-      description = "Clients of streams (default: ${DEFAULT-VALUE}).")
-  private int clients;
+      description = "Clients of streams (default: 600; with flapping_links, 20).")
+  private @Nullable Integer clients;
 
   @Option(
       names = "--actors",
       paramLabel = "N",
-      defaultValue = "16",
-      description = "Clients with a persistent actor each (default: ${DEFAULT-VALUE}).")
-  private int actors;
+      description = "Clients with a persistent actor each (default: 16; with flapping_links, 64).")
+  private @Nullable Integer actors;
 
   @Option(
       names = "--faults",
@@ -69,6 +69,22 @@ final class RunOptions {
 
   @Option(names = "--no-faults", description = "Breaks nothing, to see what runs without.")
   private boolean noFaults;
+
+  @Option(
+      names = "--pause",
+      paramLabel = "SECONDS",
+      defaultValue = "18",
+      description =
+          "The mean time between two faults of applications, of replicas, or of links, 1 to 3600 (default: ${DEFAULT-VALUE}).")
+  private int pauseSeconds;
+
+  @Option(
+      names = "--lag",
+      paramLabel = "SECONDS",
+      defaultValue = "0",
+      description =
+          "How long each consumer stands still after ten seconds of work, 0 to 120; consumers that catch up leave more of the machine to the clients (default: ${DEFAULT-VALUE}).")
+  private int lagSeconds;
 
   @Option(
       names = "--heap",
@@ -95,24 +111,34 @@ final class RunOptions {
         || replicas > 5
         || applications < 1
         || applications > 9
-        || clients < 0
-        || actors < 0) {
+        || (clients != null && clients < 0)
+        || (actors != null && actors < 0)) {
       throw new ParameterException(
           commandLine,
           "--minutes must be above 0, --calm not below 0, --replicas 1 to 5, --applications 1 to 9, --clients and --actors not below 0");
     }
+    if (pauseSeconds < 1 || pauseSeconds > 3_600 || lagSeconds < 0 || lagSeconds > 120) {
+      throw new ParameterException(
+          commandLine,
+          "--pause must be 1 to 3600, and --lag 0 to 120, not %d and %d"
+              .formatted(pauseSeconds, lagSeconds));
+    }
   }
 
   RunSettings settings(long seed, PlantedBug planted, Path folder) {
+    Set<FaultSort> sorts = noFaults ? Set.of() : requireNonNullElse(faults, planted.faults());
+    boolean flaps = sorts.contains(FaultSort.FLAPPING_LINKS);
     return new RunSettings(
         seed,
         Duration.ofMillis((long) (minutes * 60_000)),
         Duration.ofSeconds(calmSeconds),
         replicas,
         applications,
-        clients,
-        actors,
-        noFaults ? Set.of() : faults == null ? planted.faults() : faults,
+        requireNonNullElse(clients, flaps ? 20 : 600),
+        requireNonNullElse(actors, flaps ? 64 : 16),
+        sorts,
+        Duration.ofSeconds(pauseSeconds),
+        Duration.ofSeconds(lagSeconds),
         planted,
         heap,
         String.join("\n", overrides),

@@ -28,7 +28,7 @@ record RunSummary(
   }
 
   static RunSummary of(RunResult run) {
-    if (!run.notices().isEmpty() && run.violations().isEmpty()) {
+    if (run.isInconclusive()) {
       return failed(run.seed(), "not checked completely: " + String.join(" ", run.notices()));
     }
     List<Found> found = run.found();

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -21,8 +23,13 @@ class ChaosRunTest {
 
   @Test
   void nothingIsFoundUnderFaults() throws IOException {
+    StringWriter printed = new StringWriter();
+    PrintWriter console = ChaosMain.commandLine().getOut();
+    PrintWriter both = new PrintWriter(new BothWriters(console, printed), true);
     int exit =
         ChaosMain.commandLine()
+            .setOut(both)
+            .setErr(both)
             .execute(
                 "run",
                 "--minutes=0.25",
@@ -36,7 +43,7 @@ class ChaosRunTest {
                 "--set=datastax-java-driver.profiles.holdfast.basic.request.timeout=8s",
                 "--output=" + folder);
 
-    assertThat(exit).as("violations, or no history; see %s", folder).isZero();
+    assertThat(exit).as("the exit code of this run:%n%s", printed).isZero();
     JsonNode verdict =
         JsonMapper.builder().build().readTree(folder.resolve("verdict.json").toFile());
     assertThat(verdict.at("/operations/append/ok").asLong()).isPositive();

@@ -133,7 +133,7 @@ class CheckCommandTest {
         """);
     Path runs = Files.createDirectories(folder.resolve("runs"));
 
-    for (String[] verdicts : new String[][] {{json.toString()}, {}}) {
+    for (String[] verdicts : new String[][] {{folder.toString()}, {json.toString()}, {}}) {
       int exit =
           ChaosMain.commandLine()
               .execute(
@@ -146,13 +146,37 @@ class CheckCommandTest {
       assertThat(page)
           .content()
           .containsPattern("\\| 42 \\|.*\\| 3 \\| 0 \\| 0 \\| 1 \\| 1 \\| 1 \\| 100 % \\| 0 \\|")
-          .containsPattern("`freeze` of one application \\| 1 \\| \\d+ \\| \\d+ \\|")
+          .containsPattern("`freeze` of an application \\| 1 \\| \\d+ \\| \\d+ \\|")
           .contains("| `fencing_off` | | | | | | no result yet |");
     }
     assertThat(runs).isDirectoryContaining("glob:**/seed-42.json");
     assertThat(folder.resolve("images").resolve("reliability-run.svg"))
         .content()
         .contains("<title>freeze app-2 for 3 s</title>");
+  }
+
+  @Test
+  void thePageRefusesAFolderWithoutVerdicts() {
+    CommandLine command = ChaosMain.commandLine().setErr(new PrintWriter(err));
+
+    assertThat(command.execute("page", folder.toString())).isEqualTo(2);
+    assertThat(err.toString()).contains(folder + " has no verdict.json");
+  }
+
+  @Test
+  void aRunFailsIfAStreamWasNotReadInTheEnd() throws Exception {
+    try (HistoryWriter history = HistoryWriter.create(file(), 42, Map.of())) {
+      long append =
+          history.invoke("client-1", new Operation.Append(STREAM, List.of("a"), Expected.any()));
+      history.complete(append, Outcome.ok(new Result.Appended(1, 1, false)));
+    }
+
+    assertThat(Runs.check(file(), folder.resolve("verdict.json"), new PrintWriter(out))).isOne();
+    assertThat(out.toString()).contains("Note:", "could not be checked completely");
+    CommandLine command = ChaosMain.commandLine().setErr(new PrintWriter(err));
+    assertThat(command.execute("page", "--runs=" + folder.resolve("runs"), folder.toString()))
+        .isEqualTo(2);
+    assertThat(err.toString()).contains("verdict.json is not kept");
   }
 
   /** A result that was added, and a page that was not written again. */

@@ -67,6 +67,12 @@ class SeriesTest {
   }
 
   @Test
+  void refusesAPauseOrALagOutsideItsRange() {
+    assertThat(run("run", "--pause=0")).isEqualTo(2);
+    assertThat(run("run", "--lag=121")).isEqualTo(2);
+  }
+
+  @Test
   void refusesSeedsThatAreNoRange() {
     assertThat(run("run", "--seeds", "10-1", "--output", folder.toString())).isEqualTo(2);
   }

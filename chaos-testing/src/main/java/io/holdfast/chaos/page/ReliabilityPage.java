@@ -6,8 +6,10 @@ import io.holdfast.chaos.page.RunResult.Found;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -87,10 +89,20 @@ public final class ReliabilityPage {
     runs.forEach(run -> part.append(row(run)));
     part.append(
         "\n*Available* is the share of seconds in which an append was acknowledged. The runs were made with:\n\n");
-    runs.stream()
-        .map(ReliabilityPage::environment)
-        .distinct()
-        .forEach(environment -> part.append("- %s\n".formatted(environment)));
+    Map<String, List<String>> seeds = new LinkedHashMap<>();
+    for (RunResult run : runs) {
+      seeds
+          .computeIfAbsent(environment(run), same -> new ArrayList<>())
+          .add(Long.toString(run.seed()));
+    }
+    seeds.forEach(
+        (environment, some) ->
+            part.append(
+                "- %s %s: %s\n"
+                    .formatted(
+                        some.size() == 1 ? "seed" : "seeds",
+                        String.join(", ", some),
+                        environment)));
     appendFaults(part);
     part.append(
         "\nThe last run:\n\n![Acknowledged appends a second, and what was broken](images/reliability-run.svg)\n");
@@ -129,24 +141,44 @@ public final class ReliabilityPage {
   }
 
   private static String environment(RunResult run) {
-    return "%s Cassandra nodes with heaps of %s, Cassandra %s, Java %s, and %s processors for all processes"
+    String machine = run.settings().get("machine");
+    return "`--faults %s`%s%s; %s Cassandra nodes with heaps of %s, Cassandra %s, Java %s, and %s processors for all processes%s"
         .formatted(
+            run.setting("faults").toLowerCase(Locale.ROOT),
+            option(run, "pause"),
+            option(run, "lag"),
             run.setting("replicas"),
             run.setting("heap"),
             run.setting("cassandra"),
             run.setting("java"),
-            run.setting("processors"));
+            run.setting("processors"),
+            machine == null ? "" : " (%s)".formatted(machine));
+  }
+
+  /** An option with a duration; results of earlier builds do not have it. */
+  private static String option(RunResult run, String name) {
+    String duration = run.settings().get(name);
+    return duration == null
+        ? ""
+        : " `--%s %d`".formatted(name, Duration.parse(duration).toSeconds());
+  }
+
+  private static String victims(FaultTime fault) {
+    if (fault.where().equals("cassandra-*")) {
+      return "all replicas at once";
+    }
+    return fault.where().startsWith("cassandra") ? "a replica" : "an application";
   }
 
   private void appendFaults(StringBuilder part) {
-    Map<String, List<FaultTime>> kinds = new TreeMap<>();
+    Map<String, List<Long>> millis = new TreeMap<>();
+    Map<String, List<Long>> standstills = new TreeMap<>();
     for (RunResult run : runs) {
       for (FaultTime fault : run.faultTimes()) {
-        String of = fault.where().startsWith("cassandra") ? "replica" : "application";
-        kinds
-            .computeIfAbsent(
-                "`%s` of one %s".formatted(fault.kind(), of), kind -> new ArrayList<>())
-            .add(fault);
+        String kind = "`%s` of %s".formatted(fault.kind(), victims(fault));
+        Stream.ofNullable(fault.acknowledgedAfterMillis())
+            .forEach(millis.computeIfAbsent(kind, same -> new ArrayList<>())::add);
+        standstills.computeIfAbsent(kind, same -> new ArrayList<>()).add(run.standstill(fault));
       }
     }
     part.append(
@@ -154,26 +186,30 @@ public final class ReliabilityPage {
 
         ### Faults
 
-        How long after the beginning of a fault the next append was acknowledged, by whichever application, while other faults lasted.
+        *Next append* is the time from the beginning of a fault to the next acknowledged append, by whichever application. That append may have been under way already. *Standstill* is the longest row of whole seconds without any acknowledged append that began during the fault. Other faults may have lasted at the same time.
 
-        | fault | how often | median ms | longest ms |
-        |---|---:|---:|---:|
+        | fault | how often | next append, median ms | longest ms | standstill, median s | longest s |
+        |---|---:|---:|---:|---:|---:|
         """);
-    kinds.forEach(
-        (kind, faults) -> {
-          List<Long> millis =
-              faults.stream()
-                  .flatMap(fault -> Stream.ofNullable(fault.acknowledgedAfterMillis()))
-                  .sorted()
-                  .toList();
-          part.append(
-              "| %s | %d | %s | %s |\n"
-                  .formatted(
-                      kind,
-                      faults.size(),
-                      millis.isEmpty() ? "" : number(millis.get(millis.size() / 2)),
-                      millis.isEmpty() ? "" : number(millis.get(millis.size() - 1))));
-        });
+    standstills.forEach(
+        (kind, seconds) ->
+            part.append(
+                "| %s | %d | %s | %s |\n"
+                    .formatted(
+                        kind,
+                        seconds.size(),
+                        medianAndMost(millis.getOrDefault(kind, List.of())),
+                        medianAndMost(seconds))));
+  }
+
+  /** Two cells of a row. */
+  private static String medianAndMost(List<Long> values) {
+    List<Long> sorted = values.stream().sorted().toList();
+    return sorted.isEmpty()
+        ? " | "
+        : "%s | %s"
+            .formatted(
+                number(sorted.get(sorted.size() / 2)), number(sorted.get(sorted.size() - 1)));
   }
 
   /** A row for each run, and one for each bug without any. */

@@ -130,6 +130,29 @@ public record RunResult(
     return List.copyOf(kinds.values());
   }
 
+  /**
+   * The most consecutive seconds without an acknowledged append that begin during a fault, or in
+   * the second after it. Seconds before the first append of the run do not count.
+   */
+  long standstill(FaultTime fault) {
+    long longest = 0;
+    int last = -1;
+    for (int second = 0; second < acknowledgedPerSecond.size(); second++) {
+      if (acknowledgedPerSecond.get(second) > 0) {
+        if (last >= 0 && last + 2 > fault.fromSeconds() && last <= fault.toSeconds()) {
+          longest = Math.max(longest, second - last - 1);
+        }
+        last = second;
+      }
+    }
+    return longest;
+  }
+
+  /** Whether nothing was found, but a part of the history could not be checked. */
+  public boolean isInconclusive() {
+    return violations.isEmpty() && !notices.isEmpty();
+  }
+
   long countViolations() {
     return violations.stream().mapToLong(Found::times).sum();
   }

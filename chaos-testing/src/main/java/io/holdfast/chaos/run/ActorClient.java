@@ -21,6 +21,8 @@ final class ActorClient extends Client {
   private static final int LONGEST = 200;
 
   private final List<String> used;
+  private final boolean claimsEachBatch;
+  private boolean hasPersisted;
   private int actors;
   private long events;
   private @Nullable AppProcess application;
@@ -31,10 +33,13 @@ final class ActorClient extends Client {
    * Begins with the first actor.
    *
    * @param used where the ids of its actors are noted; thread-safe
+   * @param claimsEachBatch whether the actor persists only batches, and recovers after each one
    */
-  ActorClient(String name, Workload workload, List<String> used, Random random) {
+  ActorClient(
+      String name, Workload workload, List<String> used, boolean claimsEachBatch, Random random) {
     super(name, workload, random);
     this.used = used;
+    this.claimsEachBatch = claimsEachBatch;
     used.add(actor());
   }
 
@@ -45,7 +50,8 @@ final class ActorClient extends Client {
   @Override
   void step() throws InterruptedException {
     AppProcess where = application;
-    if (where == null || random().nextInt(15) == 0) {
+    if (where == null || (claimsEachBatch ? hasPersisted : random().nextInt(15) == 0)) {
+      hasPersisted = false;
       recover();
       return;
     }
@@ -55,6 +61,7 @@ final class ActorClient extends Client {
       perform(left.application(), new Operation.Persist(actor(), newIds(), left.version()));
       return;
     }
+    hasPersisted = true;
     Outcome outcome = perform(where, new Operation.Persist(actor(), newIds(), version));
     if (outcome instanceof Outcome.Ok ok && ok.result() instanceof Result.Appended appended) {
       version = appended.last();
@@ -65,7 +72,8 @@ final class ActorClient extends Client {
 
   private List<String> newIds() {
     List<String> ids = new ArrayList<>();
-    for (int i = random().nextInt(LARGEST_PERSIST); i >= 0; i--) {
+    int size = Math.max(claimsEachBatch ? 2 : 1, 1 + random().nextInt(LARGEST_PERSIST));
+    for (int i = 0; i < size; i++) {
       events++;
       ids.add(name() + "-" + events);
     }

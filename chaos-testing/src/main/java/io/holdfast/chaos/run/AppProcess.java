@@ -10,10 +10,12 @@ import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
 import io.holdfast.test.ChildJvm;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -21,8 +23,8 @@ import java.util.stream.Stream;
 final class AppProcess {
   /** Hears of a consumer's deliveries, one at a time. */
   interface ConsumerListener {
-    /** The next delivery comes when this has returned. */
-    void delivered(Reply.Delivery delivery);
+    /** Returns how long the consumer has to wait before it goes on. */
+    Duration delivered(Reply.Delivery delivery);
 
     /** Nothing more comes from this process. */
     void ended(String reason);
@@ -159,6 +161,15 @@ final class AppProcess {
     process.send(Lines.write(request));
   }
 
+  private void sendAfter(Duration delay, Request request) {
+    if (delay.isZero()) {
+      send(request);
+    } else {
+      CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS)
+          .execute(() -> send(request));
+    }
+  }
+
   private void handle(String line) {
     try {
       handle(Lines.read(line, Reply.class));
@@ -181,8 +192,7 @@ final class AppProcess {
     } else if (reply instanceof Reply.Delivery delivery) {
       ConsumerListener listener = consumers.get(delivery.consumer());
       if (listener != null) {
-        listener.delivered(delivery);
-        send(new Request.Delivered(delivery.number()));
+        sendAfter(listener.delivered(delivery), new Request.Delivered(delivery.number()));
       }
     } else if (reply instanceof Reply.FollowFailed failed) {
       ConsumerListener listener = consumers.remove(failed.consumer());

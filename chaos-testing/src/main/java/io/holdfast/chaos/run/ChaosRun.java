@@ -89,7 +89,7 @@ public final class ChaosRun {
       throws InterruptedException {
     replicas.createTablesOfProjections();
     Path logs = settings.folder();
-    Consumers consumers = new Consumers(history);
+    Consumers consumers = new Consumers(history, settings.lag());
     try (Applications applications =
             new Applications(
                 config(replicas),
@@ -111,6 +111,7 @@ public final class ChaosRun {
         awaitChanges();
       }
       endClients();
+      consumers.endLag();
       if (isDecided) {
         return;
       }
@@ -137,12 +138,13 @@ public final class ChaosRun {
   }
 
   /** For the header of the history: the settings, and what they were tried on. */
-  private Map<String, String> described(Replicas replicas) {
+  private Map<String, String> described(Replicas replicas) throws IOException {
     Map<String, String> all = new LinkedHashMap<>(settings.described());
     all.put("commit", System.getProperty("holdfast.chaos.commit", ""));
     all.put("cassandra", replicas.version());
     all.put("java", System.getProperty("java.version"));
     all.put("processors", Integer.toString(Runtime.getRuntime().availableProcessors()));
+    all.put("machine", Machine.describe());
     return all;
   }
 
@@ -172,7 +174,13 @@ public final class ChaosRun {
       clients.add(streamClient(i, workload, new Random(seeds.nextLong())));
     }
     for (int i = 1; i <= settings.actorClients(); i++) {
-      clients.add(new ActorClient("actors-" + i, workload, actors, new Random(seeds.nextLong())));
+      clients.add(
+          new ActorClient(
+              "actors-" + i,
+              workload,
+              actors,
+              settings.claimsEachBatch(),
+              new Random(seeds.nextLong())));
     }
     for (Client client : clients) {
       Thread thread = new Thread(client, client.name());
@@ -183,7 +191,8 @@ public final class ChaosRun {
 
   private Client streamClient(int number, Workload workload, Random random) {
     String name = "client-" + number;
-    if (number % ONE_WAITS == 3) {
+    // Each wait for a subscription that stands still would read all events that it lacks.
+    if (number % ONE_WAITS == 3 && settings.lag().isZero()) {
       return new WaitingClient(name, workload, streams, random);
     }
     return switch (number % ONE_OF_EACH) {
@@ -201,15 +210,7 @@ public final class ChaosRun {
     long end = begin + settings.length().toNanos();
     long judgedAt = begin;
     boolean isDecided = false;
-    Nemesis nemesis =
-        Nemesis.start(
-            applications,
-            replicas,
-            links,
-            history,
-            settings.faults(),
-            settings.length(),
-            settings.seed());
+    Nemesis nemesis = Nemesis.start(applications, replicas, links, history, settings);
     try {
       for (long now = begin; now < end && !isDecided; now = System.nanoTime()) {
         Thread.sleep(Math.min(PROGRESS.toMillis(), (end - now) / 1_000_000 + 1));

@@ -3,6 +3,7 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.app.Reply;
 import io.holdfast.chaos.history.HistoryWriter;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -15,7 +16,9 @@ final class ConsumerLog implements AppProcess.ConsumerListener {
   private final String kind;
   private final String prefix;
   private final HistoryWriter history;
+  private final long began = System.nanoTime();
   private final Map<String, Long> versions = new HashMap<>();
+  private Lag lag;
   private long delivered;
   private long received;
   private boolean ended;
@@ -25,10 +28,11 @@ final class ConsumerLog implements AppProcess.ConsumerListener {
    *
    * @param prefix of the streams that it is given
    */
-  ConsumerLog(String name, String kind, String prefix, HistoryWriter history) {
+  ConsumerLog(String name, String kind, String prefix, Lag lag, HistoryWriter history) {
     this.name = name;
     this.kind = kind;
     this.prefix = prefix;
+    this.lag = lag;
     this.history = history;
     startAgain();
   }
@@ -43,9 +47,9 @@ final class ConsumerLog implements AppProcess.ConsumerListener {
   }
 
   @Override
-  public synchronized void delivered(Reply.Delivery delivery) {
+  public synchronized Duration delivered(Reply.Delivery delivery) {
     if (ended) {
-      return;
+      return Duration.ZERO;
     }
     for (Reply.Item item : delivery.items()) {
       delivered = history.deliver(name, item.stream(), item.event().version(), item.event().id());
@@ -55,6 +59,12 @@ final class ConsumerLog implements AppProcess.ConsumerListener {
         received++;
       }
     }
+    return lag.waitAt(Duration.ofNanos(System.nanoTime() - began));
+  }
+
+  /** It does not stand still again. */
+  synchronized void endLag() {
+    lag = new Lag(Duration.ZERO, 0);
   }
 
   /** One that keeps its place itself goes on elsewhere by itself. */

@@ -23,12 +23,20 @@ final class Consumers implements AutoCloseable {
   private final ConsumerLog subscription;
   private final ConsumerLog projection;
 
-  Consumers(HistoryWriter history) {
+  /**
+   * Begins their parts of the history.
+   *
+   * @param lag how long each stands still at a time; they work at different times
+   */
+  Consumers(HistoryWriter history, Duration lag) {
     this.history = history;
-    this.reader = new ConsumerLog("feed-1", "feed", STREAMS, history);
+    this.reader = new ConsumerLog("feed-1", "feed", STREAMS, new Lag(lag, 0), history);
     this.subscription =
-        new ConsumerLog(DurableConsumers.SUBSCRIPTION, "subscription", STREAMS, history);
-    this.projection = new ConsumerLog(DurableConsumers.PROJECTION, "projection", "", history);
+        new ConsumerLog(
+            DurableConsumers.SUBSCRIPTION, "subscription", STREAMS, new Lag(lag, 1.0 / 3), history);
+    this.projection =
+        new ConsumerLog(
+            DurableConsumers.PROJECTION, "projection", "", new Lag(lag, 2.0 / 3), history);
   }
 
   /** Those whose instances every application runs by itself, by their names. */
@@ -38,6 +46,11 @@ final class Consumers implements AutoCloseable {
 
   void startReader(Applications applications, Random random) {
     new FeedReader(reader, applications, random).start();
+  }
+
+  /** None stands still again. */
+  void endLag() {
+    List.of(reader, subscription, projection).forEach(ConsumerLog::endLag);
   }
 
   /**

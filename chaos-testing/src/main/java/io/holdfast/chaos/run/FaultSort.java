@@ -20,9 +20,19 @@ public enum FaultSort {
   /** Applications that are frozen until others have taken over, and are cut off when they go on. */
   STALE_OWNERS,
   /** Cuts between one Cassandra node and the others, while applications still reach all of them. */
-  LONE_REPLICAS;
+  LONE_REPLICAS,
+  /**
+   * Such cuts, but short ones. A write that has reached only that node fails when the cut ends, so
+   * the next claim of its stream reads from changing pairs of nodes.
+   */
+  FLAPPING_LINKS;
 
   /** The sorts of a run that names none. */
   static final Set<FaultSort> USUAL =
       Collections.unmodifiableSet(EnumSet.of(APPLICATIONS, REPLICAS, LINKS));
+
+  /** Whether it is there to leave writes on a single replica. */
+  boolean strandsWrites() {
+    return this == MAJORITIES || this == FLAPPING_LINKS;
+  }
 }

@@ -45,9 +45,10 @@ final class FeedReader implements AppProcess.ConsumerListener {
   }
 
   @Override
-  public void delivered(Reply.Delivery delivery) {
-    log.delivered(delivery);
+  public Duration delivered(Reply.Delivery delivery) {
+    Duration wait = log.delivered(delivery);
     offset = delivery.offset();
+    return wait;
   }
 
   @Override

@@ -14,6 +14,9 @@ import java.util.stream.IntStream;
 final class LinkFaults implements Nemesis.Faults {
   private static final int LONGEST_DELAY_MILLIS = 400;
 
+  /** A little longer than a write waits in the runs of planted bugs. */
+  private static final int SHORTEST_FLAP_MILLIS = 2_400;
+
   private final Applications applications;
   private final int replicaCount;
   private final Links links;
@@ -74,9 +77,27 @@ final class LinkFaults implements Nemesis.Faults {
   /** See {@link FaultSort#LONE_REPLICAS}. */
   void isolateReplica(Random random) throws InterruptedException {
     int victim = random.nextInt(replicaCount);
-    List<String> others =
-        IntStream.range(0, replicaCount).filter(i -> i != victim).mapToObj(Replicas::name).toList();
-    cut(Replicas.name(victim), others, "the other replicas", random);
+    cut(Replicas.name(victim), replicasExcept(victim), "the other replicas", random);
+  }
+
+  /** See {@link FaultSort#FLAPPING_LINKS}. */
+  void flap(Random random) throws InterruptedException {
+    int victim = random.nextInt(replicaCount);
+    String name = Replicas.name(victim);
+    List<Valve> valves =
+        replicasExcept(victim).stream().map(other -> links.valve(name, other)).toList();
+    long fault = nemesis.breaking("isolate", name, "is not heard by the other replicas");
+    valves.forEach(Valve::hold);
+    nemesis.pause(SHORTEST_FLAP_MILLIS + random.nextInt(SHORTEST_FLAP_MILLIS / 2));
+    valves.forEach(Valve::release);
+    nemesis.mended(fault);
+  }
+
+  private List<String> replicasExcept(int victim) {
+    return IntStream.range(0, replicaCount)
+        .filter(i -> i != victim)
+        .mapToObj(Replicas::name)
+        .toList();
   }
 
   /** Both ways, or only from the victim, or only to it. */

@@ -2,14 +2,12 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.history.HistoryWriter;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +29,7 @@ final class Nemesis {
 
   private final HistoryWriter history;
   private final int longestMillis;
+  private final int meanPauseMillis;
   private final CountDownLatch over = new CountDownLatch(1);
   private final List<Thread> threads = new ArrayList<>();
   private final Map<Long, String> broken = new ConcurrentSkipListMap<>();
@@ -42,26 +41,21 @@ final class Nemesis {
     void breakOne(Random random) throws InterruptedException;
   }
 
-  private Nemesis(HistoryWriter history, Duration length) {
+  private Nemesis(HistoryWriter history, RunSettings settings) {
     this.history = history;
-    this.longestMillis = (int) Math.min(LONGEST_MILLIS, length.toMillis() / 4);
+    this.longestMillis = (int) Math.min(LONGEST_MILLIS, settings.length().toMillis() / 4);
+    this.meanPauseMillis = (int) (settings.pause().toMillis() * longestMillis / LONGEST_MILLIS);
   }
 
-  /**
-   * Begins.
-   *
-   * @param length of the run: in a short one faults are shorter
-   */
+  /** Begins. In a short run, faults and pauses are shorter. */
   static Nemesis start(
       Applications applications,
       Replicas replicas,
       Links links,
       HistoryWriter history,
-      Set<FaultSort> sorts,
-      Duration length,
-      long seed) {
-    Nemesis nemesis = new Nemesis(history, length);
-    Random seeds = new Random(seed);
+      RunSettings settings) {
+    Nemesis nemesis = new Nemesis(history, settings);
+    Random seeds = new Random(settings.seed());
     Map<FaultSort, Faults> all = new EnumMap<>(FaultSort.class);
     ApplicationFaults ofApplications = new ApplicationFaults(applications, links, nemesis);
     ReplicaFaults ofReplicas = new ReplicaFaults(replicas, nemesis);
@@ -73,10 +67,11 @@ final class Nemesis {
     all.put(FaultSort.OUTAGES, ofReplicas::killAll);
     all.put(FaultSort.STALE_OWNERS, ofApplications::makeStaleOwner);
     all.put(FaultSort.LONE_REPLICAS, ofLinks::isolateReplica);
+    all.put(FaultSort.FLAPPING_LINKS, ofLinks::flap);
     all.forEach(
         (sort, faults) -> {
           long own = seeds.nextLong();
-          if (sorts.contains(sort)) {
+          if (settings.faults().contains(sort)) {
             nemesis.run(sort, own, faults);
           }
         });
@@ -85,13 +80,13 @@ final class Nemesis {
 
   private void run(FaultSort sort, long seed, Faults faults) {
     Random random = new Random(seed);
-    int pause = FaultSort.USUAL.contains(sort) ? longestMillis : longestMillis / HASTE;
+    int mean = FaultSort.USUAL.contains(sort) ? meanPauseMillis : meanPauseMillis / HASTE;
     Thread thread =
         new Thread(
             () -> {
               try {
                 while (!over.await(
-                    pause / 2 + random.nextInt(2 * pause + 1), TimeUnit.MILLISECONDS)) {
+                    mean / 3 + random.nextInt(4 * mean / 3 + 1), TimeUnit.MILLISECONDS)) {
                   faults.breakOne(random);
                 }
               } catch (InterruptedException e) {

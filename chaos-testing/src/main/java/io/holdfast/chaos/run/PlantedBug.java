@@ -61,7 +61,7 @@ public enum PlantedBug {
           "io.holdfast.internal.cassandra.EventRows", "missing", PlantedCode.NothingMissing.class)),
   /** Nothing but the last row that is there tells a claim where a batch ends. */
   EPOCH_READ_REPAIRS_ONE_ROW(
-      EnumSet.of(FaultSort.MAJORITIES),
+      EnumSet.of(FaultSort.FLAPPING_LINKS),
       new ChangedMethod(
           "io.holdfast.internal.cassandra.BatchReads",
           "batchOf",
@@ -135,9 +135,11 @@ public enum PlantedBug {
     return this == LATE_COMMIT_LOG ? CommitLogSync.PERIODIC : CommitLogSync.BATCH;
   }
 
-  /** Settings by which a write that was sent to a frozen replica does not arrive later. */
+  /**
+   * Settings by which a write that was sent to a frozen or cut-off replica does not arrive later.
+   */
   Map<String, String> cassandraSettings() {
-    return faults.contains(FaultSort.MAJORITIES)
+    return faults.stream().anyMatch(FaultSort::strandsWrites)
         ? Map.of("hinted_handoff_enabled", "false", "write_request_timeout", "2s")
         : Map.of();
   }

@@ -10,12 +10,18 @@ import java.lang.ProcessBuilder.Redirect;
  * few threads of a JVM that starts compete with hundreds, and the start takes minutes.
  */
 final class Priority {
+  private static final String RENICE =
+      "renice -n 10 -p $(grep -LE 'Compiler|^VM Thread' /proc/%d/task/*/comm | cut -d/ -f5)";
+
   private Priority() {}
 
-  /** Lowers that of a process, as soon as it is of use. Has no effect if it has ended. */
+  /**
+   * Lowers that of a process, as soon as it is of use. Has no effect if it has ended. The threads
+   * that compile and that collect garbage keep theirs, since all others depend on them.
+   */
   static void lower(long pid) {
     try {
-      new ProcessBuilder("/bin/sh", "-c", "renice -n 10 -p $(ls /proc/%d/task)".formatted(pid))
+      new ProcessBuilder("/bin/sh", "-c", RENICE.formatted(pid))
           .redirectOutput(Redirect.DISCARD)
           .redirectError(Redirect.DISCARD)
           .start();

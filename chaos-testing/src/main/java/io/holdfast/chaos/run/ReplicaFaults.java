@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Kills, freezes, chokes, restarts and replaces replicas, seldom two of three at a time. */
+/**
+ * Kills, freezes, chokes, overloads, restarts and replaces replicas, seldom two of three at a time.
+ */
 final class ReplicaFaults implements Nemesis.Faults {
   /** Of a hundred kills and freezes so many hit two, and nothing works meanwhile. */
   private static final int OF_TWO = 15;
@@ -28,7 +30,7 @@ final class ReplicaFaults implements Nemesis.Faults {
     if (nemesis.spares("cassandra-", random)) {
       return;
     }
-    int dice = random.nextInt(13);
+    int dice = random.nextInt(15);
     int first = random.nextInt(replicas.count());
     List<Integer> victims = new ArrayList<>(List.of(first));
     if (random.nextInt(100) < OF_TWO && replicas.count() > 1) {
@@ -44,6 +46,8 @@ final class ReplicaFaults implements Nemesis.Faults {
       restart(first);
     } else if (dice < 12 && replicas.count() == 3) {
       replace(1 + first % 2);
+    } else if (dice >= 13) {
+      overload(first, random);
     } else {
       for (int i = 0; i < replicas.count() && !nemesis.isOver(); i++) {
         restart(i);
@@ -96,6 +100,14 @@ final class ReplicaFaults implements Nemesis.Faults {
       replicas.node(victim).resume();
       nemesis.pause(CHOKED_MILLIS / 9);
     }
+    nemesis.mended(fault);
+  }
+
+  private void overload(int victim, Random random) throws InterruptedException {
+    long fault = nemesis.breaking("overload", Replicas.name(victim), "");
+    replicas.overload(victim, true);
+    nemesis.hold(random);
+    replicas.overload(victim, false);
     nemesis.mended(fault);
   }
 

@@ -35,10 +35,12 @@ final class Replicas implements AutoCloseable {
 
   private final EmbeddedCassandraCluster cluster;
   private final PeerLinks peers;
+  private final RateLimit rateLimit;
 
-  private Replicas(EmbeddedCassandraCluster cluster, PeerLinks peers) {
+  private Replicas(EmbeddedCassandraCluster cluster, PeerLinks peers, RateLimit rateLimit) {
     this.cluster = cluster;
     this.peers = peers;
+    this.rateLimit = rateLimit;
   }
 
   /**
@@ -67,9 +69,11 @@ final class Replicas implements AutoCloseable {
               .jvmOption("-Dholdfast.child.timer-slack-micros=400");
       settings.jvmOptions().forEach(builder::jvmOption);
       planted.cassandraSettings().forEach(builder::setting);
+      RateLimit rateLimit = new RateLimit();
+      rateLimit.configure(builder);
       EmbeddedCassandraCluster cluster = builder.start();
       cluster.nodes().forEach(node -> Priority.lower(node.pid()));
-      return new Replicas(cluster, peers);
+      return new Replicas(cluster, peers, rateLimit);
     } catch (RuntimeException e) {
       peers.close();
       throw e;
@@ -126,9 +130,19 @@ final class Replicas implements AutoCloseable {
     Priority.lower(node(index).pid());
   }
 
+  /** Lets a node refuse most requests of its clients as overloaded, or ends that. */
+  void overload(int index, boolean on) {
+    rateLimit.set(node(index), on);
+  }
+
   /** Kills all nodes, as far as possible at the same time. */
   void killAll() {
-    cluster.nodes().parallelStream().forEach(EmbeddedCassandra::kill);
+    // A node's kill waits for its end. Meanwhile, the others would save their last writes.
+    cluster.nodes().stream()
+        .flatMap(node -> ProcessHandle.of(node.pid()).stream())
+        .toList()
+        .forEach(ProcessHandle::destroyForcibly);
+    cluster.nodes().forEach(EmbeddedCassandra::kill);
   }
 
   int count() {

@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
  * @param length how long clients ask and things are broken
  * @param calm how long to wait after the faults for answers that are missing
  * @param faults what is broken
+ * @param pause the mean time between two faults of one of the usual sorts
+ * @param lag how long each consumer stands still after ten seconds of work
  * @param heap of each Cassandra node
  * @param overrides settings of the applications, as HOCON
  * @param folder of the history and the logs
@@ -32,6 +34,8 @@ public record RunSettings(
     int streamClients,
     int actorClients,
     Set<FaultSort> faults,
+    Duration pause,
+    Duration lag,
     PlantedBug planted,
     String heap,
     String overrides,
@@ -64,6 +68,9 @@ public record RunSettings(
               .filter(name -> !name.isEmpty())
               .map(FaultSort::valueOf)
               .collect(Collectors.toSet()),
+          // Histories of earlier builds have neither.
+          Duration.parse(settings.getOrDefault("pause", "PT18S")),
+          Duration.parse(settings.getOrDefault("lag", "PT0S")),
           PlantedBug.valueOf(value(settings, "planted")),
           value(settings, "heap"),
           value(settings, "overrides"),
@@ -96,6 +103,14 @@ public record RunSettings(
         "-XX:ReservedCodeCacheSize=240m");
   }
 
+  /**
+   * Whether actors persist only batches, and recover after each one. Most batches are then the
+   * first of their epoch, of which the next claim reads and repairs the first row alone.
+   */
+  boolean claimsEachBatch() {
+    return faults.contains(FaultSort.FLAPPING_LINKS);
+  }
+
   /** For the header of the history. */
   Map<String, String> described() {
     Map<String, String> settings = new LinkedHashMap<>();
@@ -107,6 +122,8 @@ public record RunSettings(
     settings.put("actorClients", Integer.toString(actorClients));
     settings.put(
         "faults", faults.stream().map(FaultSort::name).sorted().collect(Collectors.joining(",")));
+    settings.put("pause", pause.toString());
+    settings.put("lag", lag.toString());
     settings.put("planted", planted.name());
     settings.put("heap", heap);
     settings.put("overrides", overrides);

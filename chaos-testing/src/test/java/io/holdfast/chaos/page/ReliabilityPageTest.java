@@ -34,7 +34,17 @@ class ReliabilityPageTest {
     return new RunResult(
         seed,
         "2026-12-0%dT10:00:00Z".formatted(seed),
-        Map.of("planted", bug, "commit", "abc123" + seed, "replicas", "3"),
+        Map.of(
+            "planted",
+            bug,
+            "commit",
+            "abc123" + seed,
+            "replicas",
+            "3",
+            "lag",
+            "PT1M30S",
+            "faults",
+            "LINKS"),
         600.4,
         Map.of("append", Map.of("ok", 1_200L, "unknown", 3L), "read", Map.of("ok", 800L)),
         Map.of("feed", 40L, "projection", 2L),
@@ -67,10 +77,22 @@ class ReliabilityPageTest {
             | 1 | abc1231 | 2026-12-01 | 10 | 2,000 | 0 | 0 | 3 | 42 | 1 | 50 % | 0 |
             | 2 | abc1232 | 2026-12-02 | 10 | 2,000 | 0 | 0 | 3 | 42 | 2 | 50 % | 0 |
             """,
-            "| `freeze` of one application | 3 | 40 | 40 |");
+            "- seeds 1, 2: `--faults links` `--lag 90`; 3 Cassandra nodes",
+            "| `freeze` of an application | 3 | 40 | 40 |");
     assertThat(folder.resolve("images").resolve("reliability-run.svg"))
         .content()
         .contains("seed 2:");
+  }
+
+  @Test
+  void tellsAnOutageFromTheKillOfAReplica() throws IOException {
+    FaultTime outage = new FaultTime("kill", "cassandra-*", "all at once", 2, 5, 900L);
+    FaultTime kill = new FaultTime("kill", "cassandra-2", "", 7, 8, 40L);
+
+    assertThat(write(run(1, "NONE", List.of(outage, kill))))
+        .contains(
+            "| `kill` of all replicas at once | 1 | 900 | 900 | 2 | 2 |",
+            "| `kill` of a replica | 1 | 40 | 40 | 0 | 0 |");
   }
 
   @Test

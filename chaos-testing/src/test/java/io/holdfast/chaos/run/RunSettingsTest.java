@@ -37,6 +37,8 @@ class RunSettingsTest {
               600,
               16,
               faults,
+              Duration.ofSeconds(60),
+              Duration.ofSeconds(50),
               PlantedBug.LOG_OFF,
               "450m",
               "a = 1\nb = 2",
