@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Kills, freezes and restarts applications, cuts frozen ones off, and moves their clocks. */
 final class ApplicationFaults implements Nemesis.Faults {
@@ -52,10 +53,7 @@ final class ApplicationFaults implements Nemesis.Faults {
     } else if (dice < 9) {
       stop(victim);
     } else if (dice < 10) {
-      for (AppProcess each : all) {
-        stop(each);
-        awaitRecovery();
-      }
+      restartInTurn(all);
     } else if (dice < 12) {
       moveClock(victim, random);
     } else {
@@ -72,9 +70,22 @@ final class ApplicationFaults implements Nemesis.Faults {
     }
   }
 
+  /** A rolling restart. An application that is leaving is still of use, so its end is awaited. */
+  private void restartInTurn(List<AppProcess> all) throws InterruptedException {
+    for (int i = 0; i < all.size() && !nemesis.isOver(); i++) {
+      stop(all.get(i));
+      await(all.get(i).ended()::isDone);
+      awaitRecovery();
+    }
+  }
+
   private void awaitRecovery() throws InterruptedException {
+    await(applications::allAreOfUse);
+  }
+
+  private void await(BooleanSupplier condition) throws InterruptedException {
     long limit = System.nanoTime() + RECOVERY_NANOS;
-    while (!applications.allAreOfUse() && !nemesis.isOver() && System.nanoTime() < limit) {
+    while (!condition.getAsBoolean() && !nemesis.isOver() && System.nanoTime() < limit) {
       nemesis.pause(POLL_MILLIS);
     }
   }

@@ -103,8 +103,9 @@ final class Applications implements AutoCloseable {
             .thenRunAsync(
                 () -> {
                   own.close();
-                  running.remove(process);
+                  // In this order, there is no moment in which all seem to be of use.
                   add();
+                  running.remove(process);
                 });
   }
 
