@@ -12,6 +12,8 @@ import io.holdfast.embedded.EmbeddedCassandraException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** The Cassandra nodes of a run, each with a replica of everything. */
 final class Replicas implements AutoCloseable {
@@ -135,14 +137,16 @@ final class Replicas implements AutoCloseable {
     rateLimit.set(node(index), on);
   }
 
-  /** Kills all nodes, as far as possible at the same time. */
+  /**
+   * Kills all nodes at the same time. Each kill waits for its node's end, and meanwhile the others
+   * would save their last writes. So each has a thread.
+   */
   void killAll() {
-    // A node's kill waits for its end. Meanwhile, the others would save their last writes.
+    Executor ownThread = task -> new Thread(task, "kill").start();
     cluster.nodes().stream()
-        .flatMap(node -> ProcessHandle.of(node.pid()).stream())
+        .map(node -> CompletableFuture.runAsync(node::kill, ownThread))
         .toList()
-        .forEach(ProcessHandle::destroyForcibly);
-    cluster.nodes().forEach(EmbeddedCassandra::kill);
+        .forEach(CompletableFuture::join);
   }
 
   int count() {
