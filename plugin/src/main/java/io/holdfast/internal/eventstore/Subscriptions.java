@@ -33,6 +33,14 @@ import org.apache.pekko.stream.javadsl.Source;
  * Thread-safe.
  */
 final class Subscriptions {
+  /**
+   * The pauses begin again at their minimum when a source has run for five seconds. Pekko's default
+   * for this time is the shortest pause, which even an attempt that fails often exceeds.
+   */
+  static final RestartSettings BACKOFF =
+      RestartSettings.create(Duration.ofMillis(100), Duration.ofSeconds(5), 0.2)
+          .withMaxRestarts(Integer.MAX_VALUE, Duration.ofSeconds(5));
+
   private final Streams streams;
   private final DecodedSources sources;
   private final StreamInfos infos;
@@ -51,9 +59,7 @@ final class Subscriptions {
     this.infos = infos;
     this.limits = limits;
     this.clock = clock;
-    this.restarts =
-        RestartSettings.create(Duration.ofMillis(100), Duration.ofSeconds(5), 0.2)
-            .withRestartOn(this::mayPass);
+    this.restarts = BACKOFF.withRestartOn(this::mayPass);
   }
 
   private boolean mayPass(Throwable failure) {
