@@ -79,7 +79,7 @@
     </dependency>
 
     <dependency>
-      <!-- For its relay, which delays the network. -->
+      <!-- For its child processes, and its relay, which delays the network. -->
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-test-support</artifactId>
       <scope>compile</scope>

@@ -3,21 +3,18 @@ package io.holdfast.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.BufferedReader;
+import io.holdfast.test.ChildJvm;
 import java.io.File;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Variant} in its own process, which runs {@link WorkerMain}. Commands and answers are
@@ -25,19 +22,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerProcess implements Subject, TaggedJournal {
   private static final Duration TIMEOUT = Duration.ofMinutes(20);
-  private static final long END_SECONDS = 20;
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(20);
+
+  /** Follows the last answer. */
+  private static final String ENDED = "{\"failure\": \"its process has ended\"}";
 
   private final ObjectMapper json = new ObjectMapper();
   private final Variant variant;
-  private final Process process;
-  private final PrintWriter commands;
-  private final BufferedReader answers;
+  private final ChildJvm process;
+  private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-  private WorkerProcess(Variant variant, Process process) {
+  private WorkerProcess(Variant variant, ChildJvm process) {
     this.variant = variant;
     this.process = process;
-    commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
-    answers = process.inputReader(StandardCharsets.UTF_8);
+    process.readAnswers(answers::add, () -> answers.add(ENDED));
   }
 
   /** Starts a process of this build with as much memory as this JVM. */
@@ -56,21 +54,19 @@ final class WorkerProcess implements Subject, TaggedJournal {
       Variant variant, Path jar, Contact cassandra, String keyspace, List<String> jvmOptions)
       throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> argument.matches("-Xm[sx].*|-XX:\\+Use.*GC"))
         .forEach(command::add);
     jvmOptions.forEach(option -> command.add(option.replace("%v", variant.toString())));
-    command.add("-cp");
-    command.add(
-        jar + File.pathSeparator + jar.resolveSibling(variant.libraries()) + File.separator + "*");
     command.add(WorkerMain.class.getName());
     command.add(
         new ObjectMapper()
             .writeValueAsString(new WorkerMain.Start(variant.inItsBuild(), cassandra, keyspace)));
+    String classPath =
+        jar + File.pathSeparator + jar.resolveSibling(variant.libraries()) + File.separator + "*";
     return new WorkerProcess(
         variant,
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
+        ChildJvm.start(variant.toString(), classPath, ProcessBuilder.Redirect.INHERIT, command));
   }
 
   /** The jar of this class. The build has put the libraries beside it. */
@@ -117,11 +113,11 @@ final class WorkerProcess implements Subject, TaggedJournal {
   private JsonNode ask(Command command) throws Exception {
     // With the supertype, the JSON contains the kind of command.
     String line = json.writerFor(Command.class).writeValueAsString(command);
-    commands.println(line);
-    String answer =
-        CompletableFuture.supplyAsync(this::readLine).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    process.send(line);
+    String answer = answers.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     if (answer == null) {
-      throw new IllegalStateException("the process of %s ended at '%s'".formatted(variant, line));
+      throw new IllegalStateException(
+          "%s did not answer '%s' within %s".formatted(variant, line, TIMEOUT));
     }
     JsonNode parsed = json.readTree(answer);
     if (parsed.has("failure")) {
@@ -131,24 +127,8 @@ final class WorkerProcess implements Subject, TaggedJournal {
     return parsed;
   }
 
-  private @Nullable String readLine() {
-    try {
-      return answers.readLine();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   @Override
   public void close() {
-    commands.close();
-    try {
-      if (process.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
-        return;
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    process.destroyForcibly();
+    process.close(END_TIMEOUT);
   }
 }

@@ -26,7 +26,7 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.test.FreePort;
+import io.holdfast.test.Jmx;
 import io.holdfast.test.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,8 +51,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
-import javax.management.remote.JMXConnectorFactory;
-import javax.management.remote.JMXServiceURL;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.junit.jupiter.api.AfterAll;
@@ -87,16 +85,9 @@ class RunbookTest {
 
   private static final Path OUTPUT = Path.of("target", "runbook.txt");
 
-  private final int jmxPort = FreePort.on("127.0.0.1");
+  private final Jmx jmx = new Jmx();
 
-  private final EmbeddedCassandraCluster cluster =
-      EmbeddedCassandraCluster.builder()
-          .nodes(3)
-          .heap("512m")
-          .jvmOption("-Dcom.sun.management.jmxremote.port=" + jmxPort)
-          .jvmOption("-Dcom.sun.management.jmxremote.authenticate=false")
-          .jvmOption("-Dcom.sun.management.jmxremote.ssl=false")
-          .start();
+  private final EmbeddedCassandraCluster cluster = startCluster();
 
   private final List<Application> applications = new ArrayList<>();
 
@@ -104,6 +95,12 @@ class RunbookTest {
   void close() {
     applications.forEach(Application::close);
     cluster.close();
+  }
+
+  private EmbeddedCassandraCluster startCluster() {
+    var builder = EmbeddedCassandraCluster.builder().nodes(3).heap("512m");
+    jmx.jvmOptions().forEach(builder::jvmOption);
+    return builder.start();
   }
 
   private static Config config(List<EmbeddedCassandra> nodes) {
@@ -239,13 +236,9 @@ class RunbookTest {
     }
     cluster.close();
 
-    try (EmbeddedCassandra elsewhere =
-        EmbeddedCassandra.builder()
-            .heap("512m")
-            .jvmOption("-Dcom.sun.management.jmxremote.port=" + jmxPort)
-            .jvmOption("-Dcom.sun.management.jmxremote.authenticate=false")
-            .jvmOption("-Dcom.sun.management.jmxremote.ssl=false")
-            .start()) {
+    var other = EmbeddedCassandra.builder().heap("512m");
+    jmx.jvmOptions().forEach(other::jvmOption);
+    try (EmbeddedCassandra elsewhere = other.start()) {
       restore(elsewhere, copies);
       repair(new Tool(elsewhere.contactPoint(), KEYSPACE));
       assertThat(lastSnapshot(elsewhere, "diary")).isEqualTo(8);
@@ -311,14 +304,10 @@ class RunbookTest {
   }
 
   /** Does what {@code nodetool} does. */
-  @SuppressWarnings("BanJNDI") // the other side is a node of this test
   private Object invoke(
       EmbeddedCassandra node, String bean, String operation, Object[] values, String... types)
       throws Exception {
-    String host = node.contactPoint().getAddress().getHostAddress();
-    JMXServiceURL url =
-        new JMXServiceURL("service:jmx:rmi:///jndi/rmi://%s:%d/jmxrmi".formatted(host, jmxPort));
-    try (JMXConnector connector = JMXConnectorFactory.connect(url)) {
+    try (JMXConnector connector = jmx.connect(node.contactPoint().getAddress())) {
       return connector
           .getMBeanServerConnection()
           .invoke(new ObjectName("org.apache.cassandra.db:" + bean), operation, values, types);

@@ -10,17 +10,19 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A small JVM in a process of its own, which takes requests and gives answers as lines of text. It
- * ends with this JVM at the latest. Thread-safe.
+ * A JVM in a process of its own, which takes requests and gives answers as lines of text. It ends
+ * with this JVM at the latest. Thread-safe.
  */
 public final class ChildJvm {
-  private static final List<String> OPTIONS =
+  private static final List<String> SMALL =
       List.of(
           "-Xmx256m",
           "-XX:+UseSerialGC",
@@ -39,20 +41,26 @@ public final class ChildJvm {
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
   }
 
+  /** Like {@link #start}, with a heap of 256 MB and options for a quick start. */
+  public static ChildJvm startSmall(
+      String name, String classPath, ProcessBuilder.Redirect errors, List<String> arguments) {
+    return start(
+        name, classPath, errors, Stream.concat(SMALL.stream(), arguments.stream()).toList());
+  }
+
   /**
    * Starts a main class.
    *
    * @param name of the process, for the names of its threads here
    * @param errors where its standard error goes
-   * @param arguments of {@code java}: further options, the main class and its arguments
+   * @param arguments of {@code java}: options, the main class and its arguments
    */
   public static ChildJvm start(
-      String name, String classPath, ProcessBuilder.Redirect errors, String... arguments) {
+      String name, String classPath, ProcessBuilder.Redirect errors, List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(OPTIONS);
     command.addAll(List.of("-cp", classPath));
-    command.addAll(List.of(arguments));
+    command.addAll(arguments);
     try {
       return new ChildJvm(name, new ProcessBuilder(command).redirectError(errors).start());
     } catch (IOException e) {
@@ -123,6 +131,19 @@ public final class ChildJvm {
   /** Ends it immediately (SIGKILL), even if it is frozen. */
   public void kill() {
     process.destroyForcibly();
+  }
+
+  /** Closes its standard input, and kills it unless it ends within that time. */
+  public void close(Duration limit) {
+    requests.close();
+    try {
+      if (process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    kill();
   }
 
   private static boolean isStopped(Path threads) throws IOException {

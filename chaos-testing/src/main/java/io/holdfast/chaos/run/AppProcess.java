@@ -63,7 +63,7 @@ final class AppProcess {
       Path folder,
       Map<String, ConsumerListener> durable) {
     ChildJvm process =
-        ChildJvm.start(
+        ChildJvm.startSmall(
             name,
             PlantedBug.classPath(folder),
             ProcessBuilder.Redirect.appendTo(folder.resolve(name + ".log").toFile()),
@@ -73,7 +73,7 @@ final class AppProcess {
                         "-XX:+ExitOnOutOfMemoryError",
                         "-Dholdfast.chaos.driver-log=WARN",
                         AppMain.class.getName()))
-                .toArray(String[]::new));
+                .toList());
     process.send(config);
     return new AppProcess(name, process, durable);
   }

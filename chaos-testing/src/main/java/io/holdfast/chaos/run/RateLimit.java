@@ -3,14 +3,12 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.embedded.EmbeddedCassandraClusterBuilder;
-import io.holdfast.test.FreePort;
+import io.holdfast.test.Jmx;
 import java.io.IOException;
 import javax.management.Attribute;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
-import javax.management.remote.JMXConnectorFactory;
-import javax.management.remote.JMXServiceURL;
 
 /**
  * Cassandra's limit of requests a second, switched over JMX. A node answers requests beyond the
@@ -19,31 +17,26 @@ import javax.management.remote.JMXServiceURL;
 final class RateLimit {
   private static final String REQUESTS_PER_SECOND = "30";
 
-  private final int port = FreePort.on("127.0.0.1");
+  private final Jmx jmx = new Jmx();
 
   /** Gives all nodes the limit, switched off. */
   void configure(EmbeddedCassandraClusterBuilder cluster) {
     cluster
         .setting("native_transport_max_requests_per_second", REQUESTS_PER_SECOND)
-        .setting("native_transport_throw_on_overload", "true")
-        .jvmOption("-Dcom.sun.management.jmxremote.port=" + port)
-        .jvmOption("-Dcom.sun.management.jmxremote.authenticate=false")
-        .jvmOption("-Dcom.sun.management.jmxremote.ssl=false");
+        .setting("native_transport_throw_on_overload", "true");
+    jmx.jvmOptions().forEach(cluster::jvmOption);
   }
 
   /** Switches the limit of a running node on or off. */
-  @SuppressWarnings("BanJNDI") // the server is a child process on loopback
   void set(EmbeddedCassandra node, boolean on) {
-    String host = node.contactPoint().getAddress().getHostAddress();
-    String url = "service:jmx:rmi:///jndi/rmi://%s:%d/jmxrmi".formatted(host, port);
-    try (JMXConnector connector = JMXConnectorFactory.connect(new JMXServiceURL(url))) {
+    try (JMXConnector connector = jmx.connect(node.contactPoint().getAddress())) {
       connector
           .getMBeanServerConnection()
           .setAttribute(
               new ObjectName("org.apache.cassandra.db:type=StorageService"),
               new Attribute("NativeTransportRateLimitingEnabled", on));
     } catch (IOException | JMException e) {
-      throw new IllegalStateException("cannot switch the rate limit of " + url, e);
+      throw new IllegalStateException("cannot switch the rate limit of " + node.contactPoint(), e);
     }
   }
 }

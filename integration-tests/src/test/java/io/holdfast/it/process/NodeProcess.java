@@ -44,8 +44,8 @@ final class NodeProcess implements Node, AutoCloseable {
     String classPath =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     ChildJvm process =
-        ChildJvm.start(
-            name, classPath, ProcessBuilder.Redirect.PIPE, NodeMain.class.getName(), name);
+        ChildJvm.startSmall(
+            name, classPath, ProcessBuilder.Redirect.PIPE, List.of(NodeMain.class.getName(), name));
     process.send(config.root().render(ConfigRenderOptions.concise()));
     return new NodeProcess(name, process);
   }
