@@ -3,6 +3,7 @@ package io.holdfast.serialization;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.serialization.GzipPayloads;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import org.apache.pekko.util.ByteString;
  * stored in the text column. Immutable; thread-safe if the inner serializer is.
  */
 public final class CompressingEventSerializer implements EventSerializer {
-  static final String MEDIA_TYPE = "application/vnd.holdfast.gzip";
+  static final String MEDIA_TYPE = GzipPayloads.MEDIA_TYPE;
 
   private static final String CONTENT = "content";
   private static final int DEFAULT_THRESHOLD_BYTES = 1024;

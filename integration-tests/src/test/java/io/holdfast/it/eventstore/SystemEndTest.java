@@ -57,9 +57,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -259,6 +261,14 @@ class SystemEndTest {
     return outcome;
   }
 
+  /** Runs a source until it has given both events. Returns its end. */
+  private static CompletionStage<?> caughtUp(Source<?, ?> source, Materializer materializer) {
+    AtomicInteger events = new AtomicInteger();
+    CompletionStage<?> end = source.runForeach(event -> events.incrementAndGet(), materializer);
+    await().until(() -> events.get() >= 2);
+    return end;
+  }
+
   @Test
   void endsSourcesAndSubscriptions() {
     ActorSystem<Void> other = ActorSystem.create(Behaviors.empty(), "other");
@@ -290,11 +300,10 @@ class SystemEndTest {
                 .eventsByPersistenceId("stream", 0, Long.MAX_VALUE)
                 .runWith(Sink.ignore(), materializer));
         running.add(queries.persistenceIds().runWith(Sink.ignore(), materializer));
+        running.add(
+            caughtUp(store.subscribeAll(FeedFilter.all(), FeedOffset.beginning()), materializer));
+        running.add(caughtUp(queries.allEvents(FeedFilter.all(), Offset.noOffset()), materializer));
       }
-      running.add(
-          store
-              .subscribeAll(FeedFilter.all(), FeedOffset.beginning())
-              .runWith(Sink.ignore(), system));
       cluster.node(0).leave();
       for (CompletionStage<?> source : running) {
         await().until(source.toCompletableFuture()::isDone);

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.journal;
 
+import static io.holdfast.it.fixtures.Stages.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.embedded.EmbeddedCassandra;
+import io.holdfast.eventstore.AppendEventInput;
+import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.it.fixtures.JournalSystem;
+import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.journal.JournalException;
 import io.holdfast.journal.JournalException.Outcome;
 import io.holdfast.test.FreePort;
@@ -145,6 +149,32 @@ class StartFailuresTest {
                     .hasMessageContainingAll(expected);
                 assertThat(journal.deletionFailure("a", 1)).hasMessageContainingAll(expected);
               });
+    }
+  }
+
+  static Stream<Arguments> unusableCassandras() {
+    return Stream.of(
+        arguments(
+            "datastax-java-driver.basic.contact-points = [\"127.0.0.1\"]", "'127.0.0.1:9042'"),
+        arguments(
+            "datastax-java-driver.advanced.ssl-engine-factory.class = DefaultSslEngineFactory",
+            "not an SSL/TLS record"),
+        arguments(
+            "holdfast.cassandra.schema.replication { class = SimpleStrategy, replication_factor = 3 }",
+            "Not enough replicas"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("unusableCassandras")
+  void anAppendIsUnavailableAndNamesTheCause(String settings, String cause) {
+    try (TestCluster cluster =
+        TestCluster.start(CASSANDRA, CASSANDRA.newKeyspaceName(), 1, NO_PATIENCE + settings)) {
+      AppendEventInput<?> event = AppendEventInput.of("stream", "Noted", "text");
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(failure(cluster.store(0).append(event), UnavailableException.class))
+                      .hasMessageContaining(cause));
     }
   }
 

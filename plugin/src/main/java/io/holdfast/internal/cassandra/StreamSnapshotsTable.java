@@ -68,8 +68,11 @@ final class StreamSnapshotsTable {
   /** Above all snapshots. Each deletion has a later write time than those that it covers. */
   private static final long DELETION_TIMES = 1_000_000_000_000_000L;
 
-  /** The assumed size of a snapshot, unless larger ones were read lately. */
-  private static final int USUAL_BYTES = 16 << 10;
+  /**
+   * What a snapshot in flight counts as, unless larger ones were read lately: half of the largest
+   * size, like an event.
+   */
+  private static final int COUNTED_BYTES = 512 << 10;
 
   private final Requests requests;
   private final Statements statements;
@@ -138,7 +141,7 @@ final class StreamSnapshotsTable {
   private CompletionStage<Optional<Found>> find(SerializedSnapshot.Key key) {
     Share share =
         budget.open(Holder.NODE, null, "read a snapshot of '%s'".formatted(key.streamId()));
-    long reserved = Math.max(USUAL_BYTES, largest.bytes());
+    long reserved = Math.max(COUNTED_BYTES, largest.bytes());
     return share
         .acquire(reserved, reserved)
         .thenCompose(

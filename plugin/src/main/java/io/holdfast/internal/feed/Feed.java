@@ -8,6 +8,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.DurableStateStorage;
 import io.holdfast.internal.cassandra.EventPages;
@@ -29,6 +30,8 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
@@ -41,8 +44,8 @@ import org.apache.pekko.stream.javadsl.Source;
  * events may be delivered again.
  *
  * <p>A source can be run any number of times and reads only on demand. It fails with a {@link
- * io.holdfast.internal.StorageException}, or with an {@link IllegalArgumentException} if {@code
- * journal.feed} is off, the offset belongs to another store, or rows that it needs are deleted.
+ * StorageException}, or with an {@link IllegalArgumentException} if {@code journal.feed} is off,
+ * the offset belongs to another store, or rows that it needs are deleted.
  */
 public final class Feed {
   private final ExtendedActorSystem system;
@@ -55,6 +58,10 @@ public final class Feed {
   private final StateReads states;
   private final EntryReads reads;
   private final Measurements measurements;
+
+  /** Sources may run in another actor system, where nothing else would end them with this one. */
+  private final SharedKillSwitch systemEnd = KillSwitches.shared("holdfast-feed");
+
   private final boolean isWritten;
   private final String isWrittenPath;
 
@@ -73,6 +80,15 @@ public final class Feed {
     this.measurements = Measurements.get(system);
     this.isWritten = sections.flag("journal.feed");
     this.isWrittenPath = sections.pathOf("journal.feed");
+    system
+        .getWhenTerminated()
+        .thenRun(
+            () ->
+                systemEnd.abort(
+                    new StorageException(
+                        "the feed cannot be read: actor system '%s' has ended"
+                            .formatted(system.name()),
+                        StorageException.Effect.NONE)));
   }
 
   /**
@@ -137,6 +153,7 @@ public final class Feed {
     // flatMapConcat would take an event before its reader asks for one.
     return Source.lazyCompletionStageSource(
             () -> storeId().thenCompose(id -> range(id, from, end)).thenApply(read))
+        .via(systemEnd.flow())
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 

@@ -156,6 +156,10 @@ class SlowReadersTest {
               });
       assertThat(readers)
           .allMatch(reader -> reader.status.contains(" 200 ") || reader.status.contains(" 429 "));
+      assertThat(readers)
+          .as("readers that are being served")
+          .anyMatch(
+              reader -> reader.status.endsWith(" 200 OK") && reader.bytes > 100 * TAKEN_BYTES);
     } finally {
       for (Reader reader : readers) {
         reader.channel.close();
