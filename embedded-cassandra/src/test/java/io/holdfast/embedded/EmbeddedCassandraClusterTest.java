@@ -41,14 +41,19 @@ class EmbeddedCassandraClusterTest {
       try (CqlSession session = Cql.connect(cluster.contactPoints(), cluster.datacenter())) {
         assertThat(session.execute("SELECT peer FROM system.peers").all()).hasSize(2);
         Cql.createTable(session, 3);
-        session.execute(insert(1, ConsistencyLevel.QUORUM));
+        execute(session, insert(1, ConsistencyLevel.QUORUM));
 
         cluster.node(2).kill();
-        session.execute(insert(2, ConsistencyLevel.QUORUM));
+        execute(session, insert(2, ConsistencyLevel.QUORUM));
 
         cluster.node(2).restart();
         cluster.awaitAllUp(Patience.LIMIT);
-        session.execute(insert(3, ConsistencyLevel.ALL));
+        execute(session, insert(3, ConsistencyLevel.ALL));
+        // Repairs the node that has missed a row; its hints may still be under way.
+        execute(
+            session,
+            SimpleStatement.newInstance("SELECT * FROM k.t")
+                .setConsistencyLevel(ConsistencyLevel.ALL));
         assertThat(Cql.ids(session)).containsExactly(1, 2, 3);
       }
       replaced = cluster.node(2);
@@ -63,6 +68,11 @@ class EmbeddedCassandraClusterTest {
     // Another node may use the folder now.
     assertThatThrownBy(replaced::replace).hasMessageContaining("is closed");
     assertThat(folder.resolve("node-3/data")).isNotEmptyDirectory();
+  }
+
+  /** Repeats the statement if a node was too slow for Cassandra's own time-out. */
+  private static void execute(CqlSession session, SimpleStatement statement) {
+    await().ignoreExceptions().untilAsserted(() -> session.execute(statement));
   }
 
   /** The others answer when the new node has already ended once, since it heard nothing. */

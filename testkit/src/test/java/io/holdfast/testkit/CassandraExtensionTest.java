@@ -38,6 +38,7 @@ class CassandraExtensionTest {
                 """
                 datastax-java-driver {
                   basic.request.timeout = 5 minutes
+                  advanced.connection.connect-timeout = 5 minutes
                   advanced.connection.init-query-timeout = 5 minutes
                   advanced.control-connection.timeout = 5 minutes
                 }

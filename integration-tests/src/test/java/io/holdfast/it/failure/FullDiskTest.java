@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.it.fixtures.JournalSystem;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.testkit.CassandraExtension;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class FullDiskTest {
   @Test
   void namesTheNode() {
     try (EmbeddedCassandra node =
-            EmbeddedCassandra.builder()
+            TestConfig.patient(EmbeddedCassandra.builder())
                 .disposable()
                 .setting("data_disk_usage_percentage_warn_threshold", "1")
                 .setting("data_disk_usage_max_disk_size", "1MiB")

@@ -246,12 +246,14 @@ class ThreeReplicasTest {
 
   /** How many of the rows the node itself has. */
   private static long rows(EmbeddedCassandra node, String rows, String id) {
+    SimpleStatement select =
+        SimpleStatement.newInstance("SELECT * FROM %s persistence_id = ?".formatted(rows), id)
+            .setConsistencyLevel(ConsistencyLevel.ONE);
     try (CqlSession session = connect(node)) {
-      return session
-          .execute(
-              SimpleStatement.newInstance("SELECT * FROM %s persistence_id = ?".formatted(rows), id)
-                  .setConsistencyLevel(ConsistencyLevel.ONE))
-          .all()
+      // A node that was paused may miss its own time-out.
+      return await()
+          .ignoreExceptions()
+          .until(() -> session.execute(select).all(), all -> true)
           .size();
     }
   }

@@ -24,6 +24,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -549,6 +550,7 @@ class ProjectionTest {
                   }
                   """
                       .formatted(provider.getName(), relay.port()))
+              .withFallback(TestConfig.PATIENT)
               .withFallback(CASSANDRA.config())
               .withFallback(ConfigFactory.load());
       ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "offsets", config);

@@ -34,11 +34,12 @@ final class InMemoryNode {
                     health-checks.readiness-checks.cluster-membership = ""
                     health-checks.check-timeout = 1 minute
                   }
-                  pekko.http.server.idle-timeout = infinite
+                  pekko.http.server { request-timeout = 8 minutes, idle-timeout = infinite }
                   # Otherwise, the system takes whole responses that a client does not read.
                   pekko.http.server.socket-options.so-send-buffer-size = 64 KiB
                   holdfast.sample.http {
                     port = 0
+                    header-timeout = 1000 s
                     body-timeout = 1000 s
                     search-time = 1000 s
                     max-event-streams = 3

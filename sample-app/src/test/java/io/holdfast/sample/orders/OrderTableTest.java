@@ -62,10 +62,11 @@ class OrderTableTest {
         ConfigFactory.parseString(
                 """
                 pekko { actor.provider = local, coordinated-shutdown.exit-jvm = off }
-                holdfast.cassandra { keyspace = %s, consistency = %s }
+                holdfast.cassandra { keyspace = %s, consistency = %s, connect.timeout = 5 minutes }
                 datastax-java-driver {
                   advanced {
                     request-tracker.classes = ["%s"]
+                    connection.connect-timeout = 5 minutes
                     connection.init-query-timeout = 5 minutes
                     control-connection.timeout = 5 minutes
                     heartbeat.timeout = 5 minutes
