@@ -9,6 +9,7 @@
   <logger name="com.datastax.oss.driver" level="${holdfast.chaos.driver-log:-ERROR}"/>
   <!-- Clients are told why an actor has failed. Without Cassandra, all do, again and again. -->
   <logger name="io.holdfast.chaos.app.Notebook" level="OFF"/>
+  <logger name="io.holdfast.embedded" level="WARN"/>
   <root level="INFO">
     <appender-ref ref="STDERR"/>
   </root>

@@ -26,12 +26,12 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:nothing was found",
-      "1:the history has violations",
+      "1:the history has violations, or could not be checked completely",
       "2:the file is no history, or one that contradicts itself"
     })
 final class CheckCommand implements Callable<Integer> {
   private static final int FINE = 0;
-  private static final int VIOLATIONS = 1;
+  private static final int FAILED = 1;
   static final int UNUSABLE = 2;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -69,7 +69,7 @@ final class CheckCommand implements Callable<Integer> {
         new Verdict(history, report, drawn).write(json);
       }
       out.flush();
-      return report.violations().isEmpty() ? FINE : VIOLATIONS;
+      return report.violations().isEmpty() && report.notices().isEmpty() ? FINE : FAILED;
     } catch (UnusableHistoryException e) {
       return unusable(String.valueOf(e.getMessage()));
     } catch (OutOfMemoryError e) {

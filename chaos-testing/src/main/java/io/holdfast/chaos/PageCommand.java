@@ -67,6 +67,12 @@ final class PageCommand implements Callable<Integer> {
           "%s is not kept, because its run was not checked completely; repeat the run. %s"
               .formatted(verdict, String.join(" ", result.notices())));
     }
+    if (result.hidesViolationsIn(runs)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "%s is not kept, because it would replace a result with violations; use another seed, or delete that result from %s"
+              .formatted(verdict, runs));
+    }
     result.keep(runs);
   }
 

@@ -65,6 +65,10 @@ record Verdict(Path history, Report report, List<Path> drawings) {
   }
 
   private void printVerdict(PrintWriter out) {
+    if (report.violations().isEmpty() && !report.notices().isEmpty()) {
+      out.println("Verdict: the history could not be checked completely. See the notes above.");
+      return;
+    }
     if (report.violations().isEmpty()) {
       out.printf(
           "Verdict: nothing found in %,d operations, %,d of them acknowledged.%n",

@@ -12,6 +12,7 @@ import io.holdfast.chaos.history.HistoryWriter;
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
 import io.holdfast.chaos.history.Result;
+import io.holdfast.chaos.page.RunResult;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -164,19 +165,38 @@ class CheckCommandTest {
   }
 
   @Test
-  void aRunFailsIfAStreamWasNotReadInTheEnd() throws Exception {
+  void failsIfAStreamWasNotReadInTheEnd() throws Exception {
     try (HistoryWriter history = HistoryWriter.create(file(), 42, Map.of())) {
       long append =
           history.invoke("client-1", new Operation.Append(STREAM, List.of("a"), Expected.any()));
       history.complete(append, Outcome.ok(new Result.Appended(1, 1, false)));
     }
 
-    assertThat(Runs.check(file(), folder.resolve("verdict.json"), new PrintWriter(out))).isOne();
-    assertThat(out.toString()).contains("Note:", "could not be checked completely");
+    assertThat(check("--json", folder.resolve("verdict.json").toString())).isOne();
+    assertThat(out.toString())
+        .contains("Note:", "could not be checked completely")
+        .doesNotContain("nothing found");
     CommandLine command = ChaosMain.commandLine().setErr(new PrintWriter(err));
     assertThat(command.execute("page", "--runs=" + folder.resolve("runs"), folder.toString()))
         .isEqualTo(2);
     assertThat(err.toString()).contains("verdict.json is not kept");
+  }
+
+  @Test
+  void aResultWithViolationsIsNotReplacedByOneWithout() throws Exception {
+    Path json = folder.resolve("verdict.json");
+    Path runs = folder.resolve("runs");
+    record(List.of());
+    check("--json", json.toString());
+    RunResult.read(json).keep(runs);
+    Files.delete(file());
+    record(List.of(new Event(1, "a")));
+    check("--json", json.toString());
+
+    CommandLine command = ChaosMain.commandLine().setErr(new PrintWriter(err));
+    assertThat(command.execute("page", "--runs=" + runs, json.toString())).isEqualTo(2);
+    assertThat(err.toString()).contains("would replace a result with violations");
+    assertThat(RunResult.read(runs.resolve("seed-42.json")).violations()).isNotEmpty();
   }
 
   /** A result that was added, and a page that was not written again. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos.checker;
 
+import io.holdfast.chaos.history.Expected;
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
 import io.holdfast.chaos.history.Result;
@@ -58,11 +59,16 @@ final class Deletions {
         && (op.outcome().mayHaveTakenPlace() || op.outcome() instanceof Outcome.Conflict);
   }
 
+  /** No more than was asked for, whatever the answer says. */
   private static long below(Op op) {
-    if (op.result() instanceof Result.Info info) {
-      return info.firstVersion();
+    long asked = ALL;
+    if (op.operation() instanceof Operation.Truncate truncate) {
+      asked = truncate.before();
+    } else if (op.operation() instanceof Operation.Delete delete
+        && delete.expected().kind() == Expected.Kind.EXACTLY) {
+      asked = delete.expected().version() + 1;
     }
-    return op.operation() instanceof Operation.Truncate truncate ? truncate.before() : ALL;
+    return op.result() instanceof Result.Info info ? Math.min(asked, info.firstVersion()) : asked;
   }
 
   /** Says to the register of the first version until when it cannot have been more. */

@@ -6,7 +6,9 @@ import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Result;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Puts together which event stands where, from the last reads, the acknowledgements, all other
@@ -49,8 +51,14 @@ final class OrderCheck {
   }
 
   private void seeEvents(Op op) {
+    Map<String, Sighting> inAnswer = new HashMap<>();
     for (Event event : op.events()) {
-      see(new Sighting(event.version(), event.id(), op));
+      Sighting sighting = new Sighting(event.version(), event.id(), op);
+      see(sighting);
+      Sighting other = inAnswer.putIfAbsent(event.id(), sighting);
+      if (other != null && other.version() != sighting.version()) {
+        addDoubled(other, sighting);
+      }
     }
   }
 
@@ -126,15 +134,23 @@ final class OrderCheck {
     boolean rises = first.version() < second.version();
     Sighting lower = rises ? first : second;
     Sighting higher = rises ? second : first;
-    boolean together = lower.by().equals(higher.by());
-    if (together || lower.version() >= model.deletedBelow(higher.by().to())) {
-      findings.add(
-          ViolationKind.DOUBLED,
-          "event %s stands at version %d and at version %d"
-              .formatted(second.id(), lower.version(), higher.version()),
-          lower.by(),
-          higher.by());
+    // The last read may come after a deletion that hides the first copy.
+    Evidence witness = order.witness(higher.version());
+    if (witness != null && witness.to() < higher.by().to()) {
+      higher = new Sighting(higher.version(), higher.id(), witness);
     }
+    if (lower.version() >= model.deletedBelow(higher.by().to())) {
+      addDoubled(lower, higher);
+    }
+  }
+
+  private void addDoubled(Sighting one, Sighting other) {
+    findings.add(
+        ViolationKind.DOUBLED,
+        "event %s stands at version %d and at version %d"
+            .formatted(one.id(), one.version(), other.version()),
+        one.by(),
+        other.by());
   }
 
   private void checkBatch(Batch batch) {

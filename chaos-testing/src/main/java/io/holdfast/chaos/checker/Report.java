@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos.checker;
 
+import io.holdfast.chaos.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The findings of a check.
@@ -24,8 +27,6 @@ public record Report(
     List<String> notices) {
   static Report of(RecordedHistory history, List<Violation> violations) {
     Map<String, Map<String, Long>> operations = new TreeMap<>();
-    long streamsWithoutLastRead = 0;
-    String example = "";
     history
         .operations()
         .forEach(
@@ -33,22 +34,29 @@ public record Report(
                 operations
                     .computeIfAbsent(op.kind(), kind -> new TreeMap<>())
                     .merge(op.outcomeKind(), 1L, Long::sum));
-    for (StreamHistory stream : history.streams()) {
-      if (!stream.hasLastRead()) {
-        streamsWithoutLastRead++;
-        example = example.isEmpty() ? stream.id() : example;
-      }
-    }
     Map<String, Long> deliveries = new TreeMap<>();
     List<String> notices = new ArrayList<>();
     if (history.cutOff()) {
       notices.add("The history was cut off in its last line.");
     }
-    if (streamsWithoutLastRead > 0) {
-      notices.add(
-          "%,d of %,d streams have no last read, such as '%s': whether their acknowledged events are there in the end could not be checked."
-              .formatted(streamsWithoutLastRead, history.streams().size(), example));
-    }
+    notice(
+            history,
+            stream -> !stream.hasLastRead(),
+            "read",
+            "their acknowledged events are there in the end")
+        .ifPresent(notices::add);
+    notice(
+            history,
+            stream -> stream.lacksLastAnswer(Operation.Recover.class),
+            "recovery",
+            "their actors can recover")
+        .ifPresent(notices::add);
+    notice(
+            history,
+            stream -> stream.lacksLastAnswer(Operation.GetBalance.class),
+            "balance",
+            "all balances add up to 0")
+        .ifPresent(notices::add);
     for (Consumer consumer : history.consumers()) {
       deliveries.put("%s %s".formatted(consumer.kind(), consumer.name()), consumer.deliveries());
       if (!consumer.caughtUp()) {
@@ -60,6 +68,18 @@ public record Report(
     Map<String, Long> faults = new TreeMap<>();
     history.faults().forEach(fault -> faults.merge(fault.kind(), 1L, Long::sum));
     return new Report(history, operations, deliveries, faults, violations, notices);
+  }
+
+  private static Optional<String> notice(
+      RecordedHistory history, Predicate<StreamHistory> lacks, String what, String property) {
+    List<StreamHistory> streams = history.streams().stream().filter(lacks).toList();
+    return streams.stream()
+        .findFirst()
+        .map(
+            example ->
+                "%,d of %,d streams have no last %s, such as '%s': whether %s could not be checked."
+                    .formatted(
+                        streams.size(), history.streams().size(), what, example.id(), property));
   }
 
   /** How many operations there are, or how many with an outcome such as {@code ok}. */

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos.checker;
 
+import io.holdfast.chaos.history.Operation;
+import io.holdfast.chaos.history.Result;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +45,22 @@ public final class StreamHistory {
     deliveries.computeIfAbsent(delivered.consumer(), none -> new ArrayList<>()).add(delivered);
   }
 
+  /** Whether the last read has come to the end of the stream. */
   boolean hasLastRead() {
-    return ops.stream().anyMatch(op -> op.isLastRead() && op.result() != null);
+    return ops.stream()
+        .anyMatch(
+            op ->
+                op.isLastRead()
+                    && op.result() instanceof Result.Events page
+                    && page.continueFrom() == 0);
+  }
+
+  /** Whether there are operations of that kind, and the last one has no result. */
+  boolean lacksLastAnswer(Class<? extends Operation> kind) {
+    return ops.stream()
+        .filter(op -> kind.isInstance(op.operation()))
+        .max(Comparator.comparingLong(Op::invokedAt))
+        .filter(op -> op.result() == null)
+        .isPresent();
   }
 }

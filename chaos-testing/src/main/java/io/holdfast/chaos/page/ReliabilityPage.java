@@ -75,7 +75,7 @@ public final class ReliabilityPage {
     long violations = runs.stream().mapToLong(RunResult::countViolations).sum();
     part.append(
         """
-        In %s with %s, %s were acknowledged while %s were injected. The checker found %s.
+        In %s with %s, %s were acknowledged, %s of them appends, and %s were injected. The checker found %s.
 
         | seed | commit | day | minutes | acknowledged | conflict or refused | unavailable | unknown | delivered | faults | available | violations |
         |---:|---|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|
@@ -84,6 +84,11 @@ public final class ReliabilityPage {
                 some(runs.size(), "run"),
                 some(runs.stream().map(RunResult::seed).distinct().count(), "seed"),
                 some(runs.stream().mapToLong(run -> run.count("ok")).sum(), "operation"),
+                number(
+                    runs.stream()
+                        .flatMap(run -> run.acknowledgedPerSecond().stream())
+                        .mapToLong(count -> count)
+                        .sum()),
                 some(runs.stream().mapToLong(run -> run.faultTimes().size()).sum(), "fault"),
                 violations == 0 ? "no violation" : some(violations, "violation")));
     runs.forEach(run -> part.append(row(run)));

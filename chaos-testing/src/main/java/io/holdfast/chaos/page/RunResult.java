@@ -97,10 +97,20 @@ public record RunResult(
     for (Map.Entry<String, JsonNode> field : MAPPER.valueToTree(kept).properties()) {
       lines.add("\"%s\": %s".formatted(field.getKey(), field.getValue()));
     }
-    String name = hasBug() ? bug().toLowerCase(Locale.ROOT) : "seed";
     Files.writeString(
-        Files.createDirectories(folder).resolve("%s-%d.json".formatted(name, seed)),
+        fileIn(Files.createDirectories(folder)),
         lines.stream().collect(Collectors.joining(",\n", "{\n", "\n}\n")));
+  }
+
+  /** Whether it has no violations, and would replace a result in that folder that has some. */
+  public boolean hidesViolationsIn(Path folder) throws IOException {
+    Path file = fileIn(folder);
+    return violations.isEmpty() && Files.exists(file) && !read(file).violations().isEmpty();
+  }
+
+  private Path fileIn(Path folder) {
+    String name = hasBug() ? bug().toLowerCase(Locale.ROOT) : "seed";
+    return folder.resolve("%s-%d.json".formatted(name, seed));
   }
 
   /** How many operations have one of these outcomes, such as {@code ok}. */

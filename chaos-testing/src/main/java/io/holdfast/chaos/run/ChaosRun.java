@@ -105,6 +105,7 @@ public final class ChaosRun {
       applications.start(settings.applications());
       awaitOfUse(applications);
       consumers.startReader(applications, new Random(settings.seed()));
+      progress.sayBegin(settings.length());
       startClients(new Workload(applications, history, tally, new Pace()));
       boolean isDecided = disturb(applications, replicas, history, file);
       if (!isDecided) {
@@ -215,7 +216,7 @@ public final class ChaosRun {
       for (long now = begin; now < end && !isDecided; now = System.nanoTime()) {
         Thread.sleep(Math.min(PROGRESS.toMillis(), (end - now) / 1_000_000 + 1));
         history.flush();
-        progress.sayCounts(nemesis.broken());
+        progress.sayCounts(nemesis.recentFaults());
         if (System.nanoTime() - judgedAt > JUDGMENT_NANOS) {
           isDecided = judge.test(file);
           judgedAt = System.nanoTime();

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 final class LinkFaults implements Nemesis.Faults {
   private static final int LONGEST_DELAY_MILLIS = 400;
 
-  /** A little longer than a write waits in the runs of planted bugs. */
+  /** A little longer than a write waits in runs with this fault. */
   private static final int SHORTEST_FLAP_MILLIS = 2_400;
 
   private final Applications applications;
@@ -86,11 +86,8 @@ final class LinkFaults implements Nemesis.Faults {
     String name = Replicas.name(victim);
     List<Valve> valves =
         replicasExcept(victim).stream().map(other -> links.valve(name, other)).toList();
-    long fault = nemesis.breaking("isolate", name, "is not heard by the other replicas");
-    valves.forEach(Valve::hold);
-    nemesis.pause(SHORTEST_FLAP_MILLIS + random.nextInt(SHORTEST_FLAP_MILLIS / 2));
-    valves.forEach(Valve::release);
-    nemesis.mended(fault);
+    int millis = SHORTEST_FLAP_MILLIS + random.nextInt(SHORTEST_FLAP_MILLIS / 2);
+    isolate(name, "is not heard by the other replicas", valves, millis);
   }
 
   private List<String> replicasExcept(int victim) {
@@ -117,9 +114,14 @@ final class LinkFaults implements Nemesis.Faults {
         directions == 2
             ? "hears nothing from " + from
             : directions == 3 ? "is not heard by " + from : "from " + from;
+    isolate(victim, detail, valves, nemesis.drawMillis(random));
+  }
+
+  private void isolate(String victim, String detail, List<Valve> valves, int millis)
+      throws InterruptedException {
     long fault = nemesis.breaking("isolate", victim, detail);
     valves.forEach(Valve::hold);
-    nemesis.hold(random);
+    nemesis.pause(millis);
     valves.forEach(Valve::release);
     nemesis.mended(fault);
   }

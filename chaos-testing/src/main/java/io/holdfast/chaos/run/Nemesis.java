@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ final class Nemesis {
   private final CountDownLatch over = new CountDownLatch(1);
   private final List<Thread> threads = new ArrayList<>();
   private final Map<Long, String> broken = new ConcurrentSkipListMap<>();
+  private final Map<Long, String> unreported = new ConcurrentSkipListMap<>();
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 
   /** Faults of one sort. */
@@ -104,12 +106,17 @@ final class Nemesis {
     return over.getCount() == 0;
   }
 
-  /** Until the time is over, or all is. */
-  void hold(Random random) throws InterruptedException {
-    pause(random.nextInt(longestMillis) + 1);
+  /** Draws how long a fault lasts. */
+  int drawMillis(Random random) {
+    return random.nextInt(longestMillis) + 1;
   }
 
-  /** As long, unless all is over. */
+  /** Waits for as long as a fault lasts, or until the run is over. */
+  void hold(Random random) throws InterruptedException {
+    pause(drawMillis(random));
+  }
+
+  /** Waits for that long, or until the run is over. */
   void pause(int millis) throws InterruptedException {
     over.await(millis, TimeUnit.MILLISECONDS);
   }
@@ -126,7 +133,9 @@ final class Nemesis {
   /** Something is about to be broken; the fault's number, for {@link #mended}. */
   long breaking(String kind, String where, String detail) {
     long fault = history.beginFault(kind, where, detail);
-    broken.put(fault, "%s %s %s".formatted(kind, where, detail).strip());
+    String text = "%s %s%s".formatted(kind, where, detail.isEmpty() ? "" : " (" + detail + ")");
+    broken.put(fault, text);
+    unreported.put(fault, text);
     return fault;
   }
 
@@ -135,9 +144,12 @@ final class Nemesis {
     broken.remove(fault);
   }
 
-  /** The present faults, for people. */
-  String broken() {
-    return broken.isEmpty() ? "nothing" : String.join("; ", broken.values());
+  /** For people: the present faults, and those that have begun since the last call. */
+  String recentFaults() {
+    Map<Long, String> faults = new TreeMap<>(broken);
+    faults.putAll(unreported);
+    unreported.keySet().removeAll(faults.keySet());
+    return faults.isEmpty() ? "none" : String.join("; ", faults.values());
   }
 
   /**

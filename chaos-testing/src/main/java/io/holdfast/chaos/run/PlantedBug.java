@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** A bug that the applications of a run have, for the checker to find. */
@@ -133,14 +132,5 @@ public enum PlantedBug {
 
   CommitLogSync commitLogSync() {
     return this == LATE_COMMIT_LOG ? CommitLogSync.PERIODIC : CommitLogSync.BATCH;
-  }
-
-  /**
-   * Settings by which a write that was sent to a frozen or cut-off replica does not arrive later.
-   */
-  Map<String, String> cassandraSettings() {
-    return faults.stream().anyMatch(FaultSort::strandsWrites)
-        ? Map.of("hinted_handoff_enabled", "false", "write_request_timeout", "2s")
-        : Map.of();
   }
 }

@@ -2,6 +2,7 @@
 package io.holdfast.chaos.run;
 
 import java.io.PrintWriter;
+import java.time.Duration;
 
 /** Prints how a run goes. Not thread-safe. */
 final class Progress {
@@ -22,13 +23,22 @@ final class Progress {
     out.flush();
   }
 
+  /** Explains the lines that follow. The first rate counts from now. */
+  void sayBegin(Duration length) {
+    say(
+        "clients and faults run for %d s; then the history is checked"
+            .formatted(length.toSeconds()));
+    say("conflicts, and unavailable or unknown outcomes, are expected under faults");
+    countedAt = System.nanoTime();
+  }
+
   /** Prints all counts, and the rate since the last call. */
-  void sayCounts(String broken) {
+  void sayCounts(String faults) {
     long acknowledged = tally.acknowledged();
     long now = System.nanoTime();
     say(
-        "%,d a second: %s; broken: %s"
-            .formatted(perSecond(acknowledged - counted, now - countedAt), tally, broken));
+        "%,d operations/s; so far %s; faults: %s"
+            .formatted(perSecond(acknowledged - counted, now - countedAt), tally, faults));
     counted = acknowledged;
     countedAt = now;
   }

@@ -52,7 +52,6 @@ final class Replicas implements AutoCloseable {
    */
   static Replicas start(RunSettings settings, Links links) {
     int count = settings.replicas();
-    PlantedBug planted = settings.planted();
     PeerLinks peers = new PeerLinks(count, FIRST, links);
     try {
       EmbeddedCassandraClusterBuilder builder =
@@ -63,14 +62,14 @@ final class Replicas implements AutoCloseable {
               .storagePort(peers.port())
               .heap(settings.heap())
               .startTimeout(START_TIMEOUT)
-              .commitLogSync(planted.commitLogSync())
+              .commitLogSync(settings.planted().commitLogSync())
               .setting("concurrent_writes", CONCURRENT_WRITES)
               // By default, a node reads the time every 2 ms, with a tenth of all its work.
               .jvmOption("-Dcassandra.approximate_time_precision_ms=20")
               // Idle workers look for requests every 60 µs, with a fifth of it.
               .jvmOption("-Dholdfast.child.timer-slack-micros=400");
       settings.jvmOptions().forEach(builder::jvmOption);
-      planted.cassandraSettings().forEach(builder::setting);
+      settings.cassandraSettings().forEach(builder::setting);
       RateLimit rateLimit = new RateLimit();
       rateLimit.configure(builder);
       EmbeddedCassandraCluster cluster = builder.start();

@@ -111,6 +111,16 @@ public record RunSettings(
     return faults.contains(FaultSort.FLAPPING_LINKS);
   }
 
+  /**
+   * Further settings of Cassandra. With faults that are to leave writes on a single replica, such a
+   * write must not reach the others later.
+   */
+  Map<String, String> cassandraSettings() {
+    return faults.stream().anyMatch(FaultSort::strandsWrites)
+        ? Map.of("hinted_handoff_enabled", "false", "write_request_timeout", "2s")
+        : Map.of();
+  }
+
   /** For the header of the history. */
   Map<String, String> described() {
     Map<String, String> settings = new LinkedHashMap<>();

@@ -126,6 +126,53 @@ class CheckerTest {
   }
 
   @Test
+  void findsATruncationThatDeletesMoreThanItWasAskedTo() {
+    append(0, 10, 1, "a", "b", "c");
+    call(20, 30, new Operation.Truncate(STREAM, 2), new Result.Info(3, 4, false, 0));
+    lastRead(3, List.of());
+    assertThat(check().violations()).extracting(Violation::kind).contains(ViolationKind.LOST);
+  }
+
+  @Test
+  void findsEventsLostAboveTheVersionThatAnUnknownDeletionExpected() {
+    append(0, 10, 1, "a");
+    call(20, 30, new Operation.Delete(STREAM, Expected.exactly(1)), new Outcome.Unknown(""));
+    append(40, 50, 2, "b");
+    lastRead(2, List.of());
+    assertThat(check().violations()).extracting(Violation::kind).contains(ViolationKind.LOST);
+  }
+
+  @Test
+  void findsADoubledEventWhoseFirstCopyIsDeletedLater() {
+    append(0, 10, 1, "a");
+    append(20, 30, 2, "a");
+    call(40, 50, new Operation.Truncate(STREAM, 2), new Result.Info(2, 2, false, 0));
+    lastRead(2, events(2, "a"));
+    isFound(ViolationKind.DOUBLED, 1, 2);
+  }
+
+  @Test
+  void findsAnEventThatIsTwiceInAReadDuringADeletion() {
+    append(0, 10, 1, "a");
+    call(20, 90, new Operation.Truncate(STREAM, 2), new Result.Info(2, 2, false, 0));
+    append(30, 40, 2, "a");
+    read(50, 60, 2, events(1, "a", "a"));
+    lastRead(2, events(2, "a"));
+    isFound(ViolationKind.DOUBLED, 4);
+  }
+
+  @Test
+  void notesWhatWasNotAnsweredInTheEnd() {
+    append(0, 10, 1, "a", "b");
+    call(1000, 1001, Operation.Read.last(STREAM, 1), new Result.Events(2, 2, events(1, "a")));
+    call(1002, 1003, Operation.Read.last(STREAM, 2), new Outcome.Unavailable(""));
+    call(1004, 1005, new Operation.Recover(STREAM), new Outcome.Unavailable(""));
+    call(1006, 1007, new Operation.GetBalance(STREAM), new Outcome.Unavailable(""));
+    assertThat(String.join(" ", check().notices()))
+        .contains("no last read", "no last recovery", "no last balance");
+  }
+
+  @Test
   void findsHalfAnUnknownBatch() {
     call(
         0,

@@ -72,7 +72,7 @@ class ReliabilityPageTest {
         .endsWith("after\n")
         .doesNotContain("replaced")
         .contains(
-            "In 2 runs with 2 seeds, 4,000 operations were acknowledged while 3 faults were injected. The checker found no violation.",
+            "In 2 runs with 2 seeds, 4,000 operations were acknowledged, 24 of them appends, and 3 faults were injected. The checker found no violation.",
             """
             | 1 | abc1231 | 2026-12-01 | 10 | 2,000 | 0 | 0 | 3 | 42 | 1 | 50 % | 0 |
             | 2 | abc1232 | 2026-12-02 | 10 | 2,000 | 0 | 0 | 3 | 42 | 2 | 50 % | 0 |

@@ -24,28 +24,42 @@ class RunSettingsTest {
     }
   }
 
+  private RunSettings settings(Set<FaultSort> faults, PlantedBug planted) {
+    return new RunSettings(
+        7,
+        Duration.ofSeconds(90),
+        Duration.ofSeconds(25),
+        3,
+        4,
+        600,
+        16,
+        faults,
+        Duration.ofSeconds(60),
+        Duration.ofSeconds(50),
+        planted,
+        "450m",
+        "a = 1\nb = 2",
+        folder);
+  }
+
   @Test
   void areInTheHistoryOfTheirRun() {
     for (Set<FaultSort> faults : Set.of(FaultSort.USUAL, Set.<FaultSort>of())) {
-      RunSettings settings =
-          new RunSettings(
-              7,
-              Duration.ofSeconds(90),
-              Duration.ofSeconds(25),
-              3,
-              4,
-              600,
-              16,
-              faults,
-              Duration.ofSeconds(60),
-              Duration.ofSeconds(50),
-              PlantedBug.LOG_OFF,
-              "450m",
-              "a = 1\nb = 2",
-              folder);
+      RunSettings settings = settings(faults, PlantedBug.LOG_OFF);
 
       assertThat(read(settings.described())).isEqualTo(settings);
     }
+  }
+
+  @Test
+  void aControlRunHasTheCassandraSettingsOfTheRunWithTheBug() {
+    for (PlantedBug bug : PlantedBug.values()) {
+      assertThat(settings(bug.faults(), PlantedBug.NONE).cassandraSettings())
+          .isEqualTo(settings(bug.faults(), bug).cassandraSettings());
+    }
+    assertThat(settings(Set.of(FaultSort.MAJORITIES), PlantedBug.NONE).cassandraSettings())
+        .containsEntry("hinted_handoff_enabled", "false");
+    assertThat(settings(FaultSort.USUAL, PlantedBug.NONE).cassandraSettings()).isEmpty();
   }
 
   @Test
