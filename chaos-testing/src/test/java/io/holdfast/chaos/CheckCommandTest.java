@@ -118,6 +118,19 @@ class CheckCommandTest {
     assertThat(picture.getElementsByTagName("rect").getLength()).isEqualTo(1 + 4);
   }
 
+  /**
+   * From a run with the planted bug {@code epoch_read_repairs_one_row} and seed 4: the writes of
+   * one actor, and the recovery that got only the first event of the last batch.
+   */
+  @Test
+  void findsTheTornBatchOfARecordedRun() throws Exception {
+    Files.copy(Path.of("src", "test", "resources", "torn-batch.jsonl"), file());
+
+    assertThat(check()).isOne();
+    assertThat(out.toString())
+        .contains("Verdict: 1 violations", "TORN_BATCH in stream 'actors-6-actor-0'", "#6212");
+  }
+
   @Test
   void itsVerdictIsKeptAndGoesIntoThePage() throws Exception {
     record(List.of(new Event(1, "a")));
