@@ -119,6 +119,9 @@ final class WorkerProcess implements Subject, TaggedJournal {
       throw new IllegalStateException(
           "%s did not answer '%s' within %s".formatted(variant, line, TIMEOUT));
     }
+    if (answer.equals(ENDED)) {
+      answers.add(ENDED); // for the next command
+    }
     JsonNode parsed = json.readTree(answer);
     if (parsed.has("failure")) {
       throw new IllegalStateException(

@@ -66,6 +66,11 @@ class SlowReadersTest {
       channel.configureBlocking(false);
     }
 
+    /** Whether it has got far more than headers, and goes on. */
+    boolean isServed() {
+      return status.endsWith(" 200 OK") && bytes > 100 * TAKEN_BYTES;
+    }
+
     void take() throws IOException {
       ByteBuffer buffer = ByteBuffer.allocate(TAKEN_BYTES);
       int read;
@@ -152,14 +157,11 @@ class SlowReadersTest {
                 for (Reader reader : readers) {
                   reader.take();
                 }
-                return readers.stream().noneMatch(reader -> reader.status.startsWith("waiting"));
+                return readers.stream().noneMatch(reader -> reader.status.startsWith("waiting"))
+                    && readers.stream().anyMatch(Reader::isServed);
               });
       assertThat(readers)
           .allMatch(reader -> reader.status.contains(" 200 ") || reader.status.contains(" 429 "));
-      assertThat(readers)
-          .as("readers that are being served")
-          .anyMatch(
-              reader -> reader.status.endsWith(" 200 OK") && reader.bytes > 100 * TAKEN_BYTES);
     } finally {
       for (Reader reader : readers) {
         reader.channel.close();
