@@ -26,8 +26,6 @@ import org.apache.pekko.util.ByteString;
  * stored in the text column. Immutable; thread-safe if the inner serializer is.
  */
 public final class CompressingEventSerializer implements EventSerializer {
-  static final String MEDIA_TYPE = GzipPayloads.MEDIA_TYPE;
-
   private static final String CONTENT = "content";
   private static final int DEFAULT_THRESHOLD_BYTES = 1024;
   private static final int DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
@@ -83,7 +81,7 @@ public final class CompressingEventSerializer implements EventSerializer {
     }
     SerializedPayload compressed =
         new SerializedPayload(
-            MediaType.of(MEDIA_TYPE).with(CONTENT, plain.contentType()).toString(),
+            MediaType.of(GzipPayloads.MEDIA_TYPE).with(CONTENT, plain.contentType()).toString(),
             compress(plain.bytes()));
     if (size(compressed) >= size(plain)) {
       return plain;
@@ -102,7 +100,7 @@ public final class CompressingEventSerializer implements EventSerializer {
 
   @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
-    if (!payload.mediaType().equals(MEDIA_TYPE)) {
+    if (!payload.mediaType().equals(GzipPayloads.MEDIA_TYPE)) {
       return inner.deserialize(type, payload);
     }
     String contentType =

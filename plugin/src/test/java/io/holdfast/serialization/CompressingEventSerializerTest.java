@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.holdfast.internal.serialization.GzipPayloads;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -123,8 +124,7 @@ class CompressingEventSerializerTest {
     assertThatExceptionOfType(SerializationException.class)
         .isThrownBy(() -> serializer.deserialize("Noted", cut))
         .withMessageContaining("'Noted' cannot be decompressed");
-    SerializedPayload unnamed =
-        new SerializedPayload(CompressingEventSerializer.MEDIA_TYPE, payload.bytes());
+    SerializedPayload unnamed = new SerializedPayload(GzipPayloads.MEDIA_TYPE, payload.bytes());
     assertThatExceptionOfType(SerializationException.class)
         .isThrownBy(() -> serializer.deserialize("Noted", unnamed))
         .withMessageContaining("does not say what is compressed");

@@ -23,6 +23,7 @@ import io.holdfast.internal.query.PageBuilder;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.internal.serialization.GzipPayloads;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import io.holdfast.serialization.EventData;
@@ -380,7 +381,7 @@ final class InMemoryStreams implements Streams {
     }
 
     synchronized StreamReader.Page page(StreamReader.Range range, int limit, long maxBytes) {
-      PageBuilder page = new PageBuilder(range, limit, maxBytes);
+      PageBuilder page = new PageBuilder(range, limit, maxBytes, GzipPayloads::expandedSize);
       long step = range.reverse() ? -1 : 1;
       long version = range.reverse() ? range.toVersion() : range.fromVersion();
       boolean hasRoom = true;

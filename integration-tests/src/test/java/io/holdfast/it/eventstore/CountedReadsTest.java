@@ -66,10 +66,10 @@ class CountedReadsTest {
     gate.close();
   }
 
-  private void countsInFlight(String columns, Runnable read) throws IOException {
+  private void countsInFlight(String partOfQuery, Runnable read) throws IOException {
     CassandraStorage storage = new CassandraStorage(system);
     gate.holdAnswers(
-        request -> request.cql().startsWith("SELECT") && request.cql().contains(columns));
+        request -> request.cql().startsWith("SELECT") && request.cql().contains(partOfQuery));
     try {
       read.run();
       await().until(() -> gate.heldAnswers() > 0);

@@ -13,6 +13,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.internal.serialization.GzipPayloads;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import io.holdfast.serialization.EventData;
@@ -166,7 +167,10 @@ public final class ShardedStreams implements Streams {
   @Override
   public CompletionStage<StreamReader.Page> readPage(
       String streamId, StreamReader.Range range, int limit) {
-    return untilEnd(streams.reader().readPage(streamId, range, limit, maxReadBytes));
+    return untilEnd(
+        streams
+            .reader()
+            .readPage(streamId, range, limit, maxReadBytes, GzipPayloads::expandedSize));
   }
 
   @Override

@@ -44,7 +44,6 @@ import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
-import io.holdfast.internal.serialization.GzipPayloads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -234,7 +233,6 @@ final class StreamEventStore implements EventStore {
                     StreamReader.Range range = range(options, info);
                     return streams
                         .readPage(streamId, range, maxEvents)
-                        .thenApply(this::withinLimitWhenExpanded)
                         .thenCompose(
                             page ->
                                 codec
@@ -252,20 +250,6 @@ final class StreamEventStore implements EventStore {
                     throw readFailure(streamId, failure);
                   });
         });
-  }
-
-  /** The beginning of a page that keeps its limit of bytes when it is decompressed. */
-  private StreamReader.Page withinLimitWhenExpanded(StreamReader.Page page) {
-    List<VersionedEvent> events = page.events();
-    long bytes = 0;
-    for (int i = 0; i < events.size(); i++) {
-      bytes += GzipPayloads.expandedSize(events.get(i).event().data().payload());
-      if (i > 0 && bytes > settings.maxReadBytes()) {
-        return new StreamReader.Page(
-            events.subList(0, i), OptionalLong.of(events.get(i).version()), page.goneTo());
-      }
-    }
-    return page;
   }
 
   /** The stream without the events that were deleted while the page was read. */

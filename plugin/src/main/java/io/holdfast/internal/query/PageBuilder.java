@@ -4,31 +4,36 @@ package io.holdfast.internal.query;
 import io.holdfast.internal.query.StreamReader.Page;
 import io.holdfast.internal.query.StreamReader.Range;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.serialization.EventData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 
 /** Collects events of a range until a page is full. */
 public final class PageBuilder {
   private final Range range;
   private final int limit;
   private final long maxBytes;
+  private final ToLongFunction<EventData> sizeOf;
   private final List<VersionedEvent> events = new ArrayList<>();
   private long bytes;
   private OptionalLong continueFrom = OptionalLong.empty();
 
   /**
    * @param maxBytes the most bytes of a page with more than one event
+   * @param sizeOf the bytes with which an event counts
    */
-  public PageBuilder(Range range, int limit, long maxBytes) {
+  public PageBuilder(Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
     this.range = range;
     this.limit = limit;
     this.maxBytes = maxBytes;
+    this.sizeOf = sizeOf;
   }
 
   /** Adds the next event. Returns whether the page has room for more. */
   public boolean add(VersionedEvent event) {
-    long size = event.event().data().sizeInBytes();
+    long size = sizeOf.applyAsLong(event.event().data());
     if (!events.isEmpty() && bytes + size > maxBytes) {
       continueFrom = OptionalLong.of(event.version());
       return false;

@@ -33,6 +33,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.stream.javadsl.Source;
@@ -165,7 +166,13 @@ public final class StreamReader {
    * @return completes on the actor system's dispatcher
    */
   public CompletionStage<Page> readPage(String streamId, Range range, int limit, long maxBytes) {
-    PageBuilder page = new PageBuilder(range, limit, maxBytes);
+    return readPage(streamId, range, limit, maxBytes, EventData::sizeInBytes);
+  }
+
+  /** Like {@link #readPage(String, Range, int, long)}, with another measure of an event's size. */
+  public CompletionStage<Page> readPage(
+      String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
+    PageBuilder page = new PageBuilder(range, limit, maxBytes, sizeOf);
     return open(streamId, range, limit, Use.collected(maxBytes))
         .thenCompose(
             pages ->

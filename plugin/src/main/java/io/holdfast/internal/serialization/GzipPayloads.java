@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.serialization;
 
-import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.serialization.EventData;
 import java.nio.ByteOrder;
 import org.apache.pekko.util.ByteString;
 
@@ -13,15 +13,16 @@ public final class GzipPayloads {
   private GzipPayloads() {}
 
   /**
-   * The bytes of a payload after decompression; its own size if it is not compressed. A gzip member
-   * ends with this number (RFC 1952, ISIZE).
+   * The {@linkplain EventData#sizeInBytes size} of an event after decompression of its payload. A
+   * gzip member ends with the length of its content (RFC 1952, ISIZE).
    */
-  public static long expandedSize(SerializedPayload payload) {
-    ByteString bytes = payload.bytes();
-    if (!payload.contentType().startsWith(MEDIA_TYPE) || bytes.size() < Integer.BYTES) {
-      return bytes.size();
+  public static long expandedSize(EventData event) {
+    ByteString bytes = event.payload().bytes();
+    if (!event.payload().mediaType().equals(MEDIA_TYPE) || bytes.size() < Integer.BYTES) {
+      return event.sizeInBytes();
     }
-    return Integer.toUnsignedLong(
-        bytes.takeRight(Integer.BYTES).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN).getInt());
+    int length =
+        bytes.takeRight(Integer.BYTES).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN).getInt();
+    return event.sizeInBytes() - bytes.size() + Integer.toUnsignedLong(length);
   }
 }

@@ -24,13 +24,17 @@ class PageBuilderTest {
         version, new RecordedEvent(new EventData("id", "type", payload, null), 0));
   }
 
+  private static PageBuilder builder(Range range, int limit, long maxBytes) {
+    return new PageBuilder(range, limit, maxBytes, EventData::sizeInBytes);
+  }
+
   private static List<Long> versions(Page page) {
     return page.events().stream().map(VersionedEvent::version).toList();
   }
 
   @Test
   void endsWithoutContinuationWhereTheRangeEnds() {
-    PageBuilder page = new PageBuilder(Range.of(1, 2, false), 10, NO_BOUND);
+    PageBuilder page = builder(Range.of(1, 2, false), 10, NO_BOUND);
     assertThat(page.add(event(1))).isTrue();
     assertThat(page.add(event(2))).isTrue();
     assertThat(versions(page.build())).containsExactly(1L, 2L);
@@ -39,7 +43,7 @@ class PageBuilderTest {
 
   @Test
   void continuesAfterTheLimit() {
-    PageBuilder page = new PageBuilder(Range.of(1, 3, false), 2, NO_BOUND);
+    PageBuilder page = builder(Range.of(1, 3, false), 2, NO_BOUND);
     assertThat(page.add(event(1))).isTrue();
     assertThat(page.add(event(2))).isFalse();
     assertThat(page.build().continueFrom()).isEqualTo(OptionalLong.of(3));
@@ -47,7 +51,7 @@ class PageBuilderTest {
 
   @Test
   void endsWithoutContinuationWhereLimitAndRangeEndTogether() {
-    PageBuilder page = new PageBuilder(Range.of(1, 2, false), 2, NO_BOUND);
+    PageBuilder page = builder(Range.of(1, 2, false), 2, NO_BOUND);
     page.add(event(1));
     assertThat(page.add(event(2))).isFalse();
     assertThat(page.build().continueFrom()).isEmpty();
@@ -55,12 +59,12 @@ class PageBuilderTest {
 
   @Test
   void continuesDownwardsWhereItReadsBackwards() {
-    PageBuilder page = new PageBuilder(Range.of(2, 9, true), 2, NO_BOUND);
+    PageBuilder page = builder(Range.of(2, 9, true), 2, NO_BOUND);
     page.add(event(9));
     assertThat(page.add(event(8))).isFalse();
     assertThat(page.build().continueFrom()).isEqualTo(OptionalLong.of(7));
 
-    PageBuilder last = new PageBuilder(Range.of(2, 3, true), 2, NO_BOUND);
+    PageBuilder last = builder(Range.of(2, 3, true), 2, NO_BOUND);
     last.add(event(3));
     assertThat(last.add(event(2))).isFalse();
     assertThat(last.build().continueFrom()).isEmpty();
@@ -69,7 +73,7 @@ class PageBuilderTest {
   @Test
   void stopsBeforeTheEventThatIsTooMuch() {
     long size = event(1).event().data().sizeInBytes();
-    PageBuilder page = new PageBuilder(Range.of(1, 9, false), 10, 2 * size);
+    PageBuilder page = builder(Range.of(1, 9, false), 10, 2 * size);
     assertThat(page.add(event(1))).isTrue();
     assertThat(page.add(event(2))).isTrue();
     assertThat(page.add(event(3))).isFalse();
@@ -79,7 +83,7 @@ class PageBuilderTest {
 
   @Test
   void takesOneEventHoweverLarge() {
-    PageBuilder page = new PageBuilder(Range.of(1, 9, false), 10, 1);
+    PageBuilder page = builder(Range.of(1, 9, false), 10, 1);
     assertThat(page.add(event(1))).isTrue();
     assertThat(page.add(event(2))).isFalse();
     assertThat(versions(page.build())).containsExactly(1L);
