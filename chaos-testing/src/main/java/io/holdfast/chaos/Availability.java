@@ -7,16 +7,17 @@ import io.holdfast.chaos.checker.RecordedHistory;
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
 import io.holdfast.chaos.page.RunResult;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** How writing went on under the faults of a history. */
 final class Availability {
   private static final long SECOND = 1_000_000_000;
 
-  /** When appends and persists were acknowledged, in order. */
-  private final long[] acknowledged;
+  /** The appends and persists that were acknowledged. */
+  private final List<Op> acknowledged;
 
   private final RecordedHistory history;
 
@@ -30,40 +31,44 @@ final class Availability {
                     op.operation() instanceof Operation.Adding
                         || op.operation() instanceof Operation.AppendAll)
             .filter(op -> op.outcome() instanceof Outcome.Ok)
-            .mapToLong(Op::completedAt)
-            .sorted()
-            .toArray();
+            .sorted(Comparator.comparingLong(Op::completedAt))
+            .toList();
   }
 
   /** How many were acknowledged in each second, up to the last one that has any. */
   List<Integer> perSecond() {
     int seconds =
-        acknowledged.length == 0 ? 0 : (int) (acknowledged[acknowledged.length - 1] / SECOND) + 1;
+        acknowledged.isEmpty() ? 0 : second(acknowledged.get(acknowledged.size() - 1)) + 1;
     int[] counts = new int[seconds];
-    for (long at : acknowledged) {
-      counts[(int) (at / SECOND)]++;
-    }
+    acknowledged.forEach(op -> counts[second(op)]++);
     return Arrays.stream(counts).boxed().toList();
   }
 
-  /** Each fault with the time from its beginning to the next acknowledgement. */
+  private static int second(Op op) {
+    return (int) (op.completedAt() / SECOND);
+  }
+
   List<RunResult.FaultTime> faults() {
-    List<RunResult.FaultTime> faults = new ArrayList<>();
-    for (Fault fault : history.faults()) {
-      int found = Arrays.binarySearch(acknowledged, fault.from());
-      int next = found < 0 ? -found - 1 : found;
-      faults.add(
-          new RunResult.FaultTime(
-              fault.kind(),
-              fault.where(),
-              fault.detail(),
-              seconds(fault.from()),
-              seconds(Math.min(fault.to(), history.lastAt())),
-              next == acknowledged.length
-                  ? null
-                  : (acknowledged[next] - fault.from()) / 1_000_000));
-    }
-    return faults;
+    return history.faults().stream()
+        .map(
+            fault ->
+                new RunResult.FaultTime(
+                    fault.kind(),
+                    fault.where(),
+                    fault.detail(),
+                    seconds(fault.from()),
+                    seconds(Math.min(fault.to(), history.lastAt())),
+                    nextAppendMillis(fault)))
+        .toList();
+  }
+
+  /** An append that was under way when the fault began says nothing about the fault. */
+  private @Nullable Long nextAppendMillis(Fault fault) {
+    return acknowledged.stream()
+        .filter(op -> op.invokedAt() >= fault.from())
+        .findFirst()
+        .map(op -> (op.completedAt() - fault.from()) / 1_000_000)
+        .orElse(null);
   }
 
   /** To the millisecond. */

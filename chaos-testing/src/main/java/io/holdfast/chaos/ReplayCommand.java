@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replay",
     description =
-        "Makes a run with the seed and all settings of an earlier one, and checks it. Clients and faults are drawn in the same order; how processes and threads interleave is not repeated.",
+        "Makes a run with the seed and all settings of an earlier one, and checks it. The run is similar, not the same: timing is not repeated, and some choices of streams and faults depend on it.",
     mixinStandardHelpOptions = true)
 final class ReplayCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -36,13 +36,20 @@ final class Runs {
 
   /** Returns the exit code. A run with a planted bug ends when the bug is found. */
   static int run(RunSettings settings, PrintWriter out) throws IOException, InterruptedException {
-    out.printf("Seed %d%n", settings.seed());
+    out.printf("Seed %1$d (--seed %1$d gives a similar run)%n", settings.seed());
     Path history =
         ChaosRun.run(
             settings, settings.planted() == PlantedBug.NONE ? all -> false : Runs::isFound, out);
-    return ChaosMain.commandLine()
-        .setOut(out)
-        .setErr(out)
-        .execute("check", history.toString(), "--json", verdict(settings.folder()).toString());
+    int exit =
+        ChaosMain.commandLine()
+            .setOut(out)
+            .setErr(out)
+            .execute("check", history.toString(), "--json", verdict(settings.folder()).toString());
+    out.printf("Files in %s:%n", settings.folder());
+    out.println("  verdict.json   the counts and the verdict");
+    out.println("  history.jsonl  every call, answer, delivery and fault");
+    out.println("  app-N.log      the log of each application; warnings are normal under faults");
+    out.flush();
+    return exit;
   }
 }

@@ -35,7 +35,7 @@ record Verdict(Path history, Report report, List<Path> drawings) {
         report.history().streams().size());
     printOperations(out);
     if (!report.deliveries().isEmpty()) {
-      out.printf("Deliveries: %s%n", counts(report.deliveries()));
+      out.printf("Events delivered, with repetitions: %s%n", counts(report.deliveries()));
     }
     if (!report.faults().isEmpty()) {
       out.printf("Faults: %s%n", counts(report.faults()));
@@ -46,7 +46,8 @@ record Verdict(Path history, Report report, List<Path> drawings) {
 
   private void printOperations(PrintWriter out) {
     out.printf("%-14s", "Operations");
-    OUTCOMES.forEach(outcome -> out.printf("%13s", outcome));
+    OUTCOMES.forEach(
+        outcome -> out.printf("%13s", outcome.equals("ok") ? "acknowledged" : outcome));
     out.println();
     report
         .operations()
@@ -73,6 +74,7 @@ record Verdict(Path history, Report report, List<Path> drawings) {
       out.printf(
           "Verdict: nothing found in %,d operations, %,d of them acknowledged.%n",
           report.total(), report.total("ok"));
+      out.println("  No acknowledged event was lost, doubled, replaced or reordered.");
       return;
     }
     out.printf(

@@ -44,6 +44,8 @@ class ChaosRunTest {
                 "--output=" + folder);
 
     assertThat(exit).as("the exit code of this run:%n%s", printed).isZero();
+    assertThat(printed.toString()).contains("Verdict: nothing found", "Files in " + folder);
+    assertThat(folder.resolve("app-1.log")).exists();
     JsonNode verdict =
         JsonMapper.builder().build().readTree(folder.resolve("verdict.json").toFile());
     assertThat(verdict.at("/operations/append/ok").asLong()).isPositive();

@@ -78,7 +78,7 @@ class CheckCommandTest {
     assertThat(out.toString())
         .contains("Verdict: nothing found in 4 operations, 3 of them acknowledged.")
         .contains("Faults: freeze 1")
-        .contains("Deliveries: feed reader 1")
+        .contains("Events delivered, with repetitions: feed reader 1")
         .containsPattern("append +1 +0 +0 +0 +1")
         .doesNotContain("Note:");
     assertThat(folder).isDirectoryNotContaining("glob:**violations");
@@ -167,6 +167,25 @@ class CheckCommandTest {
     assertThat(folder.resolve("images").resolve("reliability-run.svg"))
         .content()
         .contains("<title>freeze app-2 for 3 s</title>");
+  }
+
+  @Test
+  void anAppendThatWasUnderWayIsNotTheNextOneAfterAFault() throws Exception {
+    try (HistoryWriter history = HistoryWriter.create(file(), 42, Map.of())) {
+      history.endFault(history.beginFault("freeze", "app-1", ""));
+      long append =
+          history.invoke("client-1", new Operation.Append(STREAM, List.of("a"), Expected.any()));
+      history.beginFault("kill", "cassandra-*", "");
+      history.complete(append, Outcome.ok(new Result.Appended(1, 1, false)));
+    }
+    Path json = folder.resolve("verdict.json");
+
+    check("--json", json.toString());
+
+    assertThat(RunResult.read(json).faultTimes())
+        .filteredOn(fault -> fault.nextAppendMillis() != null)
+        .extracting(RunResult.FaultTime::kind)
+        .containsExactly("freeze");
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,15 +38,16 @@ public final class ReliabilityPage {
   }
 
   /**
-   * Replaces the page's parts between their marks, and writes a drawing of the last run into {@code
-   * images}.
+   * Replaces the page's parts between their marks, and writes a drawing of the largest run into
+   * {@code images}.
    */
   public void write(Path page) throws IOException {
     String text = replace(Files.readString(page), "runs", runs.isEmpty() ? "" : runs());
     Files.writeString(page, replace(text, "planted bugs", plantedBugs()));
     if (!runs.isEmpty()) {
       Path images = Files.createDirectories(page.resolveSibling("images"));
-      Files.writeString(images.resolve("reliability-run.svg"), Plot.svg(runs.get(runs.size() - 1)));
+      RunResult largest = Collections.max(runs, Comparator.comparingLong(run -> run.count("ok")));
+      Files.writeString(images.resolve("reliability-run.svg"), Plot.svg(largest));
     }
   }
 
@@ -93,7 +95,7 @@ public final class ReliabilityPage {
                 violations == 0 ? "no violation" : some(violations, "violation")));
     runs.forEach(run -> part.append(row(run)));
     part.append(
-        "\n*Available* is the share of seconds in which an append was acknowledged. The runs were made with:\n\n");
+        "\n*Minutes* include the start of the applications and the last reads. *Available* is the share of seconds in which an append was acknowledged. The runs were made with:\n\n");
     Map<String, List<String>> seeds = new LinkedHashMap<>();
     for (RunResult run : runs) {
       seeds
@@ -110,7 +112,7 @@ public final class ReliabilityPage {
                         environment)));
     appendFaults(part);
     part.append(
-        "\nThe last run:\n\n![Acknowledged appends a second, and what was broken](images/reliability-run.svg)\n");
+        "\nThe run with the most operations:\n\n![Acknowledged appends a second, and what was broken](images/reliability-run.svg)\n");
     return part.toString();
   }
 
@@ -181,7 +183,7 @@ public final class ReliabilityPage {
     for (RunResult run : runs) {
       for (FaultTime fault : run.faultTimes()) {
         String kind = "`%s` of %s".formatted(fault.kind(), victims(fault));
-        Stream.ofNullable(fault.acknowledgedAfterMillis())
+        Stream.ofNullable(fault.nextAppendMillis())
             .forEach(millis.computeIfAbsent(kind, same -> new ArrayList<>())::add);
         standstills.computeIfAbsent(kind, same -> new ArrayList<>()).add(run.standstill(fault));
       }
@@ -191,7 +193,7 @@ public final class ReliabilityPage {
 
         ### Faults
 
-        *Next append* is the time from the beginning of a fault to the next acknowledged append, by whichever application. That append may have been under way already. *Standstill* is the longest row of whole seconds without any acknowledged append that began during the fault. Other faults may have lasted at the same time.
+        *Next append* is the time from the beginning of a fault to the first acknowledgement of an append that was sent after it, to any stream; results of earlier builds do not have it. *Standstill* is the longest row of whole seconds without any acknowledged append that began during the fault. Other faults may have lasted at the same time.
 
         | fault | how often | next append, median ms | longest ms | standstill, median s | longest s |
         |---|---:|---:|---:|---:|---:|

@@ -49,8 +49,8 @@ public record RunResult(
   /**
    * Something that was broken.
    *
-   * @param acknowledgedAfterMillis from its beginning to the next acknowledged append; {@code null}
-   *     if there was none
+   * @param nextAppendMillis from its beginning to the first acknowledgement of an append that was
+   *     sent after that; {@code null} if there was none, and in results of earlier builds
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record FaultTime(
@@ -59,7 +59,7 @@ public record RunResult(
       String detail,
       double fromSeconds,
       double toSeconds,
-      @Nullable Long acknowledgedAfterMillis) {}
+      @Nullable Long nextAppendMillis) {}
 
   /**
    * Violations of one kind.

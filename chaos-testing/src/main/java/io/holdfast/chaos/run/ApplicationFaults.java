@@ -142,7 +142,11 @@ final class ApplicationFaults implements Nemesis.Faults {
     int percent = jumps ? 100 : SPEEDS.get(random.nextInt(SPEEDS.size()));
     long fault =
         nemesis.breaking(
-            "clock", victim.name(), jumps ? "%+d ms".formatted(ahead) : "at " + percent + " %");
+            "clock",
+            victim.name(),
+            jumps
+                ? "jumps %,d s %s".formatted(seconds, ahead > 0 ? "ahead" : "back")
+                : "runs at %d %% of its speed".formatted(percent));
     victim.moveClock(ahead, percent);
     nemesis.hold(random);
     victim.moveClock(0, 100);

@@ -28,6 +28,7 @@ final class Applications implements AutoCloseable {
   private final Links links;
   private final Path logs;
   private final Map<String, AppProcess.ConsumerListener> durable;
+  private final Progress progress;
   private final List<AppProcess> running = new CopyOnWriteArrayList<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private int started;
@@ -45,13 +46,15 @@ final class Applications implements AutoCloseable {
       List<InetSocketAddress> replicas,
       Links links,
       Path logs,
-      Map<String, AppProcess.ConsumerListener> durable) {
+      Map<String, AppProcess.ConsumerListener> durable,
+      Progress progress) {
     this.config = config;
     this.jvmOptions = jvmOptions;
     this.replicas = replicas;
     this.links = links;
     this.logs = logs;
     this.durable = durable;
+    this.progress = progress;
   }
 
   /** Starts so many. */
@@ -82,10 +85,13 @@ final class Applications implements AutoCloseable {
         : Optional.of(useful.get(random.nextInt(useful.size())));
   }
 
-  private synchronized void add() {
-    if (closed.getCount() == 0) {
-      return;
+  private synchronized void replace(AppProcess ended) {
+    if (closed.getCount() > 0) {
+      progress.say("%s has ended; %s replaces it".formatted(ended.name(), add().name()));
     }
+  }
+
+  private synchronized AppProcess add() {
     started++;
     AppLinks own = new AppLinks(started, replicas, links);
     Config settings = ConfigFactory.parseString(own.settings()).withFallback(config);
@@ -104,9 +110,10 @@ final class Applications implements AutoCloseable {
                 () -> {
                   own.close();
                   // In this order, there is no moment in which all seem to be of use.
-                  add();
+                  replace(process);
                   running.remove(process);
                 });
+    return process;
   }
 
   private void letJoin() {

@@ -97,7 +97,8 @@ public final class ChaosRun {
                 replicas.contactPoints(),
                 links,
                 logs,
-                consumers.durable());
+                consumers.durable(),
+                progress);
         consumers) {
       progress.say(
           "starting %d applications; their logs are in %s"
@@ -117,24 +118,24 @@ public final class ChaosRun {
         return;
       }
       progress.say(
-          "everything is mended; waiting %d s for the last requests"
+          "all faults are repaired; waiting %d s for the last requests"
               .formatted(settings.calm().toSeconds()));
       Thread.sleep(settings.calm().toMillis());
       awaitOfUse(applications);
       List<String> used = new ArrayList<>(streams.used());
       used.addAll(accounts.used());
       used.addAll(schools.used());
-      progress.say("reading %,d streams and %,d actors".formatted(used.size(), actors.size()));
+      progress.say("reading all %,d streams once more".formatted(used.size() + actors.size()));
       Map<String, Long> last =
-          new FinalReads()
+          new FinalReads(progress)
               .run(
                   used,
                   accounts.used(),
                   actors,
                   new Workload(applications, history, tally, new Pace()));
-      progress.say("waiting for the consumers");
-      consumers.awaitEnd(last);
-      progress.say("done: " + tally);
+      progress.say("waiting until feed reader, subscription and projection have all events");
+      consumers.awaitEnd(last, progress);
+      progress.say("recorded %s; checking the history".formatted(tally));
     }
   }
 
@@ -223,7 +224,7 @@ public final class ChaosRun {
         }
       }
       progress.say(
-          "%,d operations a second were acknowledged"
+          "%,d operations/s on average; repairing the remaining faults while the clients go on"
               .formatted(Progress.perSecond(tally.acknowledged(), System.nanoTime() - begin)));
     } finally {
       nemesis.end();

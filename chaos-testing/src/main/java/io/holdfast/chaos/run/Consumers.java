@@ -58,7 +58,7 @@ final class Consumers implements AutoCloseable {
    *
    * @param last the last version of each stream and actor
    */
-  void awaitEnd(Map<String, Long> last) throws InterruptedException {
+  void awaitEnd(Map<String, Long> last, Progress progress) throws InterruptedException {
     List<ConsumerLog> all = List.of(reader, subscription, projection);
     long received = 0;
     long since = System.nanoTime();
@@ -67,6 +67,7 @@ final class Consumers implements AutoCloseable {
       Thread.sleep(POLL_MILLIS);
       history.flush();
       long now = all.stream().mapToLong(ConsumerLog::received).sum();
+      progress.sayIfSilent("%,d events delivered so far".formatted(now));
       if (now > received) {
         received = now;
         since = System.nanoTime();

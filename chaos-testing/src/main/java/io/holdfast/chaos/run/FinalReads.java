@@ -21,9 +21,16 @@ final class FinalReads {
   /** When nothing could be read for that long, the rest is given up. */
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
+  private static final int POLL_MILLIS = 1_000;
+
+  private final Progress progress;
   private volatile long readAt = System.nanoTime();
   private final Queue<Operation> reads = new ConcurrentLinkedQueue<>();
   private final Map<String, Long> last = new ConcurrentHashMap<>();
+
+  FinalReads(Progress progress) {
+    this.progress = progress;
+  }
 
   private final class Reader extends Client {
     Reader(int number, Workload workload) {
@@ -80,7 +87,10 @@ final class FinalReads {
     }
     readers.keySet().forEach(Thread::start);
     for (Thread thread : readers.keySet()) {
-      thread.join();
+      while (thread.isAlive()) {
+        progress.sayIfSilent("%,d reads are left".formatted(reads.size()));
+        thread.join(POLL_MILLIS);
+      }
     }
     return last;
   }

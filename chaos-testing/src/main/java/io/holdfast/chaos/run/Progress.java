@@ -4,11 +4,14 @@ package io.holdfast.chaos.run;
 import java.io.PrintWriter;
 import java.time.Duration;
 
-/** Prints how a run goes. Not thread-safe. */
+/** Prints how a run goes. Any thread may call {@link #say}; only one may call the other methods. */
 final class Progress {
+  private static final Duration LONGEST_SILENCE = Duration.ofSeconds(15);
+
   private final PrintWriter out;
   private final Tally tally;
   private final long startNanos = System.nanoTime();
+  private volatile long saidAt = startNanos;
   private long countedAt = startNanos;
   private long counted;
 
@@ -18,9 +21,17 @@ final class Progress {
   }
 
   void say(String message) {
-    long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
+    saidAt = System.nanoTime();
+    long seconds = (saidAt - startNanos) / 1_000_000_000;
     out.printf("%02d:%02d  %s%n", seconds / 60, seconds % 60, message);
     out.flush();
+  }
+
+  /** Prints the state of a long step, unless something was printed recently. */
+  void sayIfSilent(String message) {
+    if (System.nanoTime() - saidAt > LONGEST_SILENCE.toNanos()) {
+      say(message);
+    }
   }
 
   /** Explains the lines that follow. The first rate counts from now. */
@@ -28,7 +39,10 @@ final class Progress {
     say(
         "clients and faults run for %d s; then the history is checked"
             .formatted(length.toSeconds()));
-    say("conflicts, and unavailable or unknown outcomes, are expected under faults");
+    say("all outcomes are normal, and all are checked:");
+    say("  acknowledged: succeeded; refused or in conflict: rejected, e.g. for a wrong version");
+    say("  unavailable: failed, nothing stored; unknown: no answer, may be stored");
+    say("an application ends if it is killed or restarted, or if the cluster removes it");
     countedAt = System.nanoTime();
   }
 

@@ -93,7 +93,7 @@ final class ReplicaFaults implements Nemesis.Faults {
 
   /** As if it had ten times too much to do, or no memory left: it runs a tenth of the time. */
   private void choke(int victim, Random random) throws InterruptedException {
-    long fault = nemesis.breaking("choke", Replicas.name(victim), "");
+    long fault = nemesis.breaking("choke", Replicas.name(victim), "runs a tenth of the time");
     for (int i = 1 + random.nextInt(MOST_CHOKES); i > 0 && !nemesis.isOver(); i--) {
       replicas.node(victim).pause();
       nemesis.pause(CHOKED_MILLIS);

@@ -31,6 +31,11 @@ class ReliabilityPageTest {
   @TempDir private Path folder;
 
   private static RunResult run(long seed, String bug, List<FaultTime> faults, Found... found) {
+    return run(seed, bug, 800, faults, found);
+  }
+
+  private static RunResult run(
+      long seed, String bug, long reads, List<FaultTime> faults, Found... found) {
     return new RunResult(
         seed,
         "2026-12-0%dT10:00:00Z".formatted(seed),
@@ -46,7 +51,7 @@ class ReliabilityPageTest {
             "faults",
             "LINKS"),
         600.4,
-        Map.of("append", Map.of("ok", 1_200L, "unknown", 3L), "read", Map.of("ok", 800L)),
+        Map.of("append", Map.of("ok", 1_200L, "unknown", 3L), "read", Map.of("ok", reads)),
         Map.of("feed", 40L, "projection", 2L),
         List.of(0, 0, 3, 0, 0, 9),
         faults,
@@ -79,6 +84,12 @@ class ReliabilityPageTest {
             """,
             "- seeds 1, 2: `--faults links` `--lag 90`; 3 Cassandra nodes",
             "| `freeze` of an application | 3 | 40 | 40 |");
+  }
+
+  @Test
+  void drawsTheRunWithTheMostOperations() throws IOException {
+    write(run(1, "NONE", List.of()), run(2, "NONE", 900, List.of()), run(3, "NONE", List.of()));
+
     assertThat(folder.resolve("images").resolve("reliability-run.svg"))
         .content()
         .contains("seed 2:");
