@@ -695,7 +695,8 @@
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
-        <search.jvm.compiler>-XX:-StackTraceInThrowable</search.jvm.compiler>
+        <!-- Less inlining: the second compiler took a third of the time of these searches. -->
+        <search.jvm.compiler>-XX:-StackTraceInThrowable -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800 -XX:FreqInlineSize=100</search.jvm.compiler>
         <test.excluded-groups>exhaustive</test.excluded-groups>
       </properties>
     </profile>

@@ -40,7 +40,7 @@ class FencingSearchTest {
   @MethodSource("bounds")
   void findsNoViolation(Bounds bounds) {
     long start = System.nanoTime();
-    Search.Result result = Search.run(bounds, Fault.NONE);
+    Search.Result result = Search.dive(bounds, Fault.NONE);
     long seconds = (System.nanoTime() - start) / 1_000_000_000;
     System.out.printf("%s: %,d states, %d s%n", bounds, result.states(), seconds);
     assertThat(result.violation()).isEmpty();
@@ -274,7 +274,7 @@ class FencingSearchTest {
   @MethodSource("faults")
   @Tag("slow")
   void findsThePlantedBug(Fault fault, Bounds bounds) {
-    Search.Result result = Search.run(bounds, fault);
+    Search.Result result = Search.dive(bounds, fault);
     System.out.printf("%s, after %,d states:%n", fault, result.states());
     System.out.println(result.violation().orElse("nothing found") + "\n");
     assertThat(result.violation()).isPresent();

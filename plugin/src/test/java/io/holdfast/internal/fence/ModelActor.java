@@ -36,7 +36,7 @@ final class ModelActor {
   private final World world;
   private final Bounds bounds;
   private final Fault fault;
-  private final List<String> answers = new ArrayList<>();
+  private final List<Object> answers = new ArrayList<>();
   private final ModelStorage.View view;
 
   private Writer<String> writer;
@@ -500,15 +500,16 @@ final class ModelActor {
   }
 
   void restIfQuiet() {
-    boolean quiet =
-        (state == State.IDLE || state == State.ACTIVE)
-            && !asking
-            && world.storage.requests().stream()
-                .noneMatch(request -> request.writer == index && request.isOfActor());
-    if (quiet) {
-      answers.clear();
-      view.recovering = false;
+    if ((state != State.IDLE && state != State.ACTIVE) || asking) {
+      return;
     }
+    for (ModelStorage.Request request : world.storage.requests()) {
+      if (request.writer == index && request.isOfActor()) {
+        return;
+      }
+    }
+    answers.clear();
+    view.recovering = false;
   }
 
   /** Something that the search cannot see in the other fields has happened. */

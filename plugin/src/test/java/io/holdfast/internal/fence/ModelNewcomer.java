@@ -31,7 +31,7 @@ final class ModelNewcomer {
   private final Fault fault;
 
   /** The answers to the read that is under way. */
-  private final List<String> answers = new ArrayList<>();
+  private final List<Object> answers = new ArrayList<>();
 
   private State state = State.NEW;
 

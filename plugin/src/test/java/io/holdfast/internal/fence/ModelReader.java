@@ -23,7 +23,7 @@ final class ModelReader {
   private final Fault fault;
 
   /** The answers to the read that is under way. */
-  final List<String> answers = new ArrayList<>();
+  final List<Object> answers = new ArrayList<>();
 
   /** The events that were emitted, by sequence number less one. */
   final List<String> emitted = new ArrayList<>();

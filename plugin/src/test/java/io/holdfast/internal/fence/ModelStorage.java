@@ -68,6 +68,14 @@ final class ModelStorage {
     }
   }
 
+  /** Becomes a string only when a state is described, which most steps of a search skip. */
+  private record Answer(String label, @Nullable Object result) {
+    @Override
+    public String toString() {
+      return label + "=" + result;
+    }
+  }
+
   /** The effect of a request on storage. */
   private interface Effectful<T> {
     T takeEffect();
@@ -259,6 +267,9 @@ final class ModelStorage {
   /** The entries of the row before it is claimed. */
   private final TreeSet<Owner> births = new TreeSet<>();
 
+  /** The row that {@link #births} last made. They only grow until the stream is claimed. */
+  private @Nullable StreamOwnership unclaimed;
+
   private final TreeMap<UUID, TreeMap<UUID, Map<String, Long>>> inboxes = new TreeMap<>();
   private final TreeMap<UUID, TreeMap<Long, LogRow>> logs = new TreeMap<>();
   private final TreeMap<UUID, Decision> decisions = new TreeMap<>();
@@ -293,19 +304,24 @@ final class ModelStorage {
 
   /** The stream's row as all can see it. */
   @Nullable StreamOwnership ownership() {
-    return ownership == null && !births.isEmpty() ? StreamOwnership.unclaimed(births) : ownership;
+    if (ownership != null || births.isEmpty()) {
+      return ownership;
+    }
+    if (unclaimed == null || unclaimed.births().size() != births.size()) {
+      unclaimed = StreamOwnership.unclaimed(births);
+    }
+    return unclaimed;
   }
 
   private Set<Owner> birthsOnTheWay() {
     Set<Owner> all = new TreeSet<>();
-    java.util.stream.Stream.of(requests, orphans)
-        .flatMap(List::stream)
-        .forEach(
-            request -> {
-              if (request.effect instanceof Announce announce && !announce.isSpent()) {
-                all.add(announce.birth);
-              }
-            });
+    for (List<Request> some : List.of(requests, orphans)) {
+      for (Request request : some) {
+        if (request.effect instanceof Announce announce && !announce.isSpent()) {
+          all.add(announce.birth);
+        }
+      }
+    }
     return all;
   }
 
@@ -974,7 +990,7 @@ final class ModelStorage {
   /** Storage as one writer, or the reader, sees it. */
   final class View implements FenceStorage<String> {
     private final int writer;
-    private final List<String> answers;
+    private final List<Object> answers;
     private long takenEpoch;
     private int revocations;
     private List<Revocation> staleInbox = List.of();
@@ -1015,7 +1031,7 @@ final class ModelStorage {
     /**
      * @param answers gets a note of every answer
      */
-    View(int writer, List<String> answers) {
+    View(int writer, List<Object> answers) {
       this.writer = writer;
       this.answers = answers;
     }
@@ -1031,7 +1047,8 @@ final class ModelStorage {
       requests.add(request);
       return (CompletionStage<T>)
           request.future.whenComplete(
-              (result, failure) -> answers.add(label + (failure == null ? "=" + result : " lost")));
+              (result, failure) ->
+                  answers.add(new Answer(label, failure == null ? result : "lost")));
     }
 
     private <T> CompletionStage<T> write(String label, Effectful<T> effect) {
@@ -1080,7 +1097,7 @@ final class ModelStorage {
       }
       if (beginning && birthsOnTheWay().isEmpty()) {
         Optional<StreamOwnership> now = Optional.ofNullable(ownership());
-        answers.add("owner=" + now);
+        answers.add(new Answer(OWNER, now));
         last = OWNER;
         row = now;
         beginning = false;
@@ -1308,7 +1325,7 @@ final class ModelStorage {
 
     private <T> CompletionStage<T> atOnce(String label, T result) {
       if (logDeletions) {
-        answers.add(label + "=" + result);
+        answers.add(new Answer(label, result));
       }
       return completedFuture(result);
     }

@@ -16,8 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Visits every state that the {@link World} can reach within bounds, breadth first, so that the
- * first violation comes with a shortest trace.
+ * Visits every state that the {@link World} can reach within bounds.
  *
  * <p>The production code under search cannot be copied, so a state is kept as the choices that lead
  * to it, and made again from the beginning. States are told apart by 128 bits of a hash of all that
@@ -36,20 +35,32 @@ final class Search {
   private final Bounds bounds;
   private final Fault fault;
 
+  /** Whether a new state's first choice is taken at once, which saves making the state again. */
+  private final boolean dives;
+
   private int[] parents = new int[1 << 16];
   private byte[] choices = new byte[1 << 16];
+  private byte[] counts = new byte[1 << 16];
   private int states;
   private long[] table = new long[1 << 18];
   private volatile int violated = -1;
   private String violation = "";
 
-  private Search(Bounds bounds, Fault fault) {
+  private Search(Bounds bounds, Fault fault, boolean dives) {
+    this.dives = dives;
     this.bounds = bounds;
     this.fault = fault;
   }
 
+  /** Searches breadth first, so that a violation comes with a shortest trace. */
   static Result run(Bounds bounds, Fault fault) {
-    return new Search(bounds, fault).run();
+    return new Search(bounds, fault, false).run();
+  }
+
+  /** Visits the same states in less time. The trace of a violation may be longer than needed. */
+  static Result dive(Bounds bounds, Fault fault) {
+    // The check of a sweep decides transactions, so a world cannot go on after it.
+    return new Search(bounds, fault, !bounds.sweep()).run();
   }
 
   /**
@@ -58,7 +69,7 @@ final class Search {
    * search would.
    */
   static Optional<String> findUnlikeTwins(Bounds bounds, Fault fault) {
-    return new Search(bounds, fault).findUnlikeTwins();
+    return new Search(bounds, fault, false).findUnlikeTwins();
   }
 
   private Optional<String> findUnlikeTwins() {
@@ -114,7 +125,9 @@ final class Search {
   }
 
   private Result run() {
-    add(-1, 0, new World(bounds, fault).describe());
+    World first = new World(bounds, fault);
+    add(-1, 0, first.describe());
+    counts[0] = (byte) first.choices().size();
     int from = 0;
     while (from < states && violated < 0) {
       int to = states;
@@ -125,26 +138,41 @@ final class Search {
         states, violated < 0 ? Optional.empty() : Optional.of(trace(path(violated)) + violation));
   }
 
+  /** Takes the choices of a state that were not taken when it was found. */
   private void expand(int state) {
-    if (violated >= 0) {
-      return;
-    }
     int[] path = path(state);
-    World world = replay(path);
-    int count = world.choices().size();
-    for (int choice = 0; choice < count; choice++) {
-      World next = choice == 0 ? world : replay(path);
-      try {
-        next.take(next.choice(choice));
-        next.checkStep();
-        if (add(state, choice, next.describe())) {
-          next.check();
-        }
-      } catch (Violation e) {
-        violate(state, choice, e);
-        return;
+    int count = count(state);
+    for (int choice = dives && state > 0 ? 1 : 0; choice < count && violated < 0; choice++) {
+      World world = replay(path);
+      int found = take(world, state, choice);
+      while (dives && found >= 0 && count(found) > 0) {
+        found = take(world, found, 0);
       }
     }
+  }
+
+  /** Returns the state that a choice leads to if it is new and right, otherwise -1. */
+  private int take(World world, int state, int choice) {
+    try {
+      world.take(world.choice(choice));
+      world.checkStep();
+      int found = add(state, choice, world.describe());
+      if (found >= 0) {
+        int count = world.choices().size();
+        synchronized (this) {
+          counts[found] = (byte) count;
+        }
+        world.check();
+      }
+      return found;
+    } catch (Violation e) {
+      violate(state, choice, e);
+      return -1;
+    }
+  }
+
+  private synchronized int count(int state) {
+    return counts[state];
   }
 
   private synchronized void violate(int state, int choice, Violation e) {
@@ -190,8 +218,8 @@ final class Search {
     return String.join("\n", steps) + "\n=> ";
   }
 
-  /** Answers whether the state is new. */
-  private boolean add(int parent, int choice, CharSequence description) {
+  /** Returns the number of the state if it is new, otherwise -1. */
+  private int add(int parent, int choice, CharSequence description) {
     long high = 0x9E3779B97F4A7C15L;
     long low = 0xC2B2AE3D27D4EB4FL;
     for (int i = 0; i < description.length(); i++) {
@@ -200,11 +228,11 @@ final class Search {
       low = Long.rotateLeft((low + c) * 0xC4CEB9FE1A85EC53L, 27) ^ high;
     }
     synchronized (this) {
-      boolean isNew = isNew(high, low == 0 ? 1 : low);
-      if (isNew) {
-        append(parent, choice);
+      if (!isNew(high, low == 0 ? 1 : low)) {
+        return -1;
       }
-      return isNew;
+      append(parent, choice);
+      return states - 1;
     }
   }
 
@@ -212,6 +240,7 @@ final class Search {
     if (states == parents.length) {
       parents = Arrays.copyOf(parents, states * 2);
       choices = Arrays.copyOf(choices, states * 2);
+      counts = Arrays.copyOf(counts, states * 2);
     }
     parents[states] = parent;
     choices[states] = (byte) choice;

@@ -85,18 +85,16 @@ final class World {
   }
 
   List<Choice> choices() {
-    List<Choice> choices = writersChoices();
-    addReadersChoices(choices);
-    return choices;
+    return choicesUpTo(Integer.MAX_VALUE);
   }
 
-  /** One of the {@link #choices}: what readers may do is not looked for unless it is asked for. */
+  /** One of the {@link #choices}. */
   Choice choice(int index) {
-    List<Choice> choices = writersChoices();
-    return index < choices.size() ? choices.get(index) : choices().get(index);
+    return choicesUpTo(index).get(index);
   }
 
-  private List<Choice> writersChoices() {
+  /** May leave out the choices after an index: to find them all is a fifth of a search. */
+  private List<Choice> choicesUpTo(int index) {
     List<Choice> choices = new ArrayList<>();
     ModelEvents.Differences replicas = storage.replicas();
     Set<String> orphans = new HashSet<>();
@@ -112,8 +110,16 @@ final class World {
             new Choice(() -> "late: " + orphan.label, () -> storage.takeEffectLate(orphan)));
       }
     }
-    storage.requests().forEach(request -> addChoices(choices, request, replicas));
+    for (Request request : storage.requests()) {
+      if (choices.size() > index) {
+        return choices;
+      }
+      addChoices(choices, request, replicas);
+    }
     for (int i = 0; i < actors.size(); i++) {
+      if (choices.size() > index) {
+        return choices;
+      }
       // Before they start, all are alike.
       if (i == 0 || bounds.weeks() > 0 || actors.get(i - 1).hasStarted()) {
         actors.get(i).addChoices(choices);
@@ -130,6 +136,9 @@ final class World {
     }
     transactions.addChoices(choices);
     addReplicasChoices(choices, replicas);
+    if (choices.size() <= index) {
+      addReadersChoices(choices);
+    }
     return choices;
   }
 
