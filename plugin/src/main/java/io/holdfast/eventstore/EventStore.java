@@ -22,8 +22,8 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <p>All operations are asynchronous and never block the caller. Any number of threads and nodes
  * may use a stream at the same time. Readers see each append as a whole, and all readers see a
- * stream's appends in the same order. Stages complete on threads of the actor system: do not block
- * there.
+ * stream's appends in the same order. Stages complete on threads of the actor system while it runs:
+ * do not block there.
  *
  * <p>An acknowledged append survives a crash of Cassandra's nodes only if these have {@code
  * commitlog_sync: batch} or {@code group}.

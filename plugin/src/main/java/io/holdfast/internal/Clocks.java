@@ -6,7 +6,9 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -29,14 +31,19 @@ public record Clocks(
     requireNonNull(pauses, "pauses");
   }
 
-  /** The clocks of this machine. */
+  /** The clocks of this machine. Pauses end on one of the {@link SharedThreads}. */
   public static Clocks system() {
     return of(InstantSource.system());
   }
 
   /** Combines a wall clock with this machine's monotonic clock. */
   public static Clocks of(InstantSource wall) {
-    return new Clocks(wall, System::nanoTime, Stages::after);
+    return of(wall, SharedThreads.workers());
+  }
+
+  /** Like {@link #of(InstantSource)}, with pauses that end on the executor. */
+  public static Clocks of(InstantSource wall, Executor executor) {
+    return new Clocks(wall, System::nanoTime, pause -> Stages.after(pause, executor));
   }
 
   public Moment now() {
@@ -49,12 +56,19 @@ public record Clocks(
 
   /** Runs an action when the time has passed, unless the stage is done by then. */
   public void onTimeout(CompletionStage<?> stage, Duration time, Runnable action) {
-    if (stage.toCompletableFuture().isDone()) {
+    CompletableFuture<?> awaited = stage.toCompletableFuture();
+    if (awaited.isDone()) {
       return;
     }
     CompletionStage<Void> passed = pause(time);
-    passed.thenRunAsync(action);
-    stage.whenComplete((result, failure) -> passed.toCompletableFuture().cancel(false));
+    passed.thenRun(
+        () -> {
+          if (!awaited.isDone()) {
+            action.run();
+          }
+        });
+    // This ends the timer. A cancellation would cost an exception for each call.
+    stage.handle((result, failure) -> passed.toCompletableFuture().complete(null));
   }
 
   /** The time since the moment, by the monotonic clock. */

@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ public final class Stages {
   public static <T> CompletableFuture<T> within(
       Duration limit, CompletableFuture<T> future, UnaryOperator<Throwable> late) {
     return translated(
-        future.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS),
+        limited(limit, future, SharedThreads.workers()),
         failure ->
             failure instanceof TimeoutException && failure.getMessage() == null
                 ? late.apply(failure)
@@ -71,12 +72,43 @@ public final class Stages {
   }
 
   /**
-   * Completes after a pause of any length, even if the actor system has ended: its own timers would
-   * never fire then. All pauses complete on the same thread, so anything that takes time must
-   * continue on another one, for example with {@link CompletionStage#thenRunAsync(Runnable)}.
+   * Fails the future with a {@link TimeoutException}, on the executor, unless it is done in time.
    */
+  public static <T> CompletableFuture<T> limited(
+      Duration limit, CompletableFuture<T> future, Executor executor) {
+    return unlessDone(
+        future, limit, () -> future.completeExceptionally(new TimeoutException()), executor);
+  }
+
+  /**
+   * Completes on the executor after a pause of any length, even if the actor system has ended: its
+   * own timers would never fire then.
+   */
+  public static CompletionStage<Void> after(Duration pause, Executor executor) {
+    CompletableFuture<Void> passed = new CompletableFuture<>();
+    return unlessDone(passed, pause, () -> passed.complete(null), executor);
+  }
+
+  /** Completes on one of the {@link SharedThreads} after a pause. */
   public static CompletionStage<Void> after(Duration pause) {
-    return new CompletableFuture<Void>()
-        .completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(pause), TimeUnit.NANOSECONDS);
+    return after(pause, SharedThreads.workers());
+  }
+
+  private static <T> CompletableFuture<T> unlessDone(
+      CompletableFuture<T> future, Duration delay, Runnable action, Executor executor) {
+    if (!future.isDone()) {
+      Future<?> timer = SharedThreads.schedule(delay, action, executor);
+      var unused = future.handle((value, failure) -> timer.cancel(false));
+    }
+    return future;
+  }
+
+  /**
+   * The same result as the stage has: on the executor, or at once if it is there already. Stages of
+   * Pekko's Java API need this: they run their callbacks on the JDK's default executor.
+   */
+  public static <T> CompletionStage<T> on(Executor executor, CompletionStage<T> stage) {
+    boolean isDone = stage.toCompletableFuture().isDone();
+    return stage.whenCompleteAsync((value, failure) -> {}, isDone ? Runnable::run : executor);
   }
 }

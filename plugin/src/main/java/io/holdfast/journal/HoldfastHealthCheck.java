@@ -3,6 +3,7 @@ package io.holdfast.journal;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.metrics.Measurements;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -81,8 +81,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
                 answered.completeExceptionally(Stages.unwrap(failure));
               }
             });
-    return answered
-        .orTimeout(settings.timeout().toMillis(), TimeUnit.MILLISECONDS)
+    return Stages.limited(settings.timeout(), answered, SharedThreads.workers())
         .handle((done, failure) -> failure == null ? noProblem() : problemOf(failure));
   }
 

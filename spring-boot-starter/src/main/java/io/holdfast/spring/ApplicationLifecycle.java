@@ -4,6 +4,7 @@ package io.holdfast.spring;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -28,6 +29,10 @@ final class ApplicationLifecycle implements SmartLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationLifecycle.class);
 
   private final ApplicationContext context;
+
+  /** For the two callbacks that run when the actor system has no threads any more. */
+  private final Executor afterEnd = new SimpleAsyncTaskExecutor("holdfast-end-");
+
   private final ActorSystem<?> system;
   private final DurableSubscriptions subscriptions;
   private final CompletableFuture<Done> stopping = new CompletableFuture<>();
@@ -47,7 +52,9 @@ final class ApplicationLifecycle implements SmartLifecycle {
         .addTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind(), "wait-for-spring", this::awaitSpring);
     subscriptions.start();
-    system.getWhenTerminated().whenComplete((done, failure) -> reportUnexpectedEnd());
+    system
+        .getWhenTerminated()
+        .whenCompleteAsync((done, failure) -> reportUnexpectedEnd(), afterEnd);
   }
 
   /**
@@ -78,7 +85,7 @@ final class ApplicationLifecycle implements SmartLifecycle {
   public void stop(Runnable stopped) {
     awaitTasks();
     stop();
-    system.getWhenTerminated().whenComplete((done, failure) -> stopped.run());
+    system.getWhenTerminated().whenCompleteAsync((done, failure) -> stopped.run(), afterEnd);
   }
 
   /**

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.feed.FeedPosition;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
@@ -38,7 +39,7 @@ final class InMemoryFeed {
     }
     if (waiting.getNumberOfDependents() > 0) {
       // On another thread, because the thread that appends holds the lock of the stream.
-      waiting.completeAsync(() -> null);
+      waiting.completeAsync(() -> null, SharedThreads.workers());
     }
   }
 

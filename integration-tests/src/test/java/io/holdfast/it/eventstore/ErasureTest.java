@@ -13,6 +13,7 @@ import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.UnreadableEventException;
@@ -25,11 +26,14 @@ import io.holdfast.serialization.MasterKey;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
@@ -106,6 +110,32 @@ class ErasureTest extends ErasureContract {
     assertThat(key(ann).getByteBuffer("encrypted_key").remaining()).isZero();
     assertThat(key(ann).isNull("created_at")).isFalse();
     assertThat(key(ann).isNull("erased_at")).isFalse();
+  }
+
+  @Test
+  void completesStagesOnThreadsOfTheActorSystem() {
+    String stream = newStream();
+    EventStore store = store();
+    EventStore hasty = store.withTimeout(Duration.ofMillis(1));
+    List<Supplier<CompletionStage<?>>> calls =
+        List.of(
+            store::ready,
+            () -> store.append(AppendEventInput.of(stream, new Told(ann, "a secret"))),
+            () -> store.readStream(stream),
+            () -> store.saveSnapshot(new StreamSnapshot<>(stream, "texts", 1, 1, 1, new Texts(""))),
+            () -> store.findOffset(FeedOffset.since(Instant.EPOCH)),
+            () -> store.subjects().erase(ann),
+            () -> hasty.append(AppendEventInput.of(newStream(), new Counted(1))),
+            () -> hasty.getStreamVersion(newStream()));
+    List<Thread> threads =
+        calls.stream()
+            .map(call -> get(call.get().handle((result, failure) -> Thread.currentThread())))
+            .toList();
+    // A callback of a stage that is complete already runs on the caller's thread.
+    assertThat(threads)
+        .filteredOn(thread -> !thread.equals(Thread.currentThread()))
+        .isNotEmpty()
+        .allSatisfy(thread -> assertThat(thread.getName()).startsWith(system().name() + "-"));
   }
 
   @Test

@@ -158,7 +158,7 @@ final class Handling<R> {
       read();
     } else if (isConflict && reads < maxAttempts) {
       long pauseMillis = ThreadLocalRandom.current().nextLong(maxPauseMillis(reads) + 1);
-      Stages.after(Duration.ofMillis(pauseMillis)).thenRunAsync(this::read);
+      Stages.after(Duration.ofMillis(pauseMillis)).thenRun(this::read);
     } else {
       result.completeExceptionally(failure);
     }

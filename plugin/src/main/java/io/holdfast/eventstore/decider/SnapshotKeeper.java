@@ -9,6 +9,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.StreamSnapshot;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import java.util.Optional;
 import java.util.Set;
@@ -105,7 +106,8 @@ final class SnapshotKeeper<S> {
     // In the stage, because the events are stored: no failure may reach their caller.
     var unused =
         CompletableFuture.completedFuture(state)
-            .thenComposeAsync(due -> store.saveSnapshot(snapshot(streamId, due)))
+            .thenComposeAsync(
+                due -> store.saveSnapshot(snapshot(streamId, due)), SharedThreads.workers())
             .whenComplete(
                 (saved, failure) -> {
                   saving.remove(streamId);

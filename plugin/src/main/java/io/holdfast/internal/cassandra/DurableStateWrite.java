@@ -98,7 +98,7 @@ final class DurableStateWrite {
     Duration jittered = jittered(pause);
     return isRefused(failure) || isOver(jittered)
         ? failedFuture(StorageException.withoutEffect(failure))
-        : clocks.pause(jittered).thenComposeAsync(passed -> run(log, longer(pause)));
+        : clocks.pause(jittered).thenCompose(passed -> run(log, longer(pause)));
   }
 
   /** Whether the first one of the failures that led to this one says that nothing was written. */
@@ -165,7 +165,7 @@ final class DurableStateWrite {
     Duration jittered = jittered(pause);
     return isOver(jittered)
         ? failedFuture(unknown(String.valueOf(known.getMessage()), known))
-        : clocks.pause(jittered).thenComposeAsync(passed -> run(true, longer(pause)));
+        : clocks.pause(jittered).thenCompose(passed -> run(true, longer(pause)));
   }
 
   private StorageException unknown(String reason, @Nullable Throwable cause) {

@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -282,8 +282,7 @@ final class ReadBudget {
     }
 
     private CompletionStage<Long> whenAdmitted(Waiter mine) {
-      return mine.granted
-          .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+      return Stages.limited(timeout, mine.granted, Runnable::run)
           .handleAsync(
               (grant, failure) -> {
                 if (failure == null) {

@@ -113,7 +113,7 @@ final class RequestGroups<T> {
       lane.timed = true;
       waitNanos = lane.gatheringSinceNanos + MAX_WAIT_NANOS - System.nanoTime();
     }
-    Stages.after(Duration.ofNanos(waitNanos)).thenRun(() -> waited(lane));
+    Stages.after(Duration.ofNanos(waitNanos), Runnable::run).thenRun(() -> waited(lane));
   }
 
   private void waited(Lane<T> lane) {

@@ -6,11 +6,11 @@ import com.datastax.oss.driver.api.core.RequestThrottlingException;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.session.throttling.Throttled;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -59,7 +59,7 @@ final class SharedSession {
 
   private CompletableFuture<Boolean> limited(Turn turn) {
     return Stages.translated(
-        turn.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS),
+        Stages.limited(timeout, turn, SharedThreads.workers()),
         failure -> {
           turns.withdraw(turn);
           return failure instanceof TimeoutException

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -13,10 +15,12 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * The keys of subjects in a store's keyspace. It connects like {@link CassandraStorage}, and shares
- * its session. Stages fail with a {@link io.holdfast.internal.StorageException}. Nothing blocks.
+ * its session. Stages complete on the actor system's dispatcher, and fail with a {@link
+ * io.holdfast.internal.StorageException}. Nothing blocks.
  */
 public final class SubjectKeyStorage implements SubjectKeyStore {
   private final CassandraConnection connection;
+  private final Executor executor;
 
   /**
    * The storage that the store's section {@code cassandra} describes.
@@ -25,10 +29,12 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
    */
   public SubjectKeyStorage(ClassicActorSystemProvider system, String store) {
     this.connection = CassandraConnection.get(system, store);
+    this.executor = system.classicSystem().dispatcher();
   }
 
   private <T> CompletionStage<T> keys(Function<SubjectKeysTable, CompletionStage<T>> operation) {
-    return connection.tables().thenCompose(tables -> operation.apply(tables.subjectKeys()));
+    return Stages.on(
+        executor, connection.tables().thenCompose(tables -> operation.apply(tables.subjectKeys())));
   }
 
   @Override
@@ -55,6 +61,6 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
   public Supplier<CompletionStage<List<StoredKey>>> readAll() {
     CompletionStage<TableScan<StoredKey>> scan =
         connection.tables().thenApply(tables -> tables.subjectKeys().scan(TokenRange.part(0, 1)));
-    return () -> scan.thenCompose(TableScan::next);
+    return () -> Stages.on(executor, scan.thenCompose(TableScan::next));
   }
 }

@@ -112,7 +112,7 @@ public final class ShardedStreams implements Streams {
 
     @Override
     public CompletionStage<Boolean> decide(UUID transaction, boolean commit) {
-      return untilEnd(streams.reader().decide(transaction, commit));
+      return fromStorage(streams.reader().decide(transaction, commit));
     }
 
     @Override
@@ -166,7 +166,10 @@ public final class ShardedStreams implements Streams {
   public CompletionStage<StreamReader.Page> readPage(
       String streamId, StreamReader.Range range, int limit, long maxBytes) {
     return untilEnd(
-        streams.reader().readPage(streamId, range, limit, maxBytes, GzipPayloads::expandedSize));
+        streams
+            .reader()
+            .readPage(streamId, range, limit, maxBytes, GzipPayloads::expandedSize)
+            .exceptionallyComposeAsync(CompletableFuture::failedFuture, streams.executor()));
   }
 
   @Override
@@ -183,12 +186,12 @@ public final class ShardedStreams implements Streams {
 
   @Override
   public CompletionStage<Optional<SerializedSnapshot>> readSnapshot(SerializedSnapshot.Key key) {
-    return untilEnd(streams.snapshots().read(key));
+    return fromStorage(streams.snapshots().read(key));
   }
 
   @Override
   public CompletionStage<Void> saveSnapshot(SerializedSnapshot snapshot) {
-    return untilEnd(streams.snapshots().save(snapshot));
+    return fromStorage(streams.snapshots().save(snapshot));
   }
 
   @Override
@@ -218,7 +221,7 @@ public final class ShardedStreams implements Streams {
 
   @Override
   public CompletionStage<FeedOffset> find(FeedOffset from) {
-    return untilEnd(streams.reader().find(from));
+    return fromStorage(streams.reader().find(from));
   }
 
   @Override
@@ -243,13 +246,18 @@ public final class ShardedStreams implements Streams {
         .thenCompose(
             decided ->
                 access.isOpen()
-                    ? untilEnd(streams.reader().probe(readTimeout))
+                    ? fromStorage(streams.reader().probe(readTimeout))
                     : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
   }
 
   @Override
   public boolean hasEnded() {
     return access.hasEnded();
+  }
+
+  /** Keeps the callbacks of applications off the driver's threads. */
+  private <T> CompletableFuture<T> fromStorage(CompletionStage<T> stage) {
+    return untilEnd(Stages.on(streams.executor(), stage));
   }
 
   private <T> CompletableFuture<T> untilEnd(CompletionStage<T> stage) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
+import io.holdfast.internal.SharedThreads;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -97,7 +98,9 @@ final class StreamAccess {
               access.end();
               return CompletableFuture.completedFuture(Done.getInstance());
             });
-    system.getWhenTerminated().whenComplete((done, failure) -> access.endAnswers());
+    system
+        .getWhenTerminated()
+        .whenCompleteAsync((done, failure) -> access.endAnswers(), SharedThreads.workers());
     return access;
   }
 

@@ -267,6 +267,11 @@ public final class StreamSharding {
     return access;
   }
 
+  /** For the callbacks of applications. */
+  Executor executor() {
+    return system.executionContext();
+  }
+
   /** For calls that may block. */
   Executor blocking() {
     return system.dispatchers().lookup(DispatcherSelector.blocking());

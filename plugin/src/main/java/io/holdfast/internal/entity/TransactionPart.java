@@ -3,11 +3,12 @@ package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,7 @@ final class TransactionPart {
   CompletionStage<Boolean> prepared(Duration patience) {
     prepared = true;
     replyTo.tell(new StreamReply.Prepared(stream));
-    return committed.orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS);
+    return Stages.limited(patience, committed, SharedThreads.workers());
   }
 
   /** Hears the decision. Returns false if it is about another transaction. */

@@ -47,7 +47,7 @@ final class KeyRotation {
     return store
         .read(MASTER_KEY_CHECK)
         .thenCompose(check -> check.map(rotation::lockOut).orElse(completedFuture(null)))
-        .thenComposeAsync(done -> rotation.scan(store.readAll()));
+        .thenCompose(done -> rotation.scan(store.readAll()));
   }
 
   private CompletionStage<Void> lockOut(StoredKey check) {

@@ -125,7 +125,7 @@ final class RetryUntilCertain<R extends StreamReply> {
     }
     Duration longer = pause.multipliedBy(2);
     Duration next = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
-    clocks.pause(jittered).thenRunAsync(() -> send(true, next));
+    clocks.pause(jittered).thenRun(() -> send(true, next));
   }
 
   private StreamReply.Unknown reason(@Nullable R reply, @Nullable Throwable failure) {

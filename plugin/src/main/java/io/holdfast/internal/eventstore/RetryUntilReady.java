@@ -38,7 +38,7 @@ final class RetryUntilReady {
       Streams streams, Clocks clocks, Duration timeout, String timeoutPath) {
     RetryUntilReady asking = new RetryUntilReady(streams, clocks);
     asking.look();
-    clocks.pause(timeout).thenRunAsync(() -> asking.giveUp(timeoutPath));
+    clocks.onTimeout(asking.result, timeout, () -> asking.giveUp(timeoutPath));
     return asking.result;
   }
 
@@ -67,7 +67,7 @@ final class RetryUntilReady {
       result.completeExceptionally(notReady(String.valueOf(cause.getMessage()), cause));
     } else {
       reason = cause;
-      clocks.pause(PAUSE).thenRunAsync(this::look);
+      clocks.pause(PAUSE).thenRun(this::look);
     }
   }
 

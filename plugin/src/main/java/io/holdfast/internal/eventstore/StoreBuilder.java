@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds event stores over sharded streams or over the streams of a test kit. Not thread-safe. */
 public final class StoreBuilder implements EventStoreBuilder {
-  /** The streams, and the clock that sets their timestamps. */
-  private record Hosted(Streams streams, InstantSource clock) {}
+  /** The streams, and clocks whose wall clock sets their timestamps. */
+  private record Hosted(Streams streams, Clocks clocks) {}
 
   /** Starts to host streams. */
   @FunctionalInterface
@@ -67,7 +67,8 @@ public final class StoreBuilder implements EventStoreBuilder {
       ActorSystem<?> system, StreamEntitySettings settings, @Nullable InstantSource clock) {
     StreamSharding sharding = StreamSharding.start(system, settings, clock);
     return new Hosted(
-        new ShardedStreams(sharding, settings, InstantSource.system()), sharding.clock());
+        new ShardedStreams(sharding, settings, InstantSource.system()),
+        Clocks.of(sharding.clock(), system.executionContext()));
   }
 
   /**
@@ -83,7 +84,7 @@ public final class StoreBuilder implements EventStoreBuilder {
         config -> settings,
         (all, given) -> {
           InstantSource clock = given == null ? InstantSource.system() : given;
-          return new Hosted(streams.apply(clock), clock);
+          return new Hosted(streams.apply(clock), Clocks.of(clock));
         },
         null);
   }
@@ -148,7 +149,7 @@ public final class StoreBuilder implements EventStoreBuilder {
         measured == null ? "" : config,
         hosted.streams(),
         codec(hosted.streams(), all),
-        Clocks.of(hosted.clock()),
+        hosted.clocks(),
         measured == null ? null : Measurements.get(measured),
         all);
   }

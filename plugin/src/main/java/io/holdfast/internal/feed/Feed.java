@@ -8,6 +8,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.DurableStateStorage;
@@ -82,13 +83,14 @@ public final class Feed {
     this.isWrittenPath = sections.pathOf("journal.feed");
     system
         .getWhenTerminated()
-        .thenRun(
+        .thenRunAsync(
             () ->
                 systemEnd.abort(
                     new StorageException(
                         "the feed cannot be read: actor system '%s' has ended"
                             .formatted(system.name()),
-                        StorageException.Effect.NONE)));
+                        StorageException.Effect.NONE)),
+            SharedThreads.workers());
   }
 
   /**

@@ -7,6 +7,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.DurableStateRow;
 import io.holdfast.internal.cassandra.DurableStateStorage;
@@ -171,15 +172,19 @@ final class StateReads {
 
     /** Moves the positions back to where the outcome of all earlier writes is certain. */
     private CompletionStage<LogPositions> certain(LogPositions begin, KnownWriters writers) {
-      return Source.fromJavaStream(
-              () -> LongStream.rangeClosed(LogPositions.FIRST_WRITER, writers.last()).boxed())
-          .mapAsync(settings.maxParallelReads(), number -> firstUncertain(writers.get(number)))
-          .runFold(
-              begin,
-              (positions, log) ->
-                  positions.withLogFrom(
-                      log.first().number(), log.second(), log.first().end().orElse(Long.MAX_VALUE)),
-              system);
+      return Stages.on(
+          system.dispatcher(),
+          Source.fromJavaStream(
+                  () -> LongStream.rangeClosed(LogPositions.FIRST_WRITER, writers.last()).boxed())
+              .mapAsync(settings.maxParallelReads(), number -> firstUncertain(writers.get(number)))
+              .runFold(
+                  begin,
+                  (positions, log) ->
+                      positions.withLogFrom(
+                          log.first().number(),
+                          log.second(),
+                          log.first().end().orElse(Long.MAX_VALUE)),
+                  system));
     }
 
     private Source<StateChange, NotUsed> stored(

@@ -55,7 +55,7 @@ final class TimestampSearch {
         .map(writers::get)
         .mapAsyncUnordered(PARALLELISM, this::search)
         .runWith(Sink.seq(), system)
-        .thenApply(begins -> logPositions(begins, last));
+        .thenApplyAsync(begins -> logPositions(begins, last), system.dispatcher());
   }
 
   private static LogPositions logPositions(List<Begin> begins, long last) {

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -254,9 +253,7 @@ public final class SettledEvents {
               if (settled.sequenceNr() >= next) {
                 written.complete(null);
               } else {
-                var unused =
-                    written.completeOnTimeout(
-                        null, settings.refreshInterval().toNanos(), TimeUnit.NANOSECONDS);
+                clocks.onTimeout(written, settings.refreshInterval(), () -> written.complete(null));
               }
               return written.thenApplyAsync(ended -> settled, system.dispatcher());
             });

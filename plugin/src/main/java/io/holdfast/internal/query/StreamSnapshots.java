@@ -5,8 +5,6 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 
 /**
@@ -16,23 +14,17 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
  */
 public final class StreamSnapshots {
   private final CassandraStorage storage;
-  private final Executor executor;
 
   /**
    * @param store the path of the store's sections in the system's configuration
    */
   public StreamSnapshots(ClassicActorSystemProvider system, String store) {
     this.storage = new CassandraStorage(system, store);
-    this.executor = system.classicSystem().dispatcher();
   }
 
-  /**
-   * The snapshot with that key, if there is one.
-   *
-   * @return completes on the actor system's dispatcher
-   */
+  /** The snapshot with that key, if there is one. */
   public CompletionStage<Optional<SerializedSnapshot>> read(SerializedSnapshot.Key key) {
-    return storage.readStreamSnapshot(key).thenApplyAsync(Function.identity(), executor);
+    return storage.readStreamSnapshot(key);
   }
 
   /** Saves a snapshot, unless one with the same key and a higher version is stored. */

@@ -17,11 +17,12 @@ import io.holdfast.internal.feed.SubscriptionStore.Progress;
 import io.holdfast.internal.feed.SubscriptionStore.Subscription;
 import io.holdfast.internal.subscription.HandledAnswer.Behind;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -64,18 +65,19 @@ final class CatchUp {
       CompletionStage<StatusReader> started,
       HandledCalls calls,
       Duration timeout,
-      Clocks clocks) {
+      Executor executor) {
     HandledCalls.check(timeout);
-    CatchUp call = new CatchUp(subscription, calls, timeout, clocks);
+    CatchUp call =
+        new CatchUp(subscription, calls, timeout, Clocks.of(InstantSource.system(), executor));
     CompletableFuture<Void> caughtUp =
         started
             .thenCompose(
                 status ->
                     status.consumer().forEachInstance(instance -> call.catchUp(status, instance)))
             .thenAccept(done -> {})
-            .toCompletableFuture()
-            .orTimeout(timeout.plus(HandledCalls.GRACE).toMillis(), TimeUnit.MILLISECONDS);
-    return Stages.translated(caughtUp, call::notCaughtUp);
+            .toCompletableFuture();
+    return Stages.translated(
+        Stages.limited(timeout.plus(HandledCalls.GRACE), caughtUp, executor), call::notCaughtUp);
   }
 
   private CompletionStage<Done> catchUp(StatusReader status, int instance) {
@@ -120,7 +122,7 @@ final class CatchUp {
     Duration interval = status.registry().settings().heartbeatInterval();
     return clocks
         .pause(left.compareTo(interval) < 0 ? left : interval)
-        .thenComposeAsync(
+        .thenCompose(
             passed ->
                 clocks.remaining(timeout, began).isZero()
                     ? failedStage(late(status, instance, look))
@@ -146,10 +148,12 @@ final class CatchUp {
 
   private CompletionStage<Done> awaitEvents(StatusReader status, Look look) {
     int share = Math.max(1, ALL_PARALLEL_CALLS / status.consumer().instances());
-    return Source.from(look.ahead().events().values())
-        .mapAsyncUnordered(
-            Math.min(PARALLEL_CALLS, share), events -> handled(events.in(look.generation())))
-        .runWith(Sink.ignore(), status.system());
+    return Stages.on(
+        status.system().executionContext(),
+        Source.from(look.ahead().events().values())
+            .mapAsyncUnordered(
+                Math.min(PARALLEL_CALLS, share), events -> handled(events.in(look.generation())))
+            .runWith(Sink.ignore(), status.system()));
   }
 
   private CompletionStage<Done> handled(AwaitedEvents events) {

@@ -36,7 +36,7 @@ record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
         // The source ends at an event that cannot be deserialized.
         .recover(RejectedException.class, Optional::empty)
         .runFold(new Counter(clock.millis()), Counter::add, system)
-        .thenApply(Counter::result);
+        .thenApplyAsync(Counter::result, system.executionContext());
   }
 
   /**

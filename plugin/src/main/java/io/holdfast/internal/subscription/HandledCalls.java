@@ -8,6 +8,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -56,7 +56,10 @@ final class HandledCalls {
     this.consumer = consumer;
     this.caller = caller;
     // The actor ends a little earlier, and does not get the calls that come after that.
-    system.getWhenTerminated().whenComplete((done, failure) -> waiting.forEach(Runnable::run));
+    system
+        .getWhenTerminated()
+        .whenCompleteAsync(
+            (done, failure) -> waiting.forEach(Runnable::run), SharedThreads.workers());
   }
 
   /** This node has reset the subscription. Later calls wait until events are handled again. */
@@ -142,7 +145,7 @@ final class HandledCalls {
               return null;
             });
     CompletionStage<Void> limited =
-        result.orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
+        Stages.limited(timeout.plus(GRACE), result, system.executionContext());
     CompletableFuture<Void> answer = new CompletableFuture<>();
     limited.whenComplete(
         (done, failure) -> {

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The parked events of a subscription: lists them, and passes them to the handler again. */
-record ParkedEvents(EventConsumer consumer, SubscriptionStore store) {
+record ParkedEvents(EventConsumer consumer, SubscriptionStore store, Executor executor) {
   private static final Logger LOG = LoggerFactory.getLogger(ParkedEvents.class);
 
   CompletionStage<List<ParkedEvent>> read() {
@@ -35,7 +36,7 @@ record ParkedEvents(EventConsumer consumer, SubscriptionStore store) {
   /** Replays one event after the other, and none on the caller's thread. */
   CompletionStage<ReplayedEvents> replay(List<ParkedEvent> parked) {
     CompletionStage<ReplayedEvents> all =
-        CompletableFuture.supplyAsync(() -> new ReplayedEvents(0, 0, 0));
+        CompletableFuture.supplyAsync(() -> new ReplayedEvents(0, 0, 0), executor);
     for (ParkedEvent event : parked) {
       all = all.thenCompose(before -> replay(event).thenApply(next -> sum(before, next)));
     }

@@ -9,7 +9,6 @@ import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.SubscriptionStore;
 import java.time.Duration;
@@ -17,8 +16,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -44,6 +43,7 @@ public final class SubscriptionControl {
       ActorRef<LoopActor.Message> caller) {}
 
   private final String name;
+  private final Executor executor;
   private final CompletableFuture<Started> started;
   private final HandledCalls calls;
   private final boolean storesOffset;
@@ -51,6 +51,7 @@ public final class SubscriptionControl {
   private SubscriptionControl(
       ActorSystem<?> system, EventConsumer consumer, CompletableFuture<Started> started) {
     this.name = consumer.name();
+    this.executor = system.executionContext();
     this.storesOffset = consumer.handling().transactional().isPresent();
     this.started = started;
     this.calls = new HandledCalls(system, consumer, started.thenApply(Started::caller));
@@ -85,7 +86,7 @@ public final class SubscriptionControl {
     return new Started(
         registry.store(),
         new StatusReader(system, consumer, registry, InstantSource.system()),
-        new ParkedEvents(consumer, registry.store()),
+        new ParkedEvents(consumer, registry.store(), system.executionContext()),
         system.systemActorOf(
             CallerActor.create(consumer, registry),
             registry.processName(consumer.name()) + "-calls",
@@ -156,15 +157,13 @@ public final class SubscriptionControl {
 
   /** Carries out {@code awaitCaughtUp}. Stages fail with exceptions for that call only. */
   public CompletionStage<Void> awaitCaughtUp(Duration timeout) {
-    return CatchUp.await(name, started.thenApply(Started::status), calls, timeout, Clocks.system());
+    return CatchUp.await(name, started.thenApply(Started::status), calls, timeout, executor);
   }
 
   private <T> CompletionStage<T> afterStart(
       Function<Started, CompletionStage<T>> operation, boolean isChange) {
     return Stages.unwrapped(
-        started
-            .copy()
-            .orTimeout(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        Stages.limited(START_TIMEOUT, started.copy(), executor)
             .exceptionally(
                 failure -> {
                   throw failure instanceof TimeoutException

@@ -7,6 +7,7 @@ import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.SubscriptionStore.Subscription;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.sharding.typed.ShardedDaemonProcessSettings;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ShardedDaemonProcess;
@@ -64,7 +66,9 @@ final class SubscriptionStart {
       SubscriptionRegistry registry,
       FeedOffset from) {
     SubscriptionStart start = new SubscriptionStart(system, consumer, registry, from);
-    system.getWhenTerminated().whenComplete((done, failure) -> start.refuseAfterEnd());
+    system
+        .getWhenTerminated()
+        .whenCompleteAsync((done, failure) -> start.refuseAfterEnd(), SharedThreads.workers());
     start.register(1);
     return start.started;
   }
@@ -85,7 +89,9 @@ final class SubscriptionStart {
           .thenCompose(
               offset -> registry.store().register(consumer.name(), consumer.instances(), offset))
           // On another thread, because Sharding blocks while it starts.
-          .whenCompleteAsync((stored, failure) -> registered(attempt, stored, failure));
+          .whenCompleteAsync(
+              (stored, failure) -> registered(attempt, stored, failure),
+              system.dispatchers().lookup(DispatcherSelector.blocking()));
     }
   }
 
@@ -101,7 +107,7 @@ final class SubscriptionStart {
 
   private void tryAgain(int attempt, Throwable failure) {
     warn(failure);
-    Stages.after(registry.settings().backoff(attempt)).thenRunAsync(() -> register(attempt + 1));
+    Stages.after(registry.settings().backoff(attempt)).thenRun(() -> register(attempt + 1));
   }
 
   /** Logs each failure once. Its texts differ in numbers, such as that of the attempt. */
