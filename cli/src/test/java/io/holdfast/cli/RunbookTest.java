@@ -183,7 +183,7 @@ class RunbookTest {
                         KEYSPACE)
                     .setNode(node))
             .forEach(table -> ids.put(table.getString(0), table.getUuid(1)));
-        assertThat(ids).hasSize(16);
+        assertThat(ids).hasSize(17);
         schemas.add(ids);
       }
     }
@@ -339,7 +339,9 @@ class RunbookTest {
         Set<String> folders = new HashSet<>();
         copies.forEach(copy -> folders.add(copy.resolve(table).toString()));
         folders.removeIf(
-            folder -> table.equals("stream_snapshots") || !Files.exists(Path.of(folder)));
+            folder ->
+                Set.of("stream_snapshots", "event_copies").contains(table)
+                    || !Files.exists(Path.of(folder)));
         if (!folders.isEmpty()) {
           nodetool.importFiles(node, KEYSPACE, table, folders);
         }

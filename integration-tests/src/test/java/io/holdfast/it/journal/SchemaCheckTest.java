@@ -81,7 +81,7 @@ class SchemaCheckTest {
                 "SELECT table_name FROM system_schema.tables WHERE keyspace_name = ?", keyspace)
             .map(row -> row.getString(0))
             .all();
-    assertThat(tables).hasSize(16);
+    assertThat(tables).hasSize(17);
     for (String table : tables) {
       CASSANDRA
           .session()
@@ -97,7 +97,13 @@ class SchemaCheckTest {
               "ALTER TABLE %s.%s WITH default_time_to_live = 0".formatted(keyspace, table));
     }
     for (String table :
-        List.of("events", "streams", "snapshots", "stream_snapshots", "parked_events")) {
+        List.of(
+            "events",
+            "event_copies",
+            "streams",
+            "snapshots",
+            "stream_snapshots",
+            "parked_events")) {
       assertThat(refusal)
           .hasMessageContaining(
               "ALTER TABLE %s.%s WITH gc_grace_seconds = 864000".formatted(keyspace, table));

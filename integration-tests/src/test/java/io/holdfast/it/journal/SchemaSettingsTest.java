@@ -105,20 +105,20 @@ class SchemaSettingsTest {
     try (JournalSystem journal = start("")) {
       journal.store("a", 1, "1");
     }
-    assertThat(storedVersion()).isEqualTo("7");
-    setVersion("8");
+    assertThat(storedVersion()).isEqualTo("8");
+    setVersion("9");
     CASSANDRA.session().execute("DROP TABLE %s.snapshot_chunks".formatted(keyspace));
     try (JournalSystem journal = start("")) {
       assertThat(journal.recoveryFailure("a"))
-          .hasMessageContainingAll("schema version 8", "versions 1 to 7", keyspace);
+          .hasMessageContainingAll("schema version 9", "versions 1 to 8", keyspace);
     }
     // A node creates nothing in a keyspace of a later version.
-    assertThat(tables()).doesNotContain("snapshot_chunks").hasSize(15);
-    setVersion("7");
+    assertThat(tables()).doesNotContain("snapshot_chunks").hasSize(16);
+    setVersion("8");
     try (JournalSystem journal = start("")) {
       assertThat(journal.replay("a").texts()).containsExactly("1");
     }
-    assertThat(tables()).hasSize(16);
+    assertThat(tables()).hasSize(17);
 
     CASSANDRA
         .session()
@@ -131,7 +131,7 @@ class SchemaSettingsTest {
     try (JournalSystem journal = start("")) {
       assertThat(journal.replay("a").texts()).containsExactly("1");
     }
-    assertThat(storedVersion()).isEqualTo("7");
+    assertThat(storedVersion()).isEqualTo("8");
   }
 
   /**

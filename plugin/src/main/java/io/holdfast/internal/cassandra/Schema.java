@@ -23,6 +23,7 @@ public final class Schema {
           RevocationsTable.DEFINITION,
           TransactionsTable.DEFINITION,
           CommitLogTable.DEFINITION,
+          EventCopiesTable.DEFINITION,
           UnloggedBatchesTable.DEFINITION,
           WritersTable.DEFINITION,
           SnapshotsTable.DEFINITION,
@@ -54,7 +55,7 @@ public final class Schema {
   static final String STORE_ID = "store-id";
 
   /** The version of the tables. Columns and tables may be added to a version. */
-  public static final int VERSION = 7;
+  public static final int VERSION = 8;
 
   /** The first version in which streams need not be claimed before they have events. */
   private static final int BIRTHS_VERSION = 4;
@@ -67,6 +68,9 @@ public final class Schema {
 
   /** The first version in which the logs have all writes of durable states. */
   private static final int LOGGED_STATES_VERSION = 7;
+
+  /** The first version in which batches may have copies beside the log. */
+  private static final int COPIES_VERSION = 8;
 
   /**
    * The version to which earlier tables are upgraded at start. The later versions differ only in
@@ -146,6 +150,15 @@ public final class Schema {
     return version(stored) >= LOGGED_STATES_VERSION;
   }
 
+  /**
+   * Whether batches may have copies, because every node removes them when it deletes events.
+   *
+   * @param stored the rows of the table {@code settings}, by name
+   */
+  static boolean hasCopies(Map<String, String> stored) {
+    return version(stored) >= COPIES_VERSION;
+  }
+
   /** The disadvantages of a version below {@link #VERSION}, for people. */
   static String limitsOf(Map<String, String> stored) {
     List<String> limits = new ArrayList<>();
@@ -158,7 +171,10 @@ public final class Schema {
     if (!deletesLogs(stored)) {
       limits.add("feed.retention has no effect");
     }
-    limits.add("durable states have no queries for changes");
+    if (!logsStates(stored)) {
+      limits.add("durable states have no queries for changes");
+    }
+    limits.add("the feed reads each event from its stream");
     return String.join(", and ", limits);
   }
 

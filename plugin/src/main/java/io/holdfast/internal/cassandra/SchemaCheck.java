@@ -33,7 +33,7 @@ final class SchemaCheck {
    * The tables in which something would come back if a deletion of rows or of cells were forgotten.
    */
   static final Set<String> DELETED_FROM =
-      Set.of("events", "streams", "snapshots", "stream_snapshots", "parked_events");
+      Set.of("events", "event_copies", "streams", "snapshots", "stream_snapshots", "parked_events");
 
   private static final String MAPS =
       "tables of Holdfast have maps that grow with what is written or moves at once";

@@ -36,6 +36,7 @@ class SchemaTest {
           entry("subscription_instances", 9),
           entry("parked_events", 9),
           entry("durable_states", 9),
+          entry("event_copies", 4),
           entry("unlogged_batches", 3),
           entry("subject_keys", 4),
           entry("settings", 2));
