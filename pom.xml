@@ -66,6 +66,8 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko.projection.version>1.0.0</pekko.projection.version>
     <pekko-persistence-cassandra.version>1.1.0</pekko-persistence-cassandra.version>
+    <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <cassandra.version>5.0.9</cassandra.version>
     <cassandra-driver.version>4.19.3</cassandra-driver.version>
     <jackson.version>2.21.8</jackson.version>
@@ -186,6 +188,16 @@
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-persistence-cassandra_${scala.binary.version}</artifactId>
         <version>${pekko-persistence-cassandra.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>
+        <version>${pekko-persistence-jdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>

@@ -1,20 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import static java.util.Objects.requireNonNull;
 
-import java.io.IOException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * The loads that append to streams with ids: {@link Load.Append}, {@link Load.AppendToTwo} and
- * {@link Load.Replay}.
- */
+/** The loads that append to streams with ids: {@link Load.Append} and {@link Load.AppendToTwo}. */
 final class Appends {
   /** An expected version that every stream has. */
   static final long ANY_VERSION = -1;
@@ -41,18 +34,9 @@ final class Appends {
 
   private final Streams streams;
   private final Map<Load.Append, StreamChooser> choosers = new HashMap<>();
-  private final Map<Load.Replay, EventLog> logs = new HashMap<>();
-  private int replays;
 
   Appends(Streams streams) {
     this.streams = streams;
-  }
-
-  /** Reads the log of a load. */
-  void prepare(Load.Replay load) throws IOException {
-    if (!logs.containsKey(load)) {
-      logs.put(load, EventLog.of(load.log()));
-    }
   }
 
   Figures measure(Load.Append load, Measurement.Recorder recorder) throws Exception {
@@ -94,32 +78,5 @@ final class Appends {
               return pairs.append(prefix + first, prefix + second);
             }),
         2);
-  }
-
-  /** Begins with the log's first stream. Each place writes one stream after the other. */
-  Figures measure(Load.Replay load, Measurement.Recorder recorder) throws Exception {
-    EventLog log = requireNonNull(logs.get(load), "the load is not prepared");
-    String prefix = "replay-%d-".formatted(replays++);
-    int[] current = new int[load.inFlight()];
-    Arrays.setAll(current, place -> place);
-    int[] versions = new int[load.inFlight()];
-    AtomicInteger next = new AtomicInteger(load.inFlight());
-    return Figures.of(
-        ClosedLoop.measure(
-            load.inFlight(),
-            recorder,
-            place -> {
-              if (versions[place] == log.events(current[place]).size()) {
-                streams.stop(prefix + current[place]);
-                current[place] = next.getAndIncrement();
-                versions[place] = 0;
-              }
-              int version = versions[place]++;
-              return streams.append(
-                  prefix + current[place],
-                  version,
-                  List.of(log.events(current[place]).get(version)));
-            }),
-        1);
   }
 }

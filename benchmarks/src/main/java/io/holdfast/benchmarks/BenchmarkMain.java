@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "NAME",
     subcommands = {
+      JobCommand.class,
       CompareCommand.class,
       MicroCommand.class,
       PageCommand.class,

@@ -25,7 +25,7 @@ final class CassandraCommand implements Callable<Integer> {
       String create =
           "CREATE KEYSPACE holdfast WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %d}"
               .formatted(contact.datacenter(), contact.replicas());
-      try (CqlSession session = BareDriver.connect(contact)) {
+      try (CqlSession session = contact.connect()) {
         session.execute(SimpleStatement.newInstance(create).setTimeout(Duration.ofMinutes(1)));
       }
       System.out.printf(

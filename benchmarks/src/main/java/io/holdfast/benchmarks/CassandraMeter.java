@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.metadata.Node;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -28,7 +29,7 @@ final class CassandraMeter implements AutoCloseable {
 
   CassandraMeter(Contact cassandra) {
     this.cassandra = cassandra;
-    this.session = BareDriver.connect(cassandra);
+    this.session = cassandra.connect();
   }
 
   /**
@@ -119,18 +120,26 @@ final class CassandraMeter implements AutoCloseable {
    * next measurement.
    */
   void settle() throws IOException, InterruptedException {
-    for (long process : cassandra.processes()) {
+    settle(cassandra.processes());
+  }
+
+  /** The same for the processes of any Cassandra. Returns the time for which they were busy. */
+  static Duration settle(List<Long> processes) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    for (long process : processes) {
       CassandraFlush.of(process);
     }
     for (int poll = 0; poll < MAX_SECONDS * 1_000 / POLL_MILLIS; poll++) {
-      CpuTimes before = CpuTimes.now(cassandra.processes());
+      Duration busy = Duration.ofNanos(System.nanoTime() - start);
+      CpuTimes before = CpuTimes.now(processes);
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      CpuTimes used = CpuTimes.now(cassandra.processes()).minus(before);
+      CpuTimes used = CpuTimes.now(processes).minus(before);
       if (used.serverNanos() < IDLE_CORES * TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
-        return;
+        return busy;
       }
     }
     System.err.println("Cassandra is still busy after five minutes; the next figures include it.");
+    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   @Override

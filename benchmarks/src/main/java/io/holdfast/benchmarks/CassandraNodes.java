@@ -22,7 +22,7 @@ final class CassandraNodes implements AutoCloseable {
   /** The same for the addresses at which relays take the traffic between the nodes. */
   private static final String BROADCAST = "127.0.1.";
 
-  /** The mode of all published figures. They name it. */
+  /** The mode unless a setting names another one. */
   private static final CommitLogSync SYNC = CommitLogSync.PERIODIC;
 
   private final List<TcpRelay> relays = new ArrayList<>();
@@ -51,6 +51,8 @@ final class CassandraNodes implements AutoCloseable {
       builder.commitLogSync(SYNC);
     }
     settings.forEach(builder::setting);
+    // The nodes never start again. A flush of the schema would cost seconds for each keyspace.
+    builder.jvmOption("-Dcassandra.test.flush_local_schema_changes=false");
     if (!roundTrip.isZero()) {
       int storagePort = FreePort.on(OWN + 1);
       builder.broadcastAddress(BROADCAST + 1).storagePort(storagePort);
@@ -83,6 +85,11 @@ final class CassandraNodes implements AutoCloseable {
   /** The address for measured clients. Their JVMs need the {@link #jvmOptions}. */
   Contact contact() {
     return contact(port);
+  }
+
+  /** A keyspace on these nodes, which need not exist yet. */
+  CassandraKeyspace keyspace(String name) {
+    return new CassandraKeyspace(contact(), cluster.node(0).dataFolder().toString(), name);
   }
 
   /** The address without the delay. */

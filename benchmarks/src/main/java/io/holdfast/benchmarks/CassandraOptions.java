@@ -2,6 +2,7 @@
 package io.holdfast.benchmarks;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
@@ -33,5 +34,16 @@ final class CassandraOptions {
    */
   CassandraNodes start(Duration roundTrip) {
     return new CassandraNodes(replicas, roundTrip, settings);
+  }
+
+  /** Starts the nodes with a mode of the commit log. */
+  CassandraNodes start(JobPlan.Sync sync) {
+    Map<String, String> all = new LinkedHashMap<>(settings);
+    String named = all.put("commitlog_sync", sync == JobPlan.Sync.DURABLE ? "batch" : "periodic");
+    if (named != null) {
+      throw new IllegalArgumentException(
+          "--cassandra-setting has commitlog_sync=%s; use --sync instead".formatted(named));
+    }
+    return new CassandraNodes(replicas, Duration.ZERO, all);
   }
 }

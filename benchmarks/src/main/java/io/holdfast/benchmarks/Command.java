@@ -5,14 +5,11 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Duration;
 
-/** A command from a {@link WorkerProcess} to its {@link WorkerMain}. */
+/** A command from a {@link VariantProcess} to its {@link WorkerMain}. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Command.Prepare.class, name = "prepare"),
-  @JsonSubTypes.Type(value = Command.Measure.class, name = "measure"),
-  @JsonSubTypes.Type(value = Command.Deliver.class, name = "deliver"),
-  @JsonSubTypes.Type(value = Command.Write.class, name = "write"),
-  @JsonSubTypes.Type(value = Command.CatchUp.class, name = "catch-up")
+  @JsonSubTypes.Type(value = Command.Measure.class, name = "measure")
 })
 sealed interface Command {
   /** {@link Subject#prepare}. */
@@ -24,17 +21,4 @@ sealed interface Command {
       return Duration.ofMillis(windowMillis);
     }
   }
-
-  /** {@link TaggedJournal#deliver}. */
-  record Deliver(int backgroundWriters, long windowMillis) implements Command {
-    Duration window() {
-      return Duration.ofMillis(windowMillis);
-    }
-  }
-
-  /** {@link TaggedJournal#write}. */
-  record Write(int events, int batchEvents) implements Command {}
-
-  /** {@link TaggedJournal#catchUp}. */
-  record CatchUp(int events) implements Command {}
 }

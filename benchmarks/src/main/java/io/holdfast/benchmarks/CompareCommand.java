@@ -10,23 +10,23 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Compares Holdfast with its peer, with Pekko's journal in memory and with the bare driver. */
+/** Compares Holdfast with its peer in single operations. */
 @Command(
     name = "compare",
     description =
-        "Holdfast beside pekko-persistence-cassandra, Pekko's journal in memory and the bare driver, in turn on one Cassandra.",
+        "Single operations of Holdfast beside pekko-persistence-cassandra, in turn on one Cassandra.",
     mixinStandardHelpOptions = true)
 final class CompareCommand implements Callable<Integer> {
   @Mixin private final RunOptions options = RunOptions.withLongWindows();
@@ -37,7 +37,7 @@ final class CompareCommand implements Callable<Integer> {
       paramLabel = "CASE",
       split = ",",
       description =
-          "What to measure: any of ${COMPLETION-CANDIDATES} (default: all but take-over and those with 1000000).",
+          "What to measure: any of ${COMPLETION-CANDIDATES}. Those after memory are retired, and name their replacement (default: all others but take-over and those with 1000000).",
       completionCandidates = CaseNames.class)
   private List<String> cases = ComparedCase.defaultNames();
 
@@ -45,7 +45,8 @@ final class CompareCommand implements Callable<Integer> {
       names = "--only",
       paramLabel = "VARIANT",
       split = ",",
-      description = "Whom to measure: any of ${COMPLETION-CANDIDATES} (default: all).")
+      description =
+          "Whom to measure: any of ${COMPLETION-CANDIDATES}. The last two are retired (default: all).")
   private Set<Variant> variants = EnumSet.allOf(Variant.class);
 
   @Option(
@@ -58,8 +59,7 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--log",
       paramLabel = "FILE",
-      description =
-          "The event log for the case log, with a CloudEvent in JSON on each line, perhaps compressed as .gz (default: a generated log).")
+      description = "Has no effect here; ./benchmark job takes it.")
   private @Nullable Path log;
 
   @Option(
@@ -83,6 +83,7 @@ final class CompareCommand implements Callable<Integer> {
 
     CaseNames() {
       super(ComparedCase.names());
+      addAll(ComparedCase.RETIRED.keySet().stream().sorted().toList());
     }
   }
 
@@ -93,6 +94,10 @@ final class CompareCommand implements Callable<Integer> {
           "--baseline cannot be combined with --replicas or --round-trip, because the other build may not know them");
     }
     List<ComparedCase> compared = compared();
+    if (compared.isEmpty()) {
+      System.err.println("Nothing to measure: no case has one of the variants.");
+      return 0;
+    }
     Plan plan = options.plan();
     try (CassandraNodes nodes = cassandra.start(Duration.ofMillis(roundTripMillis));
         Comparison comparison =
@@ -111,8 +116,6 @@ final class CompareCommand implements Callable<Integer> {
           Map.of(
               "cases",
               cases,
-              "log",
-              log == null ? "generated" : String.valueOf(log.getFileName()),
               "replicas",
               cassandra.replicas(),
               "roundTripMillis",
@@ -121,14 +124,26 @@ final class CompareCommand implements Callable<Integer> {
     return 0;
   }
 
-  private List<ComparedCase> compared() throws IOException {
-    Stream<ComparedCase> named = cases.stream().map(ComparedCase::named);
-    if (log == null) {
-      return named.toList();
+  private List<ComparedCase> compared() {
+    if (log != null) {
+      System.err.println("--log has no effect here; use ./benchmark job --log " + log);
     }
-    // Refuses an unsuitable file now, and not after the first processes have started.
-    EventLog.read(log);
-    return named.map(each -> each.withLog(log)).toList();
+    if (variants.size() < Variant.values().length
+        && !Collections.disjoint(variants, Set.of(Variant.MEMORY, Variant.BARE))) {
+      System.err.println(
+          "The variants memory and bare are retired; use holdfast-neither for a floor.");
+    }
+    List<ComparedCase> compared = new ArrayList<>();
+    for (String name : cases) {
+      String replacement = ComparedCase.RETIRED.get(name);
+      if (replacement == null) {
+        compared.add(ComparedCase.named(name));
+      } else {
+        System.err.printf("The case %s is retired; use %s.%n", name, replacement);
+      }
+    }
+    compared.removeIf(each -> Collections.disjoint(each.variants(), measured()));
+    return compared;
   }
 
   private Set<Variant> measured() {

@@ -8,7 +8,6 @@ import static io.holdfast.benchmarks.Load.Choice.ZIPF;
 import static io.holdfast.benchmarks.Load.Place.ANY;
 import static io.holdfast.benchmarks.Load.Place.OTHER_NODES;
 import static io.holdfast.benchmarks.Load.Place.SAME_NODE;
-import static io.holdfast.benchmarks.Variant.BARE;
 import static io.holdfast.benchmarks.Variant.HOLDFAST;
 import static io.holdfast.benchmarks.Variant.HOLDFAST_API;
 import static io.holdfast.benchmarks.Variant.HOLDFAST_API_3;
@@ -17,7 +16,6 @@ import static io.holdfast.benchmarks.Variant.HOLDFAST_ENTITY;
 import static io.holdfast.benchmarks.Variant.HOLDFAST_NEITHER;
 import static io.holdfast.benchmarks.Variant.HOLDFAST_NO_FEED;
 import static io.holdfast.benchmarks.Variant.HOLDFAST_NO_FENCE;
-import static io.holdfast.benchmarks.Variant.MEMORY;
 import static io.holdfast.benchmarks.Variant.PEER;
 import static io.holdfast.benchmarks.Variant.PEER_ENTITY;
 
@@ -25,16 +23,14 @@ import io.holdfast.benchmarks.Load.Activate;
 import io.holdfast.benchmarks.Load.Append;
 import io.holdfast.benchmarks.Load.AppendToTwo;
 import io.holdfast.benchmarks.Load.Decide;
-import io.holdfast.benchmarks.Load.GetVersion;
 import io.holdfast.benchmarks.Load.Handle;
 import io.holdfast.benchmarks.Load.Occupy;
 import io.holdfast.benchmarks.Load.Read;
 import io.holdfast.benchmarks.Load.Recover;
-import io.holdfast.benchmarks.Load.Replay;
 import io.holdfast.benchmarks.Load.StoredStreams;
 import io.holdfast.benchmarks.Load.TakeOver;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -45,44 +41,49 @@ import java.util.Optional;
  * @param variants to compare; the ratios are those of the first variant to the others
  */
 record ComparedCase(String name, String description, Load load, List<Variant> variants) {
-  private static final List<Variant> ACTORS = List.of(HOLDFAST, PEER, MEMORY, BARE);
-  private static final List<Variant> API = List.of(HOLDFAST_API, PEER, BARE);
+  private static final List<Variant> API = List.of(HOLDFAST_API, PEER);
   private static final List<Variant> API_AND_ENTITIES =
-      List.of(HOLDFAST_API, HOLDFAST_ENTITY, PEER_ENTITY, PEER, BARE);
-  private static final List<Variant> API_CLUSTER =
-      List.of(HOLDFAST_API, HOLDFAST_API_3, PEER, BARE);
+      List.of(HOLDFAST_API, HOLDFAST_ENTITY, PEER_ENTITY, PEER);
+  private static final List<Variant> API_CLUSTER = List.of(HOLDFAST_API, HOLDFAST_API_3, PEER);
   private static final List<Variant> JOURNALS = List.of(HOLDFAST, PEER);
   private static final List<Variant> READERS = List.of(HOLDFAST_API, HOLDFAST, PEER);
-  private static final List<Variant> STORES = List.of(HOLDFAST_API, HOLDFAST_API_3);
   private static final List<Variant> DECIDERS = List.of(HOLDFAST_API, HOLDFAST_ENTITY, PEER_ENTITY);
   private static final List<Variant> GUARANTEES = List.of(HOLDFAST_API_STRICT, HOLDFAST_API);
   private static final List<Variant> SWITCHES =
       List.of(HOLDFAST, HOLDFAST_NO_FENCE, HOLDFAST_NO_FEED, HOLDFAST_NEITHER);
 
+  /** The cases that are no longer measured, and their replacements. */
+  static final Map<String, String> RETIRED =
+      Map.of(
+          "log", "./benchmark job --cases write --order log",
+          "writers-100", "fence-feed-100",
+          "batch-100", "batch-10",
+          "zipf", "hot-stream",
+          "api-zipf", "api-hot-stream",
+          "versions", "activate-1",
+          "activate-1000", "activate-1000000",
+          "activate-100000", "activate-1000000");
+
   /** All cases. */
   static final List<ComparedCase> ALL =
       List.of(
-          of("writers-1", "1 writer waits", new Append(SAME, 1, 1, 1), ACTORS),
-          of("writers-100", "100 writers wait", new Append(SAME, 100, 100, 1), ACTORS),
-          of("writers-1000", "1,000 writers wait", new Append(SAME, 1_000, 1_000, 1), ACTORS),
-          of("hot-stream", "1 writer, 200 in flight", new Append(SAME, 1, 200, 1), ACTORS),
-          of("batch-10", "100 writers, batches of 10", new Append(SAME, 100, 100, 10), ACTORS),
-          of("batch-100", "100 writers, batches of 100", new Append(SAME, 100, 100, 100), ACTORS),
-          of("zipf", "1,000 writers by Zipf's law", new Append(ZIPF, 1_000, 200, 1), ACTORS),
-          of("cold", "new writers, 1 event each", new Append(NEW, 1, 100, 1), ACTORS),
+          of("writers-1", "1 writer waits", new Append(SAME, 1, 1, 1), JOURNALS),
+          of("writers-1000", "1,000 writers wait", new Append(SAME, 1_000, 1_000, 1), JOURNALS),
+          of("hot-stream", "1 writer, 200 in flight", new Append(SAME, 1, 200, 1), JOURNALS),
+          of("batch-10", "100 writers, batches of 10", new Append(SAME, 100, 100, 10), JOURNALS),
+          of("cold", "new writers, 1 event each", new Append(NEW, 1, 100, 1), JOURNALS),
           of("api-1", "1 stream waits", new Append(SAME, 1, 1, 1), API_AND_ENTITIES),
           of(
               "api-1000",
               "1,000 streams wait",
               new Append(SAME, 1_000, 1_000, 1),
-              List.of(HOLDFAST_API, HOLDFAST_API_3, HOLDFAST_ENTITY, PEER_ENTITY, PEER, BARE)),
+              List.of(HOLDFAST_API, HOLDFAST_API_3, HOLDFAST_ENTITY, PEER_ENTITY, PEER)),
           of("api-hot-stream", "1 stream, 200 in flight", new Append(SAME, 1, 200, 1), API),
           of(
               "api-batch-10",
               "1,000 streams, batches of 10",
               new Append(SAME, 1_000, 1_000, 10),
               API_CLUSTER),
-          of("api-zipf", "1,000 streams by Zipf's law", new Append(ZIPF, 1_000, 200, 1), API),
           of("api-cold", "new streams, 1 event each", new Append(NEW, 1, 100, 1), API_AND_ENTITIES),
           of("api-cold-1", "1 new stream at a time", new Append(NEW, 1, 1, 1), API_AND_ENTITIES),
           of(
@@ -108,11 +109,6 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
               new AppendToTwo(ZIPF, 100, 100),
               GUARANTEES),
           of(
-              "log",
-              "an event log, 200 streams at a time",
-              new Replay(null, 200),
-              List.of(HOLDFAST_API, HOLDFAST_ENTITY, PEER_ENTITY)),
-          of(
               "recover-long",
               "1 actor of 100,000 events",
               new Recover(new StoredStreams(1, 100_000), 1),
@@ -133,24 +129,9 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
               new Read(new StoredStreams(1_000, 10), 100),
               List.of(HOLDFAST_API, HOLDFAST_API_3, HOLDFAST, PEER)),
           of(
-              "versions",
-              "versions of 1,000 streams, 100 at a time",
-              new GetVersion(new StoredStreams(1_000, 10), 100),
-              STORES),
-          of(
               "activate-1",
               "streams of 1 event",
               new Activate(new StoredStreams(100, 1)),
-              List.of(HOLDFAST_API)),
-          of(
-              "activate-1000",
-              "streams of 1,000 events",
-              new Activate(new StoredStreams(100, 1_000)),
-              List.of(HOLDFAST_API)),
-          of(
-              "activate-100000",
-              "a stream of 100,000 events",
-              new Activate(new StoredStreams(1, 100_000)),
               List.of(HOLDFAST_API)),
           of(
               "activate-1000000",
@@ -188,6 +169,7 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
               "a command to a stream on another node",
               new Handle(new StoredStreams(100, 100), OTHER_NODES),
               List.of(HOLDFAST_API_3)),
+          of("fence-feed-1", "1 writer waits", new Append(SAME, 1, 1, 1), SWITCHES),
           of("fence-feed-100", "100 writers wait", new Append(SAME, 100, 100, 1), SWITCHES),
           of("fence-feed-1000", "1,000 writers wait", new Append(SAME, 1_000, 1_000, 1), SWITCHES),
           of(
@@ -200,14 +182,6 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
       String name, String description, Load load, List<Variant> variants) {
     return new ComparedCase(
         name, description, load, variants.stream().flatMap(Variant::withBaseline).toList());
-  }
-
-  /** The same case with another log, if it replays one. */
-  ComparedCase withLog(Path log) {
-    return load instanceof Replay replay
-        ? new ComparedCase(
-            name, description, new Replay(log.toString(), replay.inFlight()), variants)
-        : this;
   }
 
   static List<String> names() {

@@ -53,7 +53,7 @@ final class Comparison implements AutoCloseable {
   private final Set<Variant> variants;
   private final Path baseline;
   private final List<String> jvmOptions;
-  private final Map<Variant, WorkerProcess> processes = new EnumMap<>(Variant.class);
+  private final Map<Variant, Subject> processes = new EnumMap<>(Variant.class);
   private final Results results = new Results();
   private final Map<Measured, ServerWork> serverWork = new LinkedHashMap<>();
 
@@ -76,6 +76,26 @@ final class Comparison implements AutoCloseable {
     this.variants = variants;
     this.baseline = baseline;
     this.jvmOptions = Stream.concat(nodes.jvmOptions().stream(), jvmOptions.stream()).toList();
+  }
+
+  /** Compares the journal with a variant that lacks the fence or the feed's log. */
+  static Results ofSwitches(Plan plan, Variant without) throws Exception {
+    List<ComparedCase> cases =
+        List.of(
+            ComparedCase.named("fence-feed-100"),
+            ComparedCase.named("fence-feed-1000"),
+            ComparedCase.named("fence-feed-1"));
+    try (CassandraNodes nodes = new CassandraNodes(1, Duration.ZERO, Map.of());
+        Comparison comparison =
+            new Comparison(
+                nodes,
+                plan,
+                cases,
+                Set.of(Variant.HOLDFAST, without),
+                WorkerProcess.self(),
+                List.of())) {
+      return comparison.run();
+    }
   }
 
   Results run() throws Exception {
@@ -115,7 +135,7 @@ final class Comparison implements AutoCloseable {
   private void warmUp(ComparedCase compared, Variant variant) throws Exception {
     System.err.printf("warm-up: %s, %s%n", compared.name(), variant);
     boolean fresh = !processes.containsKey(variant);
-    WorkerProcess process = process(variant);
+    Subject process = process(variant);
     process.prepare(compared.load());
     process.measure(
         compared.load(), fresh ? plan.warmUp().multipliedBy(FRESH_WARM_UPS) : plan.warmUp());
@@ -154,12 +174,12 @@ final class Comparison implements AutoCloseable {
     System.err.printf("  %-14s %-12s%s%n", compared.name(), variant, figures.line());
   }
 
-  private WorkerProcess process(Variant variant) throws IOException {
-    WorkerProcess process = processes.get(variant);
+  private Subject process(Variant variant) throws IOException {
+    Subject process = processes.get(variant);
     if (process == null) {
       Path jar = variant.isBaseline() ? baseline : WorkerProcess.self();
       String keyspace = variant.toString().replace('-', '_');
-      process = WorkerProcess.start(variant, jar, cassandra, keyspace, jvmOptions);
+      process = new VariantProcess(variant, jar, cassandra, keyspace, jvmOptions);
       processes.put(variant, process);
     }
     return process;
@@ -167,7 +187,7 @@ final class Comparison implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(WorkerProcess::close);
+    processes.values().forEach(Subject::close);
     meter.close();
   }
 }

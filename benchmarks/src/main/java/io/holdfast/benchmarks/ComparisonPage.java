@@ -48,6 +48,11 @@ final class ComparisonPage {
 
   ComparisonPage(Results results) {
     this.results = results;
+    // The page leaves out retired cases, and details that only tuning needs.
+    results
+        .scenarios()
+        .keySet()
+        .removeIf(name -> name.contains(JobRound.CPU) || ComparedCase.RETIRED.containsKey(name));
   }
 
   /**
@@ -61,9 +66,11 @@ final class ComparisonPage {
     StringBuilder text = new StringBuilder();
     for (Drawing drawing : DRAWINGS) {
       List<BarChart.Group> groups = groups(drawing.parts());
-      if (!groups.isEmpty()) {
+      String file = prefix + drawing.file();
+      if (groups.isEmpty()) {
+        Files.deleteIfExists(images.resolve(file));
+      } else {
         List<String> legend = drawing.parts().size() > 1 ? drawing.parts() : List.of();
-        String file = prefix + drawing.file();
         Files.writeString(
             images.resolve(file), new BarChart(drawing.title(), legend, groups).svg());
         text.append("![%s](images/%s)%n%n".formatted(drawing.title(), file));

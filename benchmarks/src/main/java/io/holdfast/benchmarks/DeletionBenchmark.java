@@ -69,7 +69,7 @@ final class DeletionBenchmark {
                 "holdfast.snapshot-store",
                 RetentionCriteria.snapshotEvery(10, 2).withDeleteEventsOnSnapshot());
         Subject deleted = EventStoreSubject.start(cassandra, "deleted", 1);
-        CqlSession session = BareDriver.connect(cassandra);
+        CqlSession session = cassandra.connect();
         CassandraMeter meter = new CassandraMeter(cassandra)) {
       List<Month> months =
           List.of(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import io.holdfast.feed.FeedOffset;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,9 +25,6 @@ import org.apache.pekko.stream.javadsl.Sink;
  * writers, without tags, write as fast as they can or not at all.
  */
 final class Delivery {
-  /** The results for the events that were delivered in one window. */
-  record Result(long events, double p50Millis, double p99Millis, double backgroundPerSecond) {}
-
   private static final int STREAMS = 10;
   private static final int MIN_PAUSE_MILLIS = 50;
   private static final int MAX_PAUSE_MILLIS = 250;
@@ -37,23 +35,23 @@ final class Delivery {
   private static final Duration LAST_DELIVERY = Duration.ofSeconds(60);
 
   private final WriterSystem writers;
-  private final TagQueries queries;
+  private final WriterSystem reader;
   private final Random random = new Random(17);
 
-  Delivery(WriterSystem writers, TagQueries queries) {
+  Delivery(WriterSystem writers, WriterSystem reader) {
     this.writers = writers;
-    this.queries = queries;
+    this.reader = reader;
   }
 
-  Result measure(int backgroundWriters, Duration window) throws Exception {
+  Measurement measure(int backgroundWriters, Duration window) throws Exception {
     Deliveries deliveries = new Deliveries();
     String tag = "delivery-" + Long.toString(System.nanoTime(), Character.MAX_RADIX);
     Pair<UniqueKillSwitch, CompletionStage<Done>> subscription =
-        queries
-            .live(tag, Instant.now())
+        HoldfastNode.readJournal(reader)
+            .eventsByTag(tag, FeedOffset.since(Instant.now()))
             .viaMat(KillSwitches.single(), Keep.right())
             .toMat(Sink.foreach(deliveries::delivered), Keep.both())
-            .run(queries.system().system());
+            .run(reader.system());
     try {
       CompletableFuture<Measurement> background =
           backgroundWriters == 0
@@ -66,13 +64,8 @@ final class Delivery {
       write(streams, tag, deliveries, LEAD);
       deliveries.countFromNow();
       write(streams, tag, deliveries, window);
-      Measurement load = background.get(LAST_DELIVERY.toSeconds(), TimeUnit.SECONDS);
-      Measurement delivered = deliveries.await(LAST_DELIVERY, subscription.second());
-      return new Result(
-          delivered.count(),
-          delivered.percentile(50) / 1e3,
-          delivered.percentile(99) / 1e3,
-          load.perSecond());
+      background.get(LAST_DELIVERY.toSeconds(), TimeUnit.SECONDS);
+      return deliveries.await(LAST_DELIVERY, subscription.second());
     } finally {
       subscription.first().shutdown();
     }

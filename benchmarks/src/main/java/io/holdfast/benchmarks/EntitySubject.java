@@ -21,7 +21,7 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 
 /** Sharded entities on a journal, in a cluster of one node. */
-final class EntitySubject implements Subject, Appends.Streams {
+final class EntitySubject implements Subject {
   /** The settings that the actor system needs besides those of its journal. */
   static final String SETTINGS =
       WriterSystem.CLUSTER
@@ -40,12 +40,11 @@ final class EntitySubject implements Subject, Appends.Streams {
   private static final long ANSWER_SECONDS = 60;
 
   private final WriterSystem system;
-  private final ActorRef<ShardingEnvelope<VersionedEntity.Command>> entities;
 
   /** Entities with snapshots. */
   private final ActorRef<ShardingEnvelope<VersionedEntity.Command>> aggregates;
 
-  private final Appends appends = new Appends(this);
+  private final Appends appends;
   private final Set<Load.StoredStreams> prepared = new HashSet<>();
 
   /**
@@ -57,7 +56,7 @@ final class EntitySubject implements Subject, Appends.Streams {
     this.system = system;
     Cluster cluster = Cluster.get(system.system());
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
-    entities = host("entity", VersionedEntity::create);
+    appends = new Appends(streams("entity", Set.of()));
     aggregates = host("aggregate", id -> VersionedEntity.create(id, snapshotStore, snapshots));
   }
 
@@ -72,9 +71,7 @@ final class EntitySubject implements Subject, Appends.Streams {
 
   @Override
   public void prepare(Load load) throws Exception {
-    if (load instanceof Load.Replay replay) {
-      appends.prepare(replay);
-    } else if (load instanceof Load.Decide decide) {
+    if (load instanceof Load.Decide decide) {
       store(decide.stored());
     } else if (load instanceof Load.Handle handle) {
       store(handle.stored());
@@ -101,8 +98,6 @@ final class EntitySubject implements Subject, Appends.Streams {
   public Figures measure(Load load, Duration window) throws Exception {
     if (load instanceof Load.Append append) {
       return appends.measure(append, system.recorder(window));
-    } else if (load instanceof Load.Replay replay) {
-      return appends.measure(replay, system.recorder(window));
     } else if (load instanceof Load.AppendToLimited limited) {
       Load.StoredStreams stored = limited.stored();
       return Figures.of(
@@ -139,9 +134,22 @@ final class EntitySubject implements Subject, Appends.Streams {
     stored.requireAll(stream, version);
   }
 
-  @Override
-  public CompletionStage<?> append(String stream, long expectedVersion, List<StreamEvent> events) {
-    return append(entities, stream, expectedVersion, events);
+  /** Starts to host entities of a type, whose events have these tags. */
+  Appends.Streams streams(String type, Set<String> tags) {
+    ActorRef<ShardingEnvelope<VersionedEntity.Command>> entities =
+        host(type, id -> VersionedEntity.create(id, tags));
+    return new Appends.Streams() {
+      @Override
+      public CompletionStage<?> append(
+          String stream, long expectedVersion, List<StreamEvent> events) {
+        return EntitySubject.append(entities, stream, expectedVersion, events);
+      }
+
+      @Override
+      public void stop(String stream) {
+        entities.tell(new ShardingEnvelope<>(stream, VersionedEntity.Stop.INSTANCE));
+      }
+    };
   }
 
   private static CompletableFuture<Long> append(
@@ -154,11 +162,6 @@ final class EntitySubject implements Subject, Appends.Streams {
         new ShardingEnvelope<>(
             stream, new VersionedEntity.Append(expectedVersion, events, answer)));
     return answer;
-  }
-
-  @Override
-  public void stop(String stream) {
-    entities.tell(new ShardingEnvelope<>(stream, VersionedEntity.Stop.INSTANCE));
   }
 
   @Override

@@ -13,9 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -56,8 +55,21 @@ final class EventLog {
 
   private final List<List<StreamEvent>> streams;
 
-  private EventLog(Collection<List<StreamEvent>> streams) {
+  /** The stream of each event, in the order of the log. */
+  private final int[] order;
+
+  private EventLog(List<List<StreamEvent>> streams, IntStream order) {
     this.streams = List.copyOf(streams);
+    this.order = order.toArray();
+  }
+
+  /**
+   * The stream of an event.
+   *
+   * @param event a number from 0. After the last event, the log begins again with new streams
+   */
+  int streamOf(int event) {
+    return event / order.length * streams.size() + order[event % order.length];
   }
 
   /**
@@ -78,7 +90,7 @@ final class EventLog {
     return file == null ? generate() : read(Path.of(file));
   }
 
-  /** A log that is always the same. */
+  /** A log that is always the same, with one stream after the other. */
   static EventLog generate() {
     List<List<StreamEvent>> applications =
         IntStream.range(0, APPLICATIONS).mapToObj(EventLog::application).toList();
@@ -90,7 +102,10 @@ final class EventLog {
       }
     }
     Collections.shuffle(streams, new Random(StreamChooser.SEED));
-    return new EventLog(streams);
+    return new EventLog(
+        streams,
+        IntStream.range(0, streams.size())
+            .flatMap(stream -> streams.get(stream).stream().mapToInt(event -> stream)));
   }
 
   private static List<StreamEvent> application(int number) {
@@ -122,7 +137,9 @@ final class EventLog {
    */
   static EventLog read(Path file) throws IOException {
     ObjectMapper json = new ObjectMapper();
-    Map<String, List<StreamEvent>> streams = new LinkedHashMap<>();
+    Map<String, Integer> numbers = new HashMap<>();
+    List<List<StreamEvent>> streams = new ArrayList<>();
+    IntStream.Builder order = IntStream.builder();
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(open(file), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -132,8 +149,13 @@ final class EventLog {
               "%s has a line without subject, type or data; each line must be a CloudEvent in JSON: %s"
                   .formatted(file, line));
         }
+        int stream = numbers.computeIfAbsent(event.get("subject").asText(), id -> streams.size());
+        if (stream == streams.size()) {
+          streams.add(new ArrayList<>());
+        }
+        order.add(stream);
         streams
-            .computeIfAbsent(event.get("subject").asText(), subject -> new ArrayList<>())
+            .get(stream)
             .add(
                 new StreamEvent(
                     event.get("type").asText(),
@@ -144,7 +166,7 @@ final class EventLog {
     if (streams.isEmpty()) {
       throw new IllegalArgumentException(file + " is empty; name a file with events");
     }
-    return new EventLog(streams.values());
+    return new EventLog(streams, order.build());
   }
 
   private static InputStream open(Path file) throws IOException {

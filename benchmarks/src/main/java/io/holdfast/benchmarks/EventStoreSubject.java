@@ -77,12 +77,14 @@ final class EventStoreSubject implements Subject, Appends.Streams {
                     .build()));
   }
 
+  StoreCluster cluster() {
+    return cluster;
+  }
+
   @Override
   public void prepare(Load load) throws Exception {
     if (load instanceof Load.Read read) {
       store(read.stored());
-    } else if (load instanceof Load.GetVersion getVersion) {
-      store(getVersion.stored());
     } else if (load instanceof Load.Activate activate) {
       store(activate.stored());
     } else if (load instanceof Load.Decide decide) {
@@ -92,10 +94,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
       }
     } else if (load instanceof Load.Handle handle) {
       store(handle.stored());
-    } else if (load instanceof Load.Replay replay) {
-      appends.prepare(replay);
-    } else if (load instanceof Load.Subscribed subscribed) {
-      appends.prepare(subscribed.replay());
     } else if (load instanceof Load.TakeOver && rival == null) {
       rival = clusters.call();
     } else if (load instanceof Load.AppendToLimited limited) {
@@ -130,11 +128,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
       return appends.measure(append, cluster.recorder(window));
     } else if (load instanceof Load.AppendToTwo pairs) {
       return Appends.measure(pairs, cluster.recorder(window), this::appendToBoth);
-    } else if (load instanceof Load.Replay replay) {
-      return appends.measure(replay, cluster.recorder(window));
-    } else if (load instanceof Load.Subscribed subscribed) {
-      return new Subscribers(store, cluster.system(), subscribed.subscribers())
-          .during(() -> measure(subscribed.replay(), window), window);
     } else if (load instanceof Load.TakeOver) {
       return takeOver(requireNonNull(rival, "the load is not prepared").store(), window);
     } else if (load instanceof Load.UseHeap) {
@@ -159,14 +152,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
           "streams/s",
           inTurn(read.stored(), read.inFlight(), window, this::readAll),
           read.stored().events());
-    } else if (load instanceof Load.GetVersion getVersion) {
-      return Figures.of(
-          inTurn(
-              getVersion.stored(),
-              getVersion.inFlight(),
-              window,
-              (stored, stream) -> store.getStreamVersion(stored.id(stream))),
-          1);
     } else if (load instanceof Load.Activate activate) {
       Load.StoredStreams stored = activate.stored();
       return Requests.measureFirst(

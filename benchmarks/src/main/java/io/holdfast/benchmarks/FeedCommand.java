@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import io.holdfast.benchmarks.FeedPlan.Part;
 import io.holdfast.benchmarks.report.Results;
+import io.holdfast.benchmarks.report.Tables;
 import io.holdfast.embedded.EmbeddedCassandra;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -17,9 +19,24 @@ import picocli.CommandLine.Option;
 @Command(
     name = "feed",
     description =
-        "What the feed's log costs, how soon events by tag are delivered, and how fast they are read from the beginning, against pekko-persistence-cassandra.",
+        "What the feed's log costs, and how soon events are delivered on the writer's node and on another one.",
     mixinStandardHelpOptions = true)
 final class FeedCommand implements Callable<Integer> {
+  /** The possible measurements. */
+  enum Part {
+    LOG,
+    DELIVERY,
+    /** Retired. */
+    CATCH_UP;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  private static final int BACKGROUND_WRITERS = 100;
+
   @Mixin private final RunOptions options = new RunOptions();
 
   @Option(
@@ -34,14 +51,14 @@ final class FeedCommand implements Callable<Integer> {
       names = "--events",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "Events to read from the beginning, twice (default: ${DEFAULT-VALUE}).")
+      description = "Has no effect; ./benchmark job --cases rebuild replaces catch-up.")
   private int events;
 
   @Option(
       names = "--batch-events",
       paramLabel = "N",
       defaultValue = "10",
-      description = "How many of them are persisted at once (default: ${DEFAULT-VALUE}).")
+      description = "Has no effect.")
   private int batchEvents;
 
   @Option(
@@ -53,17 +70,45 @@ final class FeedCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    FeedPlan plan =
-        new FeedPlan(
-            parts, options.plan(), Duration.ofSeconds(deliverySeconds), events, batchEvents);
-    try (EmbeddedCassandra cassandra = CassandraNodes.single().start()) {
-      Results results = new FeedBenchmark(HoldfastNode.contact(cassandra), plan).run();
-      options.report(
-          "feed",
-          results,
-          Map.of(
-              "secondsPerDelivery", deliverySeconds, "events", events, "batchEvents", batchEvents));
+    if (deliverySeconds < 1) {
+      throw new IllegalArgumentException(
+          "--delivery-seconds is %d; it must be at least 1".formatted(deliverySeconds));
     }
+    if (parts.contains(Part.CATCH_UP)) {
+      System.err.printf(
+          "catch-up (%d events in batches of %d) is retired; use ./benchmark job --cases rebuild.%n",
+          events, batchEvents);
+    }
+    Results results =
+        parts.contains(Part.LOG)
+            ? Comparison.ofSwitches(options.plan(), Variant.HOLDFAST_NO_FEED)
+            : new Results();
+    if (parts.contains(Part.DELIVERY)) {
+      measureDelivery(results);
+    }
+    options.report(
+        "feed", results, Tables.blocks(results), Map.of("secondsPerDelivery", deliverySeconds));
     return 0;
+  }
+
+  private void measureDelivery(Results results) throws Exception {
+    try (EmbeddedCassandra cassandra = CassandraNodes.single().start();
+        WriterSystem own =
+            HoldfastNode.start(HoldfastNode.contact(cassandra), "delivery", WriterSystem.CLUSTER);
+        WriterSystem other =
+            HoldfastNode.start(HoldfastNode.contact(cassandra), "delivery", WriterSystem.CLUSTER)) {
+      own.join(own);
+      other.join(own);
+      for (int background : List.of(0, BACKGROUND_WRITERS, 0, BACKGROUND_WRITERS)) {
+        for (WriterSystem reader : List.of(own, other)) {
+          new Delivery(own, reader)
+              .measure(background, Duration.ofSeconds(deliverySeconds))
+              .addLatencies(
+                  results,
+                  background == 0 ? "delivery, idle" : "delivery, loaded",
+                  reader.equals(own) ? "own node" : "other node");
+        }
+      }
+    }
   }
 }

@@ -2,8 +2,7 @@
 package io.holdfast.benchmarks;
 
 import io.holdfast.benchmarks.report.Results;
-import io.holdfast.embedded.EmbeddedCassandra;
-import java.util.List;
+import io.holdfast.benchmarks.report.Tables;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,11 +19,8 @@ final class FencingCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Plan plan = options.plan();
-    try (EmbeddedCassandra cassandra = CassandraNodes.single().start()) {
-      Results results = new FencingBenchmark(cassandra, plan, List.of(100, 1_000, 1)).run();
-      options.report("fencing", results, Map.of());
-    }
+    Results results = Comparison.ofSwitches(options.plan(), Variant.HOLDFAST_NO_FENCE);
+    options.report("fencing", results, Tables.blocks(results), Map.of());
     return 0;
   }
 }

@@ -20,7 +20,6 @@ record Figures(Map<String, Double> values) {
   static final String SERVER_UNTIL_IDLE = "server µs/event until idle";
   static final String REQUESTS = "requests/event";
   static final String MESSAGES = "replica messages/event";
-  static final String DELIVERED = "delivered/s";
   static final String HEAP = "MB of heap";
 
   static final String TOMBSTONES = "tombstones";

@@ -13,10 +13,10 @@ import java.util.Locale;
  * growth should change it. Use an instance for one run only.
  */
 final class GrowthBenchmark implements AutoCloseable {
-  private static final Load.Replay LOG = new Load.Replay(null, 200);
-  private static final Load.Subscribed SUBSCRIBED = new Load.Subscribed(LOG, 100);
+  /** New streams, whose creation reads the tables that grow. */
+  private static final Load LOAD = new Load.Append(Load.Choice.EXPECTED_NEW, 1, 200, 1);
 
-  /** New streams with as many events as those of the log have on average. */
+  /** New streams of 20 events. */
   private static final Load.Append FILL = new Load.Append(Load.Choice.NEW, 1, 200, 20);
 
   private static final Duration FILL_STEP = Duration.ofSeconds(5);
@@ -26,8 +26,8 @@ final class GrowthBenchmark implements AutoCloseable {
 
   private final Plan plan;
   private final CassandraMeter meter;
-  private final WorkerProcess grown;
-  private final WorkerProcess control;
+  private final Subject grown;
+  private final Subject control;
   private final Results results = new Results();
 
   /** The number of events that were added to let the keyspace grow. */
@@ -36,29 +36,27 @@ final class GrowthBenchmark implements AutoCloseable {
   GrowthBenchmark(Contact cassandra, Plan plan) throws IOException {
     this.plan = plan;
     meter = new CassandraMeter(cassandra);
-    grown = WorkerProcess.start(Variant.HOLDFAST_API, cassandra, "grown");
-    control = WorkerProcess.start(Variant.HOLDFAST_API, cassandra, "control");
+    grown =
+        new VariantProcess(
+            Variant.HOLDFAST_API, WorkerProcess.self(), cassandra, "grown", List.of());
+    control =
+        new VariantProcess(
+            Variant.HOLDFAST_API, WorkerProcess.self(), cassandra, "control", List.of());
   }
 
   /**
-   * @param sizes the numbers of added events at which to measure, in ascending order. The last size
-   *     is measured once more, with subscribers
+   * @param sizes the numbers of added events at which to measure, in ascending order
    */
   Results run(List<Long> sizes) throws Exception {
-    grown.prepare(LOG);
-    control.prepare(LOG);
     for (int i = 1; i <= WARM_UPS; i++) {
       System.err.printf("warm-up %d of %d%n", i, WARM_UPS);
-      grown.measure(LOG, plan.warmUp());
-      control.measure(LOG, plan.warmUp());
+      grown.measure(LOAD, plan.warmUp());
+      control.measure(LOAD, plan.warmUp());
     }
-    String scenario = "";
     for (long size : sizes) {
       fill(size);
-      scenario = String.format(Locale.ROOT, "%,d events added", size);
-      measure(scenario, LOG);
+      measure(String.format(Locale.ROOT, "%,d events added", size));
     }
-    measure("%s, %d subscribers".formatted(scenario, SUBSCRIBED.subscribers()), SUBSCRIBED);
     return results;
   }
 
@@ -70,27 +68,23 @@ final class GrowthBenchmark implements AutoCloseable {
     }
   }
 
-  private void measure(String scenario, Load load) throws Exception {
-    // The load before this one may have made the JIT compiler discard code. Subscribers run code
-    // that was not compiled at all, in the node and in Cassandra.
-    grown.measure(load, plan.warmUp().multipliedBy(load.equals(LOG) ? 2 : WARM_UPS));
-    control.measure(LOG, plan.warmUp());
+  private void measure(String scenario) throws Exception {
+    // The load before this one may have made the JIT compiler discard code.
+    grown.measure(LOAD, plan.warmUp().multipliedBy(2));
+    control.measure(LOAD, plan.warmUp());
     meter.settle();
     for (int round = 0; round < plan.rounds(); round++) {
       System.err.printf("%s: round %d of %d%n", scenario, round + 1, plan.rounds());
       boolean isControlFirst = round % 2 == 1;
       if (isControlFirst) {
-        record(scenario, "control", meter.measure(control, LOG, plan.window()));
+        record(scenario, "control", meter.measure(control, LOAD, plan.window()));
       }
-      record(scenario, "grown", meter.measure(grown, load, plan.window()));
+      record(scenario, "grown", meter.measure(grown, LOAD, plan.window()));
       if (!isControlFirst) {
-        record(scenario, "control", meter.measure(control, LOG, plan.window()));
+        record(scenario, "control", meter.measure(control, LOAD, plan.window()));
       }
     }
-    // Subscribers measure the heap while they run.
-    if (!load.equals(SUBSCRIBED)) {
-      record(scenario, "grown", grown.measure(new Load.UseHeap(), plan.window()));
-    }
+    record(scenario, "grown", grown.measure(new Load.UseHeap(), plan.window()));
     record(scenario, "control", control.measure(new Load.UseHeap(), plan.window()));
   }
 

@@ -14,8 +14,7 @@ import picocli.CommandLine.Option;
 /** Measures whether Holdfast stays fast while its keyspace grows. */
 @Command(
     name = "growth",
-    description =
-        "Whether appends stay as fast as they are while a keyspace grows, and with subscribers on the node.",
+    description = "Whether appends stay as fast as they are while a keyspace grows.",
     mixinStandardHelpOptions = true)
 final class GrowthCommand implements Callable<Integer> {
   @Mixin private final RunOptions options = new RunOptions();

@@ -2,7 +2,6 @@
 package io.holdfast.benchmarks;
 
 import io.holdfast.embedded.EmbeddedCassandra;
-import io.holdfast.feed.FeedOffset;
 import io.holdfast.query.HoldfastReadJournal;
 import java.time.Duration;
 import java.util.List;
@@ -75,11 +74,7 @@ final class HoldfastNode {
     return new ActorSubject(node, readJournal(node));
   }
 
-  static TagQueries queries(WriterSystem node) {
-    return TagQueries.of(node, readJournal(node), FeedOffset::since);
-  }
-
-  private static HoldfastReadJournal readJournal(WriterSystem node) {
+  static HoldfastReadJournal readJournal(WriterSystem node) {
     return PersistenceQuery.get(node.system())
         .getReadJournalFor(HoldfastReadJournal.class, HoldfastReadJournal.IDENTIFIER);
   }

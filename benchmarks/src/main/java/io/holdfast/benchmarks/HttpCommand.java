@@ -2,6 +2,7 @@
 package io.holdfast.benchmarks;
 
 import io.holdfast.benchmarks.report.Results;
+import io.holdfast.benchmarks.report.Tables;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,8 @@ final class HttpCommand implements Callable<Integer> {
       results.add(scenario, Figures.RATE, "http", measured.perSecond());
       measured.addLatencies(results, scenario, "http");
     }
-    options.report("http", results, Map.of("clients", clients, "streams", streams));
+    options.report(
+        "http", results, Tables.blocks(results), Map.of("clients", clients, "streams", streams));
     return 0;
   }
 }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** The work of a {@link Subject} while it is measured. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
@@ -14,13 +13,10 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Load.AppendToTwo.class, name = "append-to-two"),
   @JsonSubTypes.Type(value = Load.AppendToLimited.class, name = "append-to-limited"),
   @JsonSubTypes.Type(value = Load.CreateAndDelete.class, name = "create-and-delete"),
-  @JsonSubTypes.Type(value = Load.Replay.class, name = "replay"),
-  @JsonSubTypes.Type(value = Load.Subscribed.class, name = "subscribed"),
   @JsonSubTypes.Type(value = Load.TakeOver.class, name = "take-over"),
   @JsonSubTypes.Type(value = Load.UseHeap.class, name = "use-heap"),
   @JsonSubTypes.Type(value = Load.Recover.class, name = "recover"),
   @JsonSubTypes.Type(value = Load.Read.class, name = "read"),
-  @JsonSubTypes.Type(value = Load.GetVersion.class, name = "get-version"),
   @JsonSubTypes.Type(value = Load.Activate.class, name = "activate"),
   @JsonSubTypes.Type(value = Load.Decide.class, name = "decide"),
   @JsonSubTypes.Type(value = Load.Handle.class, name = "handle"),
@@ -33,8 +29,6 @@ sealed interface Load {
         || this instanceof AppendToTwo
         || this instanceof AppendToLimited
         || this instanceof CreateAndDelete
-        || this instanceof Replay
-        || this instanceof Subscribed
         || this instanceof Handle;
   }
 
@@ -113,26 +107,6 @@ sealed interface Load {
     EXPECTED_NEW
   }
 
-  /**
-   * Appends the events of a log one by one, each at its expected version. After the last stream,
-   * the log is written again to new streams.
-   *
-   * @param log the file of the log, as {@link EventLog#of} takes it
-   * @param inFlight the number of streams that are written at a time
-   */
-  record Replay(@Nullable String log, int inFlight) implements Load {
-    public Replay {
-      requirePositive("inFlight", inFlight);
-    }
-  }
-
-  /** Replays a log while subscribers on the same node receive its events, each event once. */
-  record Subscribed(Replay replay, int subscribers) implements Load {
-    public Subscribed {
-      requirePositive("subscribers", subscribers);
-    }
-  }
-
   /** Starts stopped persistent actors, and waits until they have replayed all their events. */
   record Recover(StoredStreams stored, int inFlight) implements Load {
     public Recover {
@@ -143,13 +117,6 @@ sealed interface Load {
   /** Reads streams from the first event to the last. */
   record Read(StoredStreams stored, int inFlight) implements Load {
     public Read {
-      requirePositive("inFlight", inFlight);
-    }
-  }
-
-  /** Asks for versions of streams that are in memory. */
-  record GetVersion(StoredStreams stored, int inFlight) implements Load {
-    public GetVersion {
       requirePositive("inFlight", inFlight);
     }
   }

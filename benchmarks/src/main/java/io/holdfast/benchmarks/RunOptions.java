@@ -2,7 +2,6 @@
 package io.holdfast.benchmarks;
 
 import io.holdfast.benchmarks.report.Results;
-import io.holdfast.benchmarks.report.Tables;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,11 +75,6 @@ final class RunOptions {
    * @param name of the benchmark
    * @param more details of the run for the file, in addition to the plan
    */
-  void report(String name, Results results, Map<String, Object> more) throws IOException {
-    report(name, results, Tables.lines(results), more);
-  }
-
-  /** The same with another table. */
   void report(String name, Results results, String table, Map<String, Object> more)
       throws IOException {
     System.out.println(table);

@@ -15,15 +15,6 @@ interface Subject extends AutoCloseable {
    */
   Figures measure(Load load, Duration window) throws Exception;
 
-  /**
-   * Access to its events by tag.
-   *
-   * @throws UnsupportedOperationException if there is none
-   */
-  default TaggedJournal taggedJournal() {
-    throw new UnsupportedOperationException(getClass().getSimpleName() + " has no tags");
-  }
-
   @Override
   void close();
 

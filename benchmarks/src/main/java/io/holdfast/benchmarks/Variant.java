@@ -34,13 +34,14 @@ enum Variant {
   PEER("peer-lib", "#d4720b"),
   /** Sharded entities that check expected versions, on pekko-persistence-cassandra. */
   PEER_ENTITY("peer-lib", "#e69a4b"),
-  /** Typed persistent actors on Pekko's journal in memory. */
+  /** Retired: Pekko's journal in memory. The name is still accepted. */
   MEMORY("lib", "#8c959f"),
-  /** The bare driver. */
+  /** Retired: the bare driver. The name is still accepted. */
   BARE("lib", "#2da44e");
 
-  static final String FENCE_OFF = "holdfast.journal.class = io.holdfast.journal.UnfencedJournal\n";
-  static final String FEED_OFF = "holdfast.journal.feed = off\n";
+  private static final String FENCE_OFF =
+      "holdfast.journal.class = io.holdfast.journal.UnfencedJournal\n";
+  private static final String FEED_OFF = "holdfast.journal.feed = off\n";
 
   private final String libraries;
   private final String colour;
@@ -90,7 +91,7 @@ enum Variant {
   /** The longest pause between the writes that it makes after a load has ended; zero for none. */
   Duration lateWritesPause() {
     return this == PEER || this == PEER_ENTITY
-        ? Duration.ofSeconds(PeerSubject.SCANNING_FLUSH_SECONDS)
+        ? Duration.ofSeconds(PeerNode.SCANNING_FLUSH_SECONDS)
         : Duration.ZERO;
   }
 
@@ -109,14 +110,13 @@ enum Variant {
               HoldfastNode.start(cassandra, keyspace, EntitySubject.SETTINGS),
               "holdfast.snapshot-store",
               EntitySubject.SNAPSHOTS);
-      case PEER -> PeerSubject.start(cassandra, keyspace);
+      case PEER -> PeerNode.actors(cassandra, keyspace);
       case PEER_ENTITY ->
           new EntitySubject(
-              PeerSubject.node(cassandra, keyspace, EntitySubject.SETTINGS),
+              PeerNode.start(cassandra, keyspace, EntitySubject.SETTINGS),
               "pekko.persistence.cassandra.snapshot",
               EntitySubject.SNAPSHOTS);
-      case MEMORY -> new MemorySubject(cassandra);
-      case BARE -> BareDriver.open(cassandra);
+      case MEMORY, BARE -> throw new IllegalStateException(this + " is in no case");
     };
   }
 

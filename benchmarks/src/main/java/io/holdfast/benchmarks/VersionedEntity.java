@@ -2,6 +2,7 @@
 package io.holdfast.benchmarks;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -35,17 +36,22 @@ final class VersionedEntity
 
   private final String snapshotStore;
   private final RetentionCriteria snapshots;
+  private final Set<String> tags;
 
   private VersionedEntity(
-      PersistenceId persistenceId, String snapshotStore, RetentionCriteria snapshots) {
+      PersistenceId persistenceId,
+      String snapshotStore,
+      RetentionCriteria snapshots,
+      Set<String> tags) {
     super(persistenceId);
+    this.tags = tags;
     this.snapshotStore = snapshotStore;
     this.snapshots = snapshots;
   }
 
   /** An entity that replays all its events. */
-  static Behavior<Command> create(PersistenceId persistenceId) {
-    return create(persistenceId, "", RetentionCriteria.disabled());
+  static Behavior<Command> create(PersistenceId persistenceId, Set<String> tags) {
+    return new VersionedEntity(persistenceId, "", RetentionCriteria.disabled(), tags);
   }
 
   /**
@@ -56,7 +62,7 @@ final class VersionedEntity
    */
   static Behavior<Command> create(
       PersistenceId persistenceId, String snapshotStore, RetentionCriteria snapshots) {
-    return new VersionedEntity(persistenceId, snapshotStore, snapshots);
+    return new VersionedEntity(persistenceId, snapshotStore, snapshots, Set.of());
   }
 
   @Override
@@ -67,6 +73,11 @@ final class VersionedEntity
   @Override
   public RetentionCriteria retentionCriteria() {
     return snapshots;
+  }
+
+  @Override
+  public Set<String> tagsFor(StreamEvent event) {
+    return tags;
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
@@ -22,14 +23,32 @@ public final class WorkerMain {
    */
   record Start(Variant variant, Contact cassandra, String keyspace) {}
 
-  private final Subject subject;
-
-  private WorkerMain(Subject subject) {
-    this.subject = subject;
+  /** Answers the requests of a {@link WorkerProcess}. */
+  interface Handler<R> {
+    Object answer(R request) throws Exception;
   }
+
+  private WorkerMain() {}
 
   /** Serves until the standard input ends. */
   public static void main(String[] arguments) throws Exception {
+    serve(
+        Command.class,
+        () -> {
+          Start start = new ObjectMapper().readValue(arguments[0], Start.class);
+          Subject subject = start.variant().start(start.cassandra(), start.keyspace());
+          return command -> {
+            if (command instanceof Command.Measure measure) {
+              return subject.measure(measure.load(), measure.window());
+            }
+            subject.prepare(((Command.Prepare) command).load());
+            return Map.of();
+          };
+        });
+  }
+
+  /** Starts a handler, and passes it the lines of the standard input. Never returns. */
+  static <R> void serve(Class<R> requests, Callable<Handler<R>> start) throws Exception {
     // If the start fails, the threads of an actor system must not keep the process alive.
     Thread.currentThread()
         .setUncaughtExceptionHandler(
@@ -42,10 +61,15 @@ public final class WorkerMain {
     reader.setDaemon(true);
     reader.start();
     ObjectMapper json = new ObjectMapper();
-    Start start = json.readValue(arguments[0], Start.class);
-    WorkerMain worker = new WorkerMain(start.variant().start(start.cassandra(), start.keyspace()));
+    Handler<R> handler = start.call();
     while (true) {
-      Object answer = worker.answer(commands.take(), json);
+      String line = commands.take();
+      Object answer;
+      try {
+        answer = handler.answer(json.readValue(line, requests));
+      } catch (Exception e) {
+        answer = Map.of("failure", e + (e.getCause() == null ? "" : "; cause: " + e.getCause()));
+      }
       System.out.println(json.writeValueAsString(answer));
     }
   }
@@ -62,26 +86,5 @@ public final class WorkerMain {
     }
     // Ends the process even if work is under way, because nobody reads its answers any more.
     Runtime.getRuntime().exit(0);
-  }
-
-  private Object answer(String line, ObjectMapper json) {
-    try {
-      Command command = json.readValue(line, Command.class);
-      if (command instanceof Command.Prepare prepare) {
-        subject.prepare(prepare.load());
-        return Map.of();
-      } else if (command instanceof Command.Measure measure) {
-        return subject.measure(measure.load(), measure.window());
-      } else if (command instanceof Command.Deliver deliver) {
-        return subject.taggedJournal().deliver(deliver.backgroundWriters(), deliver.window());
-      } else if (command instanceof Command.Write write) {
-        subject.taggedJournal().write(write.events(), write.batchEvents());
-        return Map.of();
-      } else {
-        return subject.taggedJournal().catchUp(((Command.CatchUp) command).events());
-      }
-    } catch (Exception e) {
-      return Map.of("failure", e.toString());
-    }
   }
 }

@@ -17,10 +17,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A {@link Variant} in its own process, which runs {@link WorkerMain}. Commands and answers are
- * single lines of JSON. Not thread-safe.
+ * A process that runs {@link WorkerMain#serve}. Requests and answers are single lines of JSON. Not
+ * thread-safe.
  */
-final class WorkerProcess implements Subject, TaggedJournal {
+final class WorkerProcess implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(20);
   private static final Duration END_TIMEOUT = Duration.ofSeconds(20);
 
@@ -28,45 +28,39 @@ final class WorkerProcess implements Subject, TaggedJournal {
   private static final String ENDED = "{\"failure\": \"its process has ended\"}";
 
   private final ObjectMapper json = new ObjectMapper();
-  private final Variant variant;
+  private final String name;
   private final ChildJvm process;
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-  private WorkerProcess(Variant variant, ChildJvm process) {
-    this.variant = variant;
+  private WorkerProcess(String name, ChildJvm process) {
+    this.name = name;
     this.process = process;
     process.readAnswers(answers::add, () -> answers.add(ENDED));
-  }
-
-  /** Starts a process of this build with as much memory as this JVM. */
-  static WorkerProcess start(Variant variant, Contact cassandra, String keyspace)
-      throws IOException {
-    return start(variant, self(), cassandra, keyspace, List.of());
   }
 
   /**
    * Starts a process with as much memory as this JVM.
    *
-   * @param jar of this program, with its libraries beside it; another build's for a baseline
-   * @param jvmOptions further options; {@code %v} in one stands for the variant
+   * @param start the argument of the main class, which gets it as JSON
+   * @param jvmOptions further options; {@code %v} in one stands for the name
    */
   static WorkerProcess start(
-      Variant variant, Path jar, Contact cassandra, String keyspace, List<String> jvmOptions)
+      String name, String classPath, Class<?> main, Object start, List<String> jvmOptions)
       throws IOException {
     List<String> command = new ArrayList<>();
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> argument.matches("-Xm[sx].*|-XX:\\+Use.*GC"))
         .forEach(command::add);
-    jvmOptions.forEach(option -> command.add(option.replace("%v", variant.toString())));
-    command.add(WorkerMain.class.getName());
-    command.add(
-        new ObjectMapper()
-            .writeValueAsString(new WorkerMain.Start(variant.inItsBuild(), cassandra, keyspace)));
-    String classPath =
-        jar + File.pathSeparator + jar.resolveSibling(variant.libraries()) + File.separator + "*";
+    jvmOptions.forEach(option -> command.add(option.replace("%v", name)));
+    command.add(main.getName());
+    command.add(new ObjectMapper().writeValueAsString(start));
     return new WorkerProcess(
-        variant,
-        ChildJvm.start(variant.toString(), classPath, ProcessBuilder.Redirect.INHERIT, command));
+        name, ChildJvm.start(name, classPath, ProcessBuilder.Redirect.INHERIT, command));
+  }
+
+  /** A jar of this program, and the libraries in a folder beside it. */
+  static String classPath(Path jar, String libraries) {
+    return jar + File.pathSeparator + jar.resolveSibling(libraries) + File.separator + "*";
   }
 
   /** The jar of this class. The build has put the libraries beside it. */
@@ -79,55 +73,26 @@ final class WorkerProcess implements Subject, TaggedJournal {
     }
   }
 
-  @Override
-  public void prepare(Load load) throws Exception {
-    ask(new Command.Prepare(load));
-  }
-
-  @Override
-  public Figures measure(Load load, Duration window) throws Exception {
-    return json.treeToValue(ask(new Command.Measure(load, window.toMillis())), Figures.class);
-  }
-
-  @Override
-  public TaggedJournal taggedJournal() {
-    return this;
-  }
-
-  @Override
-  public Delivery.Result deliver(int backgroundWriters, Duration window) throws Exception {
-    return json.treeToValue(
-        ask(new Command.Deliver(backgroundWriters, window.toMillis())), Delivery.Result.class);
-  }
-
-  @Override
-  public void write(int events, int batchEvents) throws Exception {
-    ask(new Command.Write(events, batchEvents));
-  }
-
-  @Override
-  public double catchUp(int events) throws Exception {
-    return ask(new Command.CatchUp(events)).asDouble();
-  }
-
-  private JsonNode ask(Command command) throws Exception {
-    // With the supertype, the JSON contains the kind of command.
-    String line = json.writerFor(Command.class).writeValueAsString(command);
-    process.send(line);
+  /**
+   * Sends a request and waits for its answer.
+   *
+   * @param requests the type of all requests, with which the JSON contains the kind of this one
+   */
+  <R, A> A ask(Class<R> requests, R request, Class<A> answerType) throws Exception {
+    process.send(json.writerFor(requests).writeValueAsString(request));
     String answer = answers.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     if (answer == null) {
-      throw new IllegalStateException(
-          "%s did not answer '%s' within %s".formatted(variant, line, TIMEOUT));
+      throw new IllegalStateException("%s did not answer within %s".formatted(name, TIMEOUT));
     }
     if (answer.equals(ENDED)) {
-      answers.add(ENDED); // for the next command
+      answers.add(ENDED); // for the next request
     }
     JsonNode parsed = json.readTree(answer);
     if (parsed.has("failure")) {
       throw new IllegalStateException(
-          "%s failed at '%s': %s".formatted(variant, line, parsed.get("failure").asText()));
+          "%s failed: %s".formatted(name, parsed.get("failure").asText()));
     }
-    return parsed;
+    return json.treeToValue(parsed, answerType);
   }
 
   @Override

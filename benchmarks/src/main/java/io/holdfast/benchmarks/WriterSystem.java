@@ -110,11 +110,6 @@ final class WriterSystem implements AutoCloseable {
     return new Measurement.Recorder(window, servers);
   }
 
-  /** Runs this number of writers. Each writes its next event when the last one is stored. */
-  Measurement measure(int writers, Duration window) throws Exception {
-    return measure(eachWaits(writers), window);
-  }
-
   /**
    * Runs a load with persistent actors.
    *
@@ -124,13 +119,9 @@ final class WriterSystem implements AutoCloseable {
     return load(load, window).get(window.toSeconds() + ANSWER_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** The same as {@link #measure(int, Duration)}, without waiting for the end. */
+  /** Starts writers. Each writes its next event when the last one is stored. */
   CompletableFuture<Measurement> load(int writers, Duration window) {
-    return load(eachWaits(writers), window);
-  }
-
-  private static Load.Append eachWaits(int writers) {
-    return new Load.Append(Load.Choice.SAME, writers, writers, 1);
+    return load(new Load.Append(Load.Choice.SAME, writers, writers, 1), window);
   }
 
   private CompletableFuture<Measurement> load(Load load, Duration window) {

@@ -48,6 +48,7 @@ class EventLogTest {
             new StreamEvent("Closed", JsonNodeFactory.instance.numberNode(3), "ada"));
     assertThat(log.events(1)).hasSize(1);
     assertThat(log.events(2)).isSameAs(log.events(0));
+    assertThat(IntStream.range(0, 5).map(log::streamOf)).containsExactly(0, 1, 0, 2, 3);
   }
 
   @Test

@@ -11,41 +11,10 @@ import java.util.Set;
 
 /** Formats results as tables, with the medians of all rounds and the ratios. */
 public final class Tables {
-  private static final int MIN_WIDTH = 16;
+  private static final int MIN_WIDTH = 10;
+  private static final int NAME_WIDTH = 34;
 
   private Tables() {}
-
-  /**
-   * One line for each figure of a scenario. The variants are side by side. If there are two, the
-   * line also has the ratio of the first to the second.
-   */
-  public static String lines(Results results) {
-    int width = results.scenarios().keySet().stream().mapToInt(String::length).max().orElse(0);
-    StringBuilder text = new StringBuilder();
-    results
-        .scenarios()
-        .forEach(
-            (scenario, variants) -> {
-              for (String figure : figuresOf(variants)) {
-                text.append(pad(scenario, width + 1)).append(pad(figure, 9));
-                Map<String, List<Double>> all = new LinkedHashMap<>();
-                variants.forEach(
-                    (variant, figures) -> {
-                      List<Double> values = figures.get(figure);
-                      if (values != null) {
-                        all.put(variant, values);
-                        text.append("  %s %9s".formatted(variant, median(values)));
-                      }
-                    });
-                List<List<Double>> values = List.copyOf(all.values());
-                if (values.size() == 2) {
-                  text.append("  ratio ").append(ratio(values.get(0), values.get(1)));
-                }
-                text.append(System.lineSeparator());
-              }
-            });
-    return text.toString();
-  }
 
   /**
    * One block for each scenario. It has a line for each variant, and a line for each ratio of the
@@ -58,11 +27,14 @@ public final class Tables {
         .forEach(
             (scenario, variants) -> {
               Set<String> figures = figuresOf(variants);
-              text.append(pad(scenario, 34)).append(aligned(figures, figures));
+              text.append(scenario).append(System.lineSeparator());
+              text.append(pad("", 2 + NAME_WIDTH)).append(aligned(figures, figures));
               rows(variants, figures)
                   .forEach(
                       (name, cells) -> {
-                        text.append("  ").append(pad(name, 32)).append(aligned(cells, figures));
+                        text.append("  ")
+                            .append(pad(name, NAME_WIDTH))
+                            .append(aligned(cells, figures));
                       });
               text.append(System.lineSeparator());
             });

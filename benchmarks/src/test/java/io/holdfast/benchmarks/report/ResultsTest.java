@@ -40,7 +40,8 @@ class ResultsTest {
     }
 
     assertThat(Tables.blocks(results).lines().map(line -> line.strip().replaceAll(" {2,}", "|")))
-        .containsExactly("one|events/s", "holdfast|20.0", "peer|10.0", "holdfast : peer|2.00", "");
+        .containsExactly(
+            "one", "events/s", "holdfast|20.0", "peer|10.0", "holdfast : peer|2.00", "");
     assertThat(Tables.markdown(results.scenarios().getOrDefault("one", Map.of())))
         .isEqualTo(
             """

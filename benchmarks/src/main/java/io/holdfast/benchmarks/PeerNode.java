@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.cassandra.query.javadsl.CassandraReadJournal;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 
@@ -16,7 +16,7 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
  * the time of the first event, a query from the beginning first looks for events in each hour since
  * 2015.
  */
-final class PeerSubject implements Subject {
+final class PeerNode {
   /**
    * The pause after which the peer writes a row for each actor that has persisted events. Each
    * measurement waits for these rows, and the default of 30 s would make that slow.
@@ -25,25 +25,17 @@ final class PeerSubject implements Subject {
 
   private static final DateTimeFormatter BUCKET = DateTimeFormatter.ofPattern("yyyyMMdd'T'HH:mm");
 
-  private final WriterSystem system;
-  private final ActorSubject actors;
-  private final TaggedJournal taggedJournal;
+  private PeerNode() {}
 
-  private PeerSubject(WriterSystem system) {
-    this.system = system;
-    CassandraReadJournal queries =
-        PersistenceQuery.get(system.system())
-            .getReadJournalFor(CassandraReadJournal.class, CassandraReadJournal.Identifier());
-    actors = new ActorSubject(system, queries);
-    taggedJournal =
-        TaggedJournal.of(
-            "peer",
-            system,
-            TagQueries.of(system, queries, time -> queries.timeBasedUUIDFrom(time.toEpochMilli())));
+  /** Persistent actors on a new node. */
+  static ActorSubject actors(Contact cassandra, String keyspace) {
+    WriterSystem node = start(cassandra, keyspace, "");
+    return new ActorSubject(node, queries(node.system()));
   }
 
-  static PeerSubject start(Contact cassandra, String keyspace) {
-    return new PeerSubject(node(cassandra, keyspace, ""));
+  static CassandraReadJournal queries(ActorSystem<?> system) {
+    return PersistenceQuery.get(system)
+        .getReadJournalFor(CassandraReadJournal.class, CassandraReadJournal.Identifier());
   }
 
   /**
@@ -51,7 +43,7 @@ final class PeerSubject implements Subject {
    *
    * @param settings override the defaults
    */
-  static WriterSystem node(Contact cassandra, String keyspace, String settings) {
+  static WriterSystem start(Contact cassandra, String keyspace, String settings) {
     return WriterSystem.start(
         cassandra,
         "peer",
@@ -86,25 +78,5 @@ final class PeerSubject implements Subject {
                     cassandra.replicas(),
                     SCANNING_FLUSH_SECONDS)
             + settings);
-  }
-
-  @Override
-  public void prepare(Load load) throws Exception {
-    actors.prepare(load);
-  }
-
-  @Override
-  public Figures measure(Load load, Duration window) throws Exception {
-    return actors.measure(load, window);
-  }
-
-  @Override
-  public TaggedJournal taggedJournal() {
-    return taggedJournal;
-  }
-
-  @Override
-  public void close() {
-    system.close();
   }
 }

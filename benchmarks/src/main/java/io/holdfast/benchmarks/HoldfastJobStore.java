@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import io.holdfast.benchmarks.WorkloadConsumer.Delivered;
+import io.holdfast.eventstore.Blocking;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Holdfast's event store on one node. It also runs with the plugin of a baseline, so it uses only
+ * API that release 7cf624b5 has.
+ */
+final class HoldfastJobStore implements JobStore {
+  private final CassandraKeyspace keyspace;
+  private final EventStoreSubject streams;
+  private final EventStore store;
+
+  HoldfastJobStore(CassandraKeyspace keyspace) throws Exception {
+    this.keyspace = keyspace;
+    streams = EventStoreSubject.start(keyspace.cassandra(), keyspace.name(), 1);
+    store = streams.cluster().store();
+  }
+
+  @Override
+  public ActorSystem<?> system() {
+    return streams.cluster().system();
+  }
+
+  @Override
+  public Appends.Streams prepareWriting(String name) throws Exception {
+    Bulk.send(
+        PRIMED_STREAMS,
+        number ->
+            store
+                .getStreamVersion("empty-" + number)
+                .thenRun(() -> streams.stop("empty-" + number)));
+    return streams;
+  }
+
+  @Override
+  public List<Source<Delivered, NotUsed>> follow(String name, int subscribers) {
+    FeedOffset now = Blocking.await(store.findOffset(FeedOffset.now()));
+    int slices = FeedFilter.NUMBER_OF_SLICES;
+    return IntStream.range(0, subscribers)
+        .mapToObj(
+            i ->
+                FeedFilter.all()
+                    .slices(i * slices / subscribers, (i + 1) * slices / subscribers - 1))
+        .map(share -> delivered(store.subscribeAll(share, now)))
+        .toList();
+  }
+
+  @Override
+  public Source<Delivered, NotUsed> rebuild(String name) {
+    return delivered(store.readAll(FeedFilter.all(), FeedOffset.beginning()));
+  }
+
+  @Override
+  public Source<Delivered, NotUsed> streamsFirst() {
+    return delivered(store.readAll(FeedFilter.all(), FeedOffset.streamsFirst()));
+  }
+
+  private static Source<Delivered, NotUsed> delivered(Source<FeedEvent, NotUsed> events) {
+    return events.map(
+        fed -> new Delivered(fed.event().streamId(), fed.event().version(), fed.event().type()));
+  }
+
+  @Override
+  public Database database() {
+    return keyspace;
+  }
+
+  @Override
+  public void close() {
+    streams.close();
+  }
+}

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.benchmarks.report.Results;
+import io.holdfast.benchmarks.report.Tables;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Measures the whole job of an event store: writing events, and reading all of them. */
+@Command(
+    name = "job",
+    description =
+        "The whole job: write, rebuild a read model, and write while consumers follow, beside pekko-persistence-cassandra and pekko-persistence-jdbc.",
+    mixinStandardHelpOptions = true)
+final class JobCommand implements Callable<Integer> {
+  @Mixin private final CassandraOptions cassandra = new CassandraOptions();
+
+  @Option(
+      names = "--cases",
+      paramLabel = "CASE",
+      split = ",",
+      description =
+          "Any of ${COMPLETION-CANDIDATES}. Each round begins with write (default: all but rebuild-10x; fewer for the baseline, the log's order and durable writes).")
+  private Set<JobCase> cases = EnumSet.noneOf(JobCase.class);
+
+  @Option(
+      names = "--only",
+      paramLabel = "SUBJECT",
+      split = ",",
+      description = "Any of ${COMPLETION-CANDIDATES} (default: all that the other options allow).")
+  private Set<JobSubject> only = EnumSet.noneOf(JobSubject.class);
+
+  @Option(
+      names = "--order",
+      paramLabel = "ORDER",
+      split = ",",
+      description =
+          "Any of ${COMPLETION-CANDIDATES} (default: both; scattered for durable writes).")
+  private Set<Workload.Order> orders = EnumSet.noneOf(Workload.Order.class);
+
+  @Option(
+      names = "--sync",
+      paramLabel = "MODE",
+      split = ",",
+      description =
+          "Any of ${COMPLETION-CANDIDATES}. Durable writes wait for the disk (default: both).")
+  private Set<JobPlan.Sync> syncs = EnumSet.noneOf(JobPlan.Sync.class);
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Measured rounds (default: ${DEFAULT-VALUE}).")
+  private int rounds;
+
+  @Option(
+      names = "--events",
+      paramLabel = "N",
+      defaultValue = "100000",
+      description = "Events of each case (default: ${DEFAULT-VALUE}).")
+  private int events;
+
+  @Option(
+      names = "--warm-up-events",
+      paramLabel = "N",
+      description =
+          "Events of each case in the round that is not measured; 0 for no such round (default: half of --events).")
+  private @Nullable Integer warmUpEvents;
+
+  @Option(
+      names = "--log",
+      paramLabel = "FILE",
+      description =
+          "The event log, with a CloudEvent in JSON on each line, perhaps compressed as .gz (default: a generated log).")
+  private @Nullable Path log;
+
+  @Option(
+      names = "--postgresql",
+      paramLabel = "URL",
+      description =
+          "The JDBC URL of a PostgreSQL for peer-jdbc. Its role must be allowed to create schemas and to run CHECKPOINT.")
+  private @Nullable String postgresql;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "FOLDER",
+      description =
+          "Another clone of this project, whose plugin is built: the subject baseline runs with it.")
+  private @Nullable Path baseline;
+
+  @Option(
+      names = "--jvm-option",
+      paramLabel = "OPTION",
+      description =
+          "One more option for the JVM of each subject; %%v stands for the subject's name.")
+  private List<String> jvmOptions = List.of();
+
+  @Option(
+      names = "--json",
+      paramLabel = "FILE",
+      description = "Where the results go (default: target/job.json of the module).")
+  private Path json = RunOptions.folder().resolve("job.json");
+
+  @Override
+  public Integer call() throws Exception {
+    JobPlan plan =
+        new JobPlan(
+            cases, orders, syncs, rounds, events, warmUpEvents == null ? events / 2 : warmUpEvents);
+    if (log != null) {
+      // Refuses an unsuitable file before any process starts.
+      EventLog.read(log);
+    }
+    Map<JobSubject, WorkerProcess> workers = new EnumMap<>(JobSubject.class);
+    try {
+      for (JobSubject subject : subjects()) {
+        JobWorker.Start start = new JobWorker.Start(subject, log == null ? null : log.toString());
+        workers.put(
+            subject,
+            WorkerProcess.start(
+                subject.toString(), classPath(subject), JobWorker.class, start, jvmOptions));
+      }
+      Results results = new JobBenchmark(plan, workers, postgresql).run(cassandra);
+      System.out.println(Tables.blocks(results));
+      String logName = log == null ? "generated" : String.valueOf(log.getFileName());
+      results.writeJson(json, Map.of("rounds", rounds, "events", events, "log", logName));
+      System.out.println("As JSON, with every round: " + json);
+    } finally {
+      workers.values().forEach(WorkerProcess::close);
+    }
+    return 0;
+  }
+
+  private Set<JobSubject> subjects() {
+    Set<JobSubject> subjects =
+        only.isEmpty() ? EnumSet.allOf(JobSubject.class) : EnumSet.copyOf(only);
+    if (baseline == null && subjects.remove(JobSubject.BASELINE) && !only.isEmpty()) {
+      throw new IllegalArgumentException("the subject baseline needs --baseline FOLDER");
+    }
+    if (postgresql == null && subjects.remove(JobSubject.PEER_JDBC) && !only.isEmpty()) {
+      throw new IllegalArgumentException("the subject peer-jdbc needs --postgresql URL");
+    }
+    if (postgresql != null && !postgresql.startsWith("jdbc:postgresql:")) {
+      throw new IllegalArgumentException(
+          "--postgresql must be a URL such as jdbc:postgresql://localhost/test?user=me");
+    }
+    return subjects;
+  }
+
+  private String classPath(JobSubject subject) throws IOException {
+    Path jar = WorkerProcess.self();
+    if (subject != JobSubject.BASELINE) {
+      return WorkerProcess.classPath(jar, subject.isPeer() ? "peer-lib" : "lib");
+    }
+    Path plugin = requireNonNull(baseline).resolve("plugin/target/classes");
+    if (!Files.exists(plugin.resolve("reference.conf"))) {
+      throw new IllegalArgumentException(
+          "%s has no built plugin; run ./benchmark --help in that clone first".formatted(plugin));
+    }
+    try (Stream<Path> libraries = Files.list(jar.resolveSibling("lib"))) {
+      return Stream.concat(
+              Stream.of(jar, plugin),
+              libraries.filter(
+                  file -> !String.valueOf(file.getFileName()).startsWith("holdfast-plugin")))
+          .map(Path::toString)
+          .collect(Collectors.joining(File.pathSeparator));
+    }
+  }
+}

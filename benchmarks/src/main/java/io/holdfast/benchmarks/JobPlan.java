@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * The scope of a {@link JobBenchmark}. An empty set stands for the default, which leaves out
+ * combinations that answer no further question.
+ *
+ * @param events in each case
+ * @param warmUpEvents in each case of the round that is not measured; 0 for no such round
+ */
+record JobPlan(
+    Set<JobCase> cases,
+    Set<Workload.Order> orders,
+    Set<Sync> syncs,
+    int rounds,
+    int events,
+    int warmUpEvents) {
+  private static final int MAX_EVENTS = 10_000_000;
+
+  /** When a database acknowledges a write. */
+  enum Sync {
+    /** {@code commitlog_sync: periodic}, and {@code synchronous_commit = off}. */
+    PERIODIC,
+    /** {@code commitlog_sync: batch}, and {@code synchronous_commit = on}. */
+    DURABLE;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  JobPlan {
+    require("--rounds", rounds, 1, 1_000);
+    require("--events", events, 1, MAX_EVENTS);
+    require("--warm-up-events", warmUpEvents, 0, MAX_EVENTS);
+  }
+
+  private static void require(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          "%s is %d; it must be from %d to %d".formatted(option, value, min, max));
+    }
+  }
+
+  Set<Sync> measuredSyncs() {
+    return syncs.isEmpty() ? EnumSet.allOf(Sync.class) : EnumSet.copyOf(syncs);
+  }
+
+  Set<Workload.Order> measuredOrders(Sync sync) {
+    if (!orders.isEmpty()) {
+      return EnumSet.copyOf(orders);
+    }
+    return sync == Sync.PERIODIC
+        ? EnumSet.allOf(Workload.Order.class)
+        : EnumSet.of(Workload.Order.SCATTERED);
+  }
+
+  /** The cases of a subject's round; none if it has no round. */
+  Set<JobCase> measuredCases(JobSubject subject, Sync sync, Workload.Order order) {
+    Set<JobCase> measured = EnumSet.allOf(JobCase.class);
+    measured.remove(JobCase.REBUILD_10X);
+    if (subject.isPeer()) {
+      measured.removeAll(Set.of(JobCase.STREAMS_FIRST, JobCase.FOLLOW_100));
+    }
+    if (!cases.isEmpty()) {
+      measured.retainAll(cases);
+    } else if (subject == JobSubject.BASELINE) {
+      boolean isFirst = sync == Sync.PERIODIC && order == Workload.Order.SCATTERED;
+      measured.retainAll(isFirst ? Set.of(JobCase.WRITE, JobCase.STREAMS_FIRST) : Set.of());
+    } else if (sync == Sync.DURABLE) {
+      measured.retainAll(Set.of(JobCase.WRITE, JobCase.FOLLOW));
+    } else if (order == Workload.Order.LOG) {
+      measured.retainAll(Set.of(JobCase.WRITE, JobCase.REBUILD, JobCase.FOLLOW));
+    }
+    return measured;
+  }
+}

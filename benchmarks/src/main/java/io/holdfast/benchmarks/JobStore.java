@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import io.holdfast.benchmarks.WorkloadConsumer.Delivered;
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** A node of a {@link JobSubject}, with tables of its own. Not thread-safe. */
+interface JobStore extends AutoCloseable {
+  /** Enough streams to use each of the 100 shards. */
+  int PRIMED_STREAMS = 500;
+
+  ActorSystem<?> system();
+
+  /**
+   * Prepares the appends of a case, so that they wait for no table and no shard.
+   *
+   * @param name of the case; it is used once in a store
+   */
+  Appends.Streams prepareWriting(String name) throws Exception;
+
+  /** Subscribers that share the future events of a prepared case. */
+  List<Source<Delivered, NotUsed>> follow(String name, int subscribers) throws Exception;
+
+  /** The events of the store's only case so far. Returns when a query can see all of them. */
+  Source<Delivered, NotUsed> rebuild(String name) throws Exception;
+
+  /** The same events, read from their streams. */
+  default Source<Delivered, NotUsed> streamsFirst() {
+    throw new UnsupportedOperationException("only Holdfast has streamsFirst()");
+  }
+
+  /** The longest time for which the configuration holds an event back from subscribers. */
+  default Duration delay() {
+    return Duration.ZERO;
+  }
+
+  /** The database of this store. */
+  Database database();
+
+  @Override
+  void close();
+
+  /** The work and the files of a database. */
+  interface Database {
+    /** Does the background work that writes have caused, and returns the time that it took. */
+    Duration settle() throws Exception;
+
+    /** The size of the store's tables on one node. */
+    long bytesOnDisk() throws Exception;
+
+    /** The ids of its processes, if they are known. */
+    List<Long> processes();
+  }
+}
