@@ -4,6 +4,7 @@ package io.holdfast.eventstore;
 import static io.holdfast.internal.serialization.StoredJson.MAX_METADATA_NESTING;
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.serialization.NegativeZeros;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>JSON does not keep the class of a number. So {@link #entries} converts numbers before they are
  * stored: whole numbers to {@link Integer}, or to {@link Long} or {@link BigInteger} if they are
- * larger, and all others to {@link BigDecimal}. An event is then read as it was appended.
+ * larger, and all others but -0.0 to {@link BigDecimal}. An event is then read as it was appended.
  *
  * @param causationId the id of the event or command that caused this event
  * @param correlationId the id that all events of one conversation share
@@ -114,6 +115,9 @@ public record EventMetadata(
   }
 
   private static Number asRead(Number number) {
+    if (NegativeZeros.is(number)) {
+      return -0.0;
+    }
     BigDecimal decimal =
         number instanceof BigInteger whole
             ? new BigDecimal(whole)

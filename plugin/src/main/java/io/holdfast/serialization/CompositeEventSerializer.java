@@ -73,6 +73,11 @@ public final class CompositeEventSerializer implements EventSerializer {
   }
 
   @Override
+  public SerializedPayload unwrap(String type, SerializedPayload payload) {
+    return readerOf(payload).unwrap(type, payload);
+  }
+
+  @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     return readerOf(payload).deserialize(type, payload);
   }

@@ -99,9 +99,18 @@ public final class CompressingEventSerializer implements EventSerializer {
   }
 
   @Override
+  public SerializedPayload unwrap(String type, SerializedPayload payload) {
+    return inner.unwrap(type, decompressed(type, payload));
+  }
+
+  @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
+    return inner.deserialize(type, decompressed(type, payload));
+  }
+
+  private SerializedPayload decompressed(String type, SerializedPayload payload) {
     if (!payload.mediaType().equals(GzipPayloads.MEDIA_TYPE)) {
-      return inner.deserialize(type, payload);
+      return payload;
     }
     String contentType =
         payload
@@ -111,8 +120,7 @@ public final class CompressingEventSerializer implements EventSerializer {
                     new SerializationException(
                         "event type '%s' has content type '%s', which does not say what is compressed"
                             .formatted(type, payload.contentType())));
-    return inner.deserialize(
-        type, new SerializedPayload(contentType, decompress(type, payload.bytes())));
+    return new SerializedPayload(contentType, decompress(type, payload.bytes()));
   }
 
   private static ByteString compress(ByteString bytes) {

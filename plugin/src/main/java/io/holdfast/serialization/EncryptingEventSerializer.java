@@ -105,19 +105,33 @@ public final class EncryptingEventSerializer implements EventSerializer {
   }
 
   @Override
+  public SerializedPayload unwrap(String type, SerializedPayload payload) {
+    if (!isEncrypted(payload)) {
+      return inner.unwrap(type, payload);
+    }
+    return inner.unwrap(type, decrypted(type, payload, false).orElseThrow());
+  }
+
+  @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     if (!isEncrypted(payload)) {
       return inner.deserialize(type, payload);
     }
+    Optional<SerializedPayload> plain = decrypted(type, payload, skipDeletedKeys);
+    return plain.isEmpty() ? List.of() : inner.deserialize(type, plain.get());
+  }
+
+  /** Empty if the key is deleted, and the payload may be skipped. */
+  private Optional<SerializedPayload> decrypted(
+      String type, SerializedPayload payload, boolean maySkip) {
     String keyId = parameter(KEY, type, payload);
     String contentType = parameter(CONTENT, type, payload);
     Optional<SecretKey> key = keys.key(keyId);
-    if (key.isEmpty() && skipDeletedKeys) {
-      return List.of();
+    if (key.isEmpty() && maySkip) {
+      return Optional.empty();
     }
     byte[] plaintext = decrypt(type, payload, keyId, key.orElseThrow(() -> deleted(type, keyId)));
-    return inner.deserialize(
-        type, new SerializedPayload(contentType, ByteString.fromArrayUnsafe(plaintext)));
+    return Optional.of(new SerializedPayload(contentType, ByteString.fromArrayUnsafe(plaintext)));
   }
 
   private static byte[] decrypt(

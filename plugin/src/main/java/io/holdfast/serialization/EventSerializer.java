@@ -20,8 +20,8 @@ public interface EventSerializer {
   Optional<String> typeOf(Object payload);
 
   /**
-   * Converts a payload to bytes. The same payload must always give the same bytes and content type,
-   * so that a repeated append can be recognized.
+   * Converts a payload to bytes. The same payload must always give the same content type, and the
+   * same bytes apart from the order of unordered contents, so that a retry can be recognized.
    *
    * @param type the logical type name that the event is stored with
    */
@@ -36,4 +36,15 @@ public interface EventSerializer {
    *     today
    */
   List<TypedPayload> deserialize(String type, SerializedPayload payload);
+
+  /**
+   * A payload without its compression and encryption. A retry is compared in this form. A
+   * serializer that wraps another one removes its own layer, and passes the call on.
+   *
+   * @param type the logical type name that the event was stored with
+   * @throws SerializationException if the payload cannot be read, for example without its key
+   */
+  default SerializedPayload unwrap(String type, SerializedPayload payload) {
+    return payload;
+  }
 }

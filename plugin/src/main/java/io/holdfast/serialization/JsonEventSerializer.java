@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
+import io.holdfast.internal.serialization.NegativeZeros;
 import io.holdfast.internal.serialization.StoredJson;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
@@ -65,12 +66,17 @@ public final class JsonEventSerializer implements EventSerializer {
   private final Map<String, Integer> schemaVersions;
   private final Upcasters upcasters;
   private final ReadBack readBack;
+  private final HiddenFields hiddenFields;
 
   /** Why objects of a class are not written, by the name of their type. */
   private final Map<String, String> refusals;
 
   private JsonEventSerializer(
-      Builder builder, ObjectMapper mapper, ReadBack readBack, Map<String, String> refusals) {
+      Builder builder,
+      ObjectMapper mapper,
+      ReadBack readBack,
+      HiddenFields hiddenFields,
+      Map<String, String> refusals) {
     this.mapper = mapper;
     this.treeWriter = mapper.writer().without(JsonWriteFeature.WRITE_NAN_AS_STRINGS);
     this.classes = Map.copyOf(builder.classes);
@@ -78,6 +84,7 @@ public final class JsonEventSerializer implements EventSerializer {
     this.schemaVersions = Map.copyOf(builder.schemaVersions);
     this.upcasters = builder.upcasters;
     this.readBack = readBack;
+    this.hiddenFields = hiddenFields;
     this.refusals = Map.copyOf(refusals);
   }
 
@@ -151,6 +158,9 @@ public final class JsonEventSerializer implements EventSerializer {
       }
       readBack.succeeded(type, shape);
     }
+    if (name != null && !isUpcast) {
+      hiddenFields.check(type, payload, () -> deserialize(type, written).get(0).payload());
+    }
     return written;
   }
 
@@ -211,8 +221,14 @@ public final class JsonEventSerializer implements EventSerializer {
                 bind(
                     event.type(),
                     event.schemaVersion(),
-                    target -> mapper.treeToValue(event.payload(), target)))
+                    target -> convert(event.payload(), target)))
         .toList();
+  }
+
+  private <T> T convert(JsonNode tree, Class<T> target) throws IOException {
+    return JsonNode.class.isAssignableFrom(target) || tree.isPojo()
+        ? mapper.treeToValue(tree, target)
+        : mapper.readValue(new NegativeZeros(mapper.treeAsTokens(tree)), target);
   }
 
   /**
@@ -221,6 +237,11 @@ public final class JsonEventSerializer implements EventSerializer {
    * ArrayIndexOutOfBoundsException} (seen on 17.0.15).
    */
   private <T> T parse(byte[] bytes, Class<T> target) throws IOException {
+    if (NegativeZeros.mayBeIn(bytes)) {
+      try (JsonParser parser = new NegativeZeros(parser(bytes))) {
+        return mapper.readValue(parser, target);
+      }
+    }
     return bytes.length < 4
         ? mapper.readValue(new String(bytes, UTF_8), target)
         : mapper.readValue(bytes, target);
@@ -397,6 +418,7 @@ public final class JsonEventSerializer implements EventSerializer {
     public JsonEventSerializer build() {
       schemaVersions.forEach(this::checkEarlierVersions);
       ObjectMapper complete = SortedContents.in(mapper).registerModules(modules);
+      HiddenFields hiddenFields = HiddenFields.of(complete);
       Set<String> open = new HashSet<>();
       Map<String, String> refusals = new HashMap<>();
       classes.forEach(
@@ -409,7 +431,7 @@ public final class JsonEventSerializer implements EventSerializer {
             check.loss().ifPresent(loss -> refusals.put(type, refusal(type, payloadClass, loss)));
           });
       refusals.values().forEach(refusal -> LOG.warn("{}", refusal));
-      return new JsonEventSerializer(this, complete, new ReadBack(open), refusals);
+      return new JsonEventSerializer(this, complete, new ReadBack(open), hiddenFields, refusals);
     }
 
     private static String refusal(String type, Class<?> payloadClass, String loss) {

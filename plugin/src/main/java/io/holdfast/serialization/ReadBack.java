@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.serialization;
 
+import static io.holdfast.internal.serialization.StoredJson.ordered;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.internal.serialization.StoredJson;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -82,27 +79,6 @@ final class ReadBack {
     }
     return "%s would come back as %s%s"
         .formatted(shown(written), shown(again), path.isEmpty() ? "" : " at '" + path + "'");
-  }
-
-  /**
-   * Sorts all arrays, because a set without an order may be written in a different order each time.
-   */
-  private static JsonNode ordered(JsonNode node) {
-    if (node instanceof ArrayNode array) {
-      ArrayNode ordered = JsonNodeFactory.instance.arrayNode(array.size());
-      StreamSupport.stream(array.spliterator(), false)
-          .map(ReadBack::ordered)
-          .sorted(Comparator.comparing(JsonNode::toString))
-          .forEach(ordered::add);
-      return ordered;
-    } else if (node instanceof ObjectNode object) {
-      ObjectNode ordered = JsonNodeFactory.instance.objectNode();
-      for (Map.Entry<String, JsonNode> field : object.properties()) {
-        ordered.set(field.getKey(), ordered(field.getValue()));
-      }
-      return ordered;
-    }
-    return node;
   }
 
   private static String shown(JsonNode node) {

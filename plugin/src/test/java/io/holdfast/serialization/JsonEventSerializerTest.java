@@ -825,4 +825,38 @@ class JsonEventSerializerTest {
     assertThat(read.tags()).isEqualTo(tagged.tags());
     assertThat(read.numbers()).isEqualTo(tagged.numbers());
   }
+
+  record Numbers(
+      double zero, float small, Object any, Number number, long large, BigDecimal exact) {}
+
+  @Test
+  void keepsValueAndSignOfNumbersOnEveryPath() {
+    Numbers numbers =
+        new Numbers(
+            -0.0,
+            -0.0f,
+            -0.0,
+            -0.0,
+            Long.MAX_VALUE,
+            new BigDecimal("-0.10000000000000000001E-400"));
+    EventSerializer upcasting =
+        JsonEventSerializer.builder()
+            .register("T", Numbers.class, 2)
+            .upcaster("T", 1, event -> List.of(event.next(event.payload())))
+            .build();
+    SerializedPayload written = serializer(Numbers.class).serialize("T", numbers);
+    assertThat(read(serializer(Numbers.class), "T", written)).isEqualTo(numbers);
+    assertThat(read(upcasting, "T", written)).isEqualTo(numbers);
+    EventSerializer trees = JsonEventSerializer.create();
+    assertThat(trees.serialize("T", read(trees, "T", written))).isEqualTo(written);
+  }
+
+  @Test
+  void comparesNumbersByValueAndSign() {
+    assertThat(json("[100,1.50,0.0,-0.0]").means(json("[1E+2,1.5,0,-0.00]"))).isTrue();
+    assertThat(json("[-0.0]").means(json("[0.0]"))).isFalse();
+    assertThat(json("[9007199254740993]").means(json("[9007199254740992.0]"))).isFalse();
+    assertThat(json("[1E+400]").means(json("[1E+401]"))).isFalse();
+    assertThat(json("[0.10000000000000000001]").means(json("[0.1]"))).isFalse();
+  }
 }

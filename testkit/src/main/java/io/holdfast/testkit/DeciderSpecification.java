@@ -4,9 +4,13 @@ package io.holdfast.testkit;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.internal.serialization.Application;
+import io.holdfast.internal.serialization.DeepCopy;
+import io.holdfast.internal.serialization.SameValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Events and states are compared with {@code equals}. An expectation that is not met throws an
- * {@link AssertionError} whose message shows the whole example. Immutable, so that one
- * specification can be the start of many examples. Thread-safe if the decider's functions are pure,
- * as they should be.
+ * {@link AssertionError} whose message shows the whole example, and so does a function that changes
+ * the state that it is given. Immutable, so that one specification can be the start of many
+ * examples. Thread-safe if the decider's functions are pure, as they should be.
  */
 public final class DeciderSpecification<C, S, E> {
   private final Decider<C, S, E> decider;
@@ -56,24 +60,51 @@ public final class DeciderSpecification<C, S, E> {
    * Folds the given events and decides the command.
    *
    * @throws RuntimeException the exception of {@code evolve}, if it did not accept an event
+   * @throws AssertionError if {@code evolve} or {@code decide} has changed its state
    */
   public Then<C, S, E> when(C command) {
-    S before = fold(decider, decider.initialState(), given);
+    S before = fold(decider.initialState(), given);
     List<E> events;
     try {
-      events = List.copyOf(decider.decide(command, before));
+      events = List.copyOf(pure("decide", command, before, () -> decider.decide(command, before)));
     } catch (RuntimeException refusal) {
       return new Then<>(this, command, before, List.of(), refusal);
     }
-    return new Then<>(this, command, fold(decider, before, events), events, null);
+    return new Then<>(this, command, fold(before, events), events, null);
   }
 
-  private static <S, E> S fold(Decider<?, S, E> decider, S from, List<E> events) {
+  private S fold(S from, List<E> events) {
     S state = from;
     for (E event : events) {
-      state = decider.evolve(state, event);
+      S before = state;
+      state = pure("evolve", event, before, () -> decider.evolve(before, event));
     }
     return state;
+  }
+
+  /** The result of a function that must not change the state, even if it throws an exception. */
+  private <R> R pure(String function, Object input, S state, Supplier<R> call) {
+    Application application =
+        new Application(decider.getClass(), input == null ? Object.class : input.getClass());
+    S copy = new DeepCopy(application).evenOfConstant(state);
+    R result;
+    try {
+      result = call.get();
+    } catch (RuntimeException thrown) {
+      requireUnchanged(function, input, application, state, copy);
+      throw thrown;
+    }
+    requireUnchanged(function, input, application, state, copy);
+    return result;
+  }
+
+  private void requireUnchanged(
+      String function, Object input, Application application, S state, S copy) {
+    if (SameValues.differ(application, state, copy)) {
+      throw new AssertionError(
+          "given events%s\n%s changed the state that it was given, for %s\nfrom %s\nto %s\nonly evolve leads to another state, by returning a new object"
+              .formatted(Then.lines(given), function, input, copy, state));
+    }
   }
 
   /** The result of the command. Immutable. */

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.holdfast.eventstore.decider.Decider;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -129,5 +132,81 @@ class DeciderSpecificationTest {
     assertThatExceptionOfType(IllegalStateException.class)
         .isThrownBy(() -> open.given(new Opened()).when(new Close("Ann")))
         .withMessage("already so: Opened[]");
+  }
+
+  private static <S> DeciderSpecification<String, S, String> evolving(
+      Supplier<S> initial, BiFunction<S, String, S> evolve) {
+    return DeciderSpecification.of(
+        new Decider<>() {
+          @Override
+          public S initialState() {
+            return initial.get();
+          }
+
+          @Override
+          public List<String> decide(String command, S state) {
+            if (command.equals("refused")) {
+              var unused = evolve.apply(state, command);
+              throw new TooLateException(command);
+            }
+            return List.of(command);
+          }
+
+          @Override
+          public S evolve(S state, String event) {
+            return evolve.apply(state, event);
+          }
+        });
+  }
+
+  record Cart(List<String> items) {}
+
+  static final class Count {
+    private int value;
+    private int doubled;
+
+    int doubled() {
+      if (doubled == 0) {
+        doubled = 2 * value;
+      }
+      return doubled;
+    }
+  }
+
+  @Test
+  void failsIfAFunctionChangesItsState() {
+    DeciderSpecification<String, Cart, String> carts =
+        evolving(
+            () -> new Cart(new ArrayList<>()),
+            (cart, item) -> {
+              cart.items().add(item);
+              return new Cart(cart.items());
+            });
+    assertThat(message(() -> carts.when("a"))).contains("evolve changed", "a");
+    assertThat(message(() -> carts.given("b").when("refused"))).contains("evolve changed", "b");
+    assertThat(message(() -> carts.when("refused"))).contains("decide changed");
+    DeciderSpecification<String, Count, String> counts =
+        evolving(
+            Count::new,
+            (count, event) -> {
+              count.value++;
+              return count;
+            });
+    assertThat(message(() -> counts.when("a"))).contains("evolve changed");
+  }
+
+  @Test
+  void takesAStateThatIsReturnedAsItIsOrFillsACache() {
+    evolving(() -> new Cart(new ArrayList<>()), (cart, item) -> cart).when("a").thenEvents("a");
+    evolving(
+            Count::new,
+            (count, event) -> {
+              Count next = new Count();
+              next.value = count.doubled() + 1;
+              return next;
+            })
+        .given("a", "b")
+        .when("c")
+        .thenEvents("c");
   }
 }

@@ -40,7 +40,9 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
@@ -65,6 +67,9 @@ abstract class ErasureContract {
 
   /** Belongs to a person, and can be changed. */
   record Listed(String person, List<String> texts) implements Entry {}
+
+  /** Belongs to a person. */
+  record Scored(String person, Map<String, Integer> counts) implements Entry {}
 
   record Counted(int count) implements Entry {}
 
@@ -132,6 +137,8 @@ abstract class ErasureContract {
             (type, payload) -> {
               if (payload instanceof Told told) {
                 return Optional.of(told.person());
+              } else if (payload instanceof Scored scored) {
+                return Optional.of(scored.person());
               }
               return payload instanceof Listed listed
                   ? Optional.of(listed.person())
@@ -411,5 +418,22 @@ abstract class ErasureContract {
     assertThat(get(store().subjects().reencryptKeys())).isPositive();
     assertThat(payloads(store(), stream)).containsExactly(new Told(ann, "a"));
     assertThat(get(store().subjects().erase(ann))).isTrue();
+  }
+
+  @Test
+  void recognizesARetryWhoseNamesStandInAnotherOrder() {
+    String stream = "Noted|" + ann;
+    for (List<String> names : List.of(List.of("a", "b"), List.of("b", "a"))) {
+      Map<String, Integer> counts = new LinkedHashMap<>();
+      names.forEach(name -> counts.put(name, 1));
+      AppendEventInput<Scored> input =
+          AppendEventInput.of(stream, NewEvent.of(new Scored(ann, counts)).withId("e"));
+      assertThat(get(stores().get(0).append(input)).event())
+          .extracting(event -> event.version(), event -> event.subject())
+          .containsExactly(1L, ann);
+    }
+    NewEvent<Scored> other = NewEvent.of(new Scored(ann, Map.of("a", 1, "b", 2))).withId("e");
+    assertThat(get(stores().get(0).tryAppend(AppendEventInput.of(stream, other))))
+        .isInstanceOf(AppendOutcome.Conflict.class);
   }
 }

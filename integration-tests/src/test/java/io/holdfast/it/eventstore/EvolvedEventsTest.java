@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
+import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
@@ -18,6 +21,8 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.serialization.BinaryEventSerializer;
 import io.holdfast.serialization.CompositeEventSerializer;
@@ -30,7 +35,11 @@ import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypedPayload;
 import io.holdfast.testkit.CassandraExtension;
+import io.holdfast.testkit.InMemoryEventStore;
+import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -336,6 +345,162 @@ class EvolvedEventsTest {
         .isInstanceOf(AppendOutcome.AlreadyAppended.class);
     assertThat(get(store.tryAppend(append.apply(List.of("y", "c")))))
         .isInstanceOf(AppendOutcome.Conflict.class);
+  }
+
+  private static NewEvent<?> mapped(String id, Object value, String... names) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    for (String name : names) {
+      map.put(name, List.of(LONG, value));
+    }
+    return NewEvent.of("Mapped", Collections.unmodifiableMap(map)).withId(id);
+  }
+
+  private static AppendBatchInput maps(String stream, Object last, String... names) {
+    return AppendBatchInput.of(stream, List.of(mapped("a", 1, names), mapped("b", last, names)));
+  }
+
+  /** A decorator of an application, which has only the methods that it must have. */
+  private record Decorated(EventSerializer inner) implements EventSerializer {
+    @Override
+    public Optional<String> typeOf(Object payload) {
+      return inner.typeOf(payload);
+    }
+
+    @Override
+    public SerializedPayload serialize(String type, Object payload) {
+      return inner.serialize(type, payload);
+    }
+
+    @Override
+    public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
+      return inner.deserialize(type, payload);
+    }
+  }
+
+  private List<EventStore> bothStores(EventSerializer serializer) {
+    return List.of(
+        InMemoryEventStore.builder().serializer(serializer).start(), store(0, serializer));
+  }
+
+  @Test
+  void comparesARetryByItsMeaningUnderCompressionAndEncryption() {
+    EventSerializer gzip = CompressingEventSerializer.of(JsonEventSerializer.create());
+    EventSerializer both = EncryptingEventSerializer.of(gzip, new OneKey());
+    for (EventSerializer serializer :
+        List.of(gzip, CompositeEventSerializer.of(both), new Decorated(both))) {
+      for (EventStore store : bothStores(serializer)) {
+        String stream = newStream();
+        get(store.appendBatch(maps(stream, 0.0, "x", "y")));
+        for (ExpectedVersion expected :
+            List.of(
+                ExpectedVersion.any(),
+                ExpectedVersion.exactly(0),
+                ExpectedVersion.noneMatching(EventQuery.types("Mapped"), 0))) {
+          assertThat(
+                  get(store.tryAppend(maps(stream, 0.0, "y", "x").withExpectedVersion(expected))))
+              .isInstanceOf(AppendOutcome.AlreadyAppended.class);
+        }
+        assertThat(get(store.tryAppend(AppendEventInput.of(stream, mapped("a", 1, "y", "x")))))
+            .isInstanceOf(AppendOutcome.AlreadyAppended.class);
+        assertThat(get(store.tryAppend(maps(stream, -0.0, "y", "x"))))
+            .isInstanceOf(AppendOutcome.Conflict.class);
+
+        String one = newStream();
+        String other = newStream();
+        get(store.appendAll(AppendToStreams.of(maps(one, 2, "x", "y"), maps(other, 2, "x", "y"))));
+        AppendToStreams again =
+            AppendToStreams.of(maps(one, 2, "y", "x"), maps(other, 2, "y", "x"));
+        assertThat(get(store.appendAll(again)).values())
+            .extracting(result -> result.currentVersion())
+            .containsExactly(2L, 2L);
+        AppendToStreams wrong =
+            AppendToStreams.of(maps(one, 2, "y", "x"), maps(other, 3, "y", "x"));
+        assertThat(get(store.tryAppendAll(wrong)))
+            .isInstanceOfSatisfying(
+                AppendAllOutcome.Refused.class,
+                refused -> assertThat(refused.exception().streamId()).isEqualTo(other));
+      }
+    }
+  }
+
+  record Ranked(Set<String> labels, List<String> ranks) {}
+
+  private static AppendEventInput<Ranked> ranked(String stream, String labels, String ranks) {
+    Ranked ranked =
+        new Ranked(new LinkedHashSet<>(List.of(labels.split(" "))), List.of(ranks.split(" ")));
+    return AppendEventInput.of(stream, NewEvent.of(ranked).withId("a"));
+  }
+
+  @Test
+  void knowsThatOnlyTheOrderOfASetMeansNothing() {
+    for (EventStore store : bothStores(JsonEventSerializer.create(Ranked.class))) {
+      String stream = newStream();
+      get(store.append(ranked(stream, "a b", "c d")));
+      assertThat(get(store.tryAppend(ranked(stream, "b a", "c d"))))
+          .isInstanceOf(AppendOutcome.AlreadyAppended.class);
+      assertThat(get(store.tryAppend(ranked(stream, "a b", "d c"))))
+          .isInstanceOf(AppendOutcome.Conflict.class);
+    }
+  }
+
+  @Test
+  void takesNoOtherPayloadForARetryBecauseBothAreReadAlike() {
+    for (EventStore store : bothStores(CompressingEventSerializer.of(today()))) {
+      for (String type : List.of("Viewed", "Shipped")) {
+        String stream = newStream();
+        Function<String, AppendEventInput<?>> append =
+            unread ->
+                AppendEventInput.of(
+                    stream, NewEvent.of(type, Map.of("carrier", LONG, "by", unread)).withId("a"));
+        get(store.append(append.apply("ann")));
+        assertThat(get(store.tryAppend(append.apply("bob"))))
+            .isInstanceOf(AppendOutcome.Conflict.class);
+      }
+    }
+  }
+
+  static final class Voucher {
+    private String code = "";
+    private int length;
+
+    public String getCode() {
+      return code;
+    }
+
+    public void setCode(String code) {
+      this.code = code;
+      this.length = code.length();
+    }
+  }
+
+  @Test
+  void ignoresASnapshotOfAReleaseThatLacksAField() {
+    EventStore store =
+        store(0, JsonEventSerializer.create(Voucher.class, Placed.class, Shipped.class));
+    String stream = newStream();
+    get(store.append(AppendEventInput.of(stream, new Shipped("bike"))));
+    StreamInfo info = get(store.getStreamInfo(stream));
+    for (String type : List.of("Voucher", "Placed", "Shipped")) {
+      CASSANDRA
+          .session()
+          .execute(
+              "INSERT INTO %s.stream_snapshots (stream_id, first_version, name, schema_version, version, state_type, content_type, state) VALUES (?, 1, ?, 1, 1, ?, 'application/json', ?) USING TIMESTAMP 1"
+                  .formatted(keyspace),
+              stream,
+              type,
+              type,
+              ByteBuffer.wrap("{\"code\":\"v\",\"item\":\"i\",\"carrier\":\"c\"}".getBytes(UTF_8)));
+    }
+    assertThat(get(store.readSnapshot(info, "Shipped", 1))).isPresent();
+    assertThat(get(store.readSnapshot(info, "Placed", 1))).isEmpty();
+    assertThat(get(store.readSnapshot(info, "Voucher", 1))).isEmpty();
+
+    // Its field is derived, as is checked when it is saved again.
+    Voucher voucher = new Voucher();
+    voucher.setCode("abc");
+    get(store.saveSnapshot(new StreamSnapshot<>(stream, "Voucher", 1, 1, 1, voucher)));
+    assertThat(get(store.readSnapshot(info, "Voucher", 1)).orElseThrow().state())
+        .isInstanceOfSatisfying(Voucher.class, read -> assertThat(read.length).isEqualTo(3));
   }
 
   /** Writes these bytes for each payload that {@link OneKey} encrypts. */

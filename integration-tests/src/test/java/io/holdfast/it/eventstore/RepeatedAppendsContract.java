@@ -219,4 +219,11 @@ interface RepeatedAppendsContract extends StoreUnderTest {
     store().append(AppendEventInput.of(streamId(), event("a"))).toCompletableFuture().cancel(true);
     await().untilAsserted(() -> assertThat(ids()).containsExactly("a"));
   }
+
+  @Test
+  default void keepsTheSignOfZeroInMetadata() {
+    EventMetadata metadata = EventMetadata.empty().with("zero", -0.0);
+    appendIf(ExpectedVersion.any(), event("a").withMetadata(metadata));
+    assertThat(read().events().get(0).metadata().entries()).containsEntry("zero", -0.0);
+  }
 }

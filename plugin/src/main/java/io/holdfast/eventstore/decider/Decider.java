@@ -16,8 +16,9 @@ import java.util.List;
  * functions must not block. One decider serves any number of streams and threads at the same time.
  *
  * @param <C> the type of the commands
- * @param <S> the type of the state, which holds only the data that decisions need. It must be
- *     immutable, because a service keeps states and uses them for later commands
+ * @param <S> the type of the state, which holds only the data that decisions need. It should be
+ *     immutable, because a service keeps states and uses them for later commands. Mutable parts are
+ *     copied for each use, unless their classes are those of a library
  * @param <E> the type of the events
  */
 public interface Decider<C, S, E> {

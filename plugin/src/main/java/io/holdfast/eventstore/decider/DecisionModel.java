@@ -6,6 +6,9 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.internal.serialization.Application;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiFunction;
 
 /**
@@ -21,7 +24,7 @@ import java.util.function.BiFunction;
  *         (taken, event) -> taken + 1);
  * }</pre>
  *
- * @param <S> the type of the state; immutable
+ * @param <S> the type of the state. It should be immutable, as that of a {@link Decider}
  */
 public abstract class DecisionModel<S> {
   private DecisionModel() {}
@@ -36,11 +39,25 @@ public abstract class DecisionModel<S> {
    */
   public static <S, P> DecisionModel<S> of(
       EventQuery query, Class<P> payloadType, S initialState, BiFunction<S, P, S> evolve) {
+    return of(
+        query, payloadType, initialState, evolve, requireNonNull(evolve, "evolve").getClass());
+  }
+
+  /**
+   * @param owner a class of the application that has the state
+   */
+  static <S, P> DecisionModel<S> of(
+      EventQuery query,
+      Class<P> payloadType,
+      S initialState,
+      BiFunction<S, P, S> evolve,
+      Class<?> owner) {
     return new Part<>(
         requireNonNull(query, "query"),
         requireNonNull(payloadType, "payloadType"),
-        requireNonNull(initialState, "initialState"),
-        requireNonNull(evolve, "evolve"));
+        new GuardedState<>(
+            requireNonNull(initialState, "initialState"), new Application(owner, payloadType)),
+        evolve);
   }
 
   /**
@@ -62,13 +79,20 @@ public abstract class DecisionModel<S> {
   /** The model after a further event, which is ignored if it does not match or is erased. */
   public abstract DecisionModel<S> after(StreamDomainEvent<?> event);
 
+  /** The same for several events. */
+  abstract DecisionModel<S> afterAll(List<StreamDomainEvent<?>> events);
+
+  /** The model after events that are not stored yet, and that all match. */
+  abstract DecisionModel<S> afterNew(List<?> payloads);
+
   private static final class Part<S, P> extends DecisionModel<S> {
     private final EventQuery query;
     private final Class<P> payloadType;
-    private final S state;
+    private final GuardedState<S> state;
     private final BiFunction<S, P, S> evolve;
 
-    Part(EventQuery query, Class<P> payloadType, S state, BiFunction<S, P, S> evolve) {
+    Part(
+        EventQuery query, Class<P> payloadType, GuardedState<S> state, BiFunction<S, P, S> evolve) {
       this.query = query;
       this.payloadType = payloadType;
       this.state = state;
@@ -82,16 +106,36 @@ public abstract class DecisionModel<S> {
 
     @Override
     public S state() {
-      return state;
+      return state.copy();
     }
 
     @Override
     public DecisionModel<S> after(StreamDomainEvent<?> event) {
-      return query.matches(event.type(), event.tags())
-              && !(event.payload() instanceof ErasedPayload)
-          ? new Part<>(
-              query, payloadType, evolve.apply(state, event.payloadAs(payloadType)), evolve)
-          : this;
+      return afterAll(List.of(event));
+    }
+
+    @Override
+    DecisionModel<S> afterAll(List<StreamDomainEvent<?>> events) {
+      List<P> payloads = new ArrayList<>(events.size());
+      for (StreamDomainEvent<?> event : events) {
+        if (query.matches(event.type(), event.tags())
+            && !(event.payload() instanceof ErasedPayload)) {
+          payloads.add(event.payloadAs(payloadType));
+        }
+      }
+      return evolved(payloads);
+    }
+
+    @Override
+    DecisionModel<S> afterNew(List<?> payloads) {
+      // A state may keep a part of an event, and change it before the event is written.
+      return evolved(payloads.stream().map(payloadType::cast).map(state::copyOf).toList());
+    }
+
+    private DecisionModel<S> evolved(List<P> payloads) {
+      return payloads.isEmpty()
+          ? this
+          : new Part<>(query, payloadType, state.after(payloads, evolve), evolve);
     }
   }
 
@@ -118,7 +162,17 @@ public abstract class DecisionModel<S> {
 
     @Override
     public DecisionModel<R> after(StreamDomainEvent<?> event) {
-      return new Joined<>(one.after(event), other.after(event), join);
+      return afterAll(List.of(event));
+    }
+
+    @Override
+    DecisionModel<R> afterAll(List<StreamDomainEvent<?>> events) {
+      return new Joined<>(one.afterAll(events), other.afterAll(events), join);
+    }
+
+    @Override
+    DecisionModel<R> afterNew(List<?> payloads) {
+      return new Joined<>(one.afterNew(payloads), other.afterNew(payloads), join);
     }
   }
 }

@@ -112,10 +112,14 @@ record FoldedState<S>(
    * @param lastVersion the version up to which the events were read or appended
    */
   FoldedState<S> after(List<StreamDomainEvent<?>> events, long lastVersion) {
-    DecisionModel<S> next = model;
+    return evolvedTo(model.afterAll(events), events, lastVersion);
+  }
+
+  /** The same with a model that includes these events already. */
+  FoldedState<S> evolvedTo(
+      DecisionModel<S> next, List<StreamDomainEvent<?>> events, long lastVersion) {
     Set<String> known = subjects;
     for (StreamDomainEvent<?> event : events) {
-      next = next.after(event);
       known = with(known, event);
     }
     return new FoldedState<>(next, firstVersion, lastVersion, limits, known, sinceNanos);

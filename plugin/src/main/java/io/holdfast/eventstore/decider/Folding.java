@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One stream on which a command depends, and its state so far. It begins with a remembered state or
@@ -38,6 +39,9 @@ final class Folding<S, E> {
   private long eventsBefore;
 
   private boolean hasSoughtSnapshot;
+
+  /** The model after the events of the last decision, if they are evolved before their append. */
+  private @Nullable DecisionModel<S> evolved;
 
   Folding(CommandService<?, S, E> service, String streamId, DecisionModel<S> initial) {
     this.service = service;
@@ -156,6 +160,9 @@ final class Folding<S, E> {
 
   /** The events that the service's decider has returned, as they are appended. */
   List<NewEvent<?>> decided(List<E> events, EventMetadata metadata) {
+    if (service.decider instanceof WholeStream<?, ?, ?>) {
+      evolved = folded.model().afterNew(events); // An event that cannot be folded is not stored.
+    }
     List<NewEvent<?>> batch = new ArrayList<>();
     for (E event : events) {
       batch.add(NewEvent.of(event).withMetadata(metadata).withTags(service.decider.tags(event)));
@@ -169,12 +176,15 @@ final class Folding<S, E> {
    * @throws ClassCastException if an event is none of this stream
    */
   List<NewEvent<?>> decidedElsewhere(List<?> events, EventMetadata metadata) {
-    return decided(service.wholeStream().foldable(events, state()), metadata);
+    return decided(events.stream().map(service.wholeStream().eventType()::cast).toList(), metadata);
   }
 
   /** Takes new events into account. */
   void append(AppendBatchResult appended) {
-    folded = folded.after(appended.events(), appended.currentVersion());
+    folded =
+        evolved == null || appended.events().isEmpty()
+            ? folded.after(appended.events(), appended.currentVersion())
+            : folded.evolvedTo(evolved, appended.events(), appended.currentVersion());
     remember();
   }
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.internal.serialization.NegativeZeros;
 import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.serialization.SerializationException;
 import java.io.IOException;
@@ -57,14 +58,14 @@ public final class MetadataJson {
     if (json == null) {
       return EventMetadata.empty();
     }
-    try {
-      Map<String, @Nullable Object> object = JSON.readValue(json, OBJECT);
+    try (JsonParser parser = new NegativeZeros(JSON.createParser(json))) {
+      Map<String, @Nullable Object> object = JSON.readValue(parser, OBJECT);
       return new EventMetadata(
           text(object.remove(EventMetadata.CAUSATION_ID)),
           text(object.remove(EventMetadata.CORRELATION_ID)),
           text(object.remove(EventMetadata.USER_ID)),
           object);
-    } catch (JsonProcessingException e) {
+    } catch (IOException e) {
       throw new SerializationException("metadata cannot be read: " + e.getMessage(), e);
     }
   }

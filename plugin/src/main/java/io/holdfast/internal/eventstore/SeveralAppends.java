@@ -15,6 +15,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.protocol.AppendAll.Part;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.entity.StreamLimits;
+import io.holdfast.internal.eventstore.Retries.Try;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,9 +31,6 @@ import java.util.concurrent.atomic.AtomicReference;
  * outcome is certain. Thread-safe.
  */
 record SeveralAppends(StreamAppends appends) {
-  /** One try, and the answers to it. */
-  private record Try(UUID transaction, Map<String, StreamReply.ToAppend> replies) {}
-
   CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     long began = System.nanoTime();
     return appends.withKeys(
@@ -77,18 +75,14 @@ record SeveralAppends(StreamAppends appends) {
     AtomicReference<Try> last = new AtomicReference<>(none);
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             parts.get(0).streamId(),
-            repeated -> {
-              UUID transaction = UUID.randomUUID();
-              return appends
-                  .attempts()
-                  .streams()
-                  .appendAll(parts, transaction, ownIds && !repeated)
-                  .thenApply(
-                      replies -> {
-                        last.set(new Try(transaction, replies));
-                        return summary(replies);
-                      });
-            },
+            repeated ->
+                new Retries(appends.attempts().streams(), appends.codec())
+                    .appendAll(parts, ownIds && !repeated)
+                    .thenApply(
+                        tried -> {
+                          last.set(tried);
+                          return summary(tried.replies());
+                        }),
             unknown -> unknown,
             unsent -> unsent,
             appends.attempts())

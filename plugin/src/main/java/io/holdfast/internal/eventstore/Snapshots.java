@@ -96,7 +96,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
             snapshot.schemaVersion()),
         snapshot.version(),
         type,
-        serializer.serialize(type, snapshot.state()));
+        SnapshotFields.marked(serializer, type, serializer.serialize(type, snapshot.state())));
   }
 
   /** The result of the call, which may fail with any exception of a serializer. */
@@ -146,18 +146,20 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
   }
 
   /** Empty if the state cannot be read. It is only a copy, and is replaced by the next one. */
-  private static Optional<StreamSnapshot<?>> deserialize(
+  private Optional<StreamSnapshot<?>> deserialize(
       SerializedSnapshot data, EventSerializer serializer) {
     SerializedSnapshot.Key key = data.key();
     String reason;
     try {
       List<TypedPayload> read =
-          ErrorsAsExceptions.call(() -> serializer.deserialize(data.type(), data.state()));
+          ErrorsAsExceptions.call(
+              () -> serializer.deserialize(data.type(), SnapshotFields.unmarked(data.state())));
       if (read.size() != 1) {
         reason = "it is read as %d objects".formatted(read.size());
       } else if (read.get(0).payload() instanceof ErasedPayload erased) {
         reason = "its subject '%s' was erased".formatted(erased.subject());
       } else {
+        SnapshotFields.requireWhole(codec.serializer(), serializer, data, read.get(0));
         return Optional.of(
             new StreamSnapshot<>(
                 key.streamId(),

@@ -100,9 +100,8 @@ record StreamAppends(
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             streamId,
             repeated ->
-                new FormerCiphertexts(
-                        attempts.streams(), codec.serializer(), streamId, expectedVersion)
-                    .append(data, ownIds && !repeated),
+                new Retries(attempts.streams(), codec)
+                    .append(streamId, data, expectedVersion, ownIds && !repeated),
             unknown -> unknown,
             unsent -> unsent,
             attempts)
@@ -155,7 +154,7 @@ record StreamAppends(
                 MetadataJson.read(at.event().data().metadata()),
                 at.event().data().tags(),
                 at.event().transactionId(),
-                SubjectPayloads.subjectOf(data.get(i).payload())));
+                SubjectPayloads.subjectOf(at.event().data().payload())));
       }
       long version = recorded.get(recorded.size() - 1).version();
       // No other append can have stored ids that were generated for this one.

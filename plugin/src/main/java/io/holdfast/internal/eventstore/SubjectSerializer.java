@@ -74,6 +74,11 @@ final class SubjectSerializer implements EventSerializer {
   }
 
   @Override
+  public SerializedPayload unwrap(String type, SerializedPayload payload) {
+    return (SubjectPayloads.subjectOf(payload) == null ? plain : encrypting).unwrap(type, payload);
+  }
+
+  @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     String subject = SubjectPayloads.subjectOf(payload);
     if (subject == null) {

@@ -30,6 +30,11 @@ record WithholdingSerializer(
       }
 
       @Override
+      public SerializedPayload unwrap(String type, SerializedPayload payload) {
+        return WithheldFailures.call(() -> plain.unwrap(type, payload));
+      }
+
+      @Override
       public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
         return WithheldFailures.call(() -> plain.deserialize(type, payload));
       }
@@ -65,6 +70,11 @@ record WithholdingSerializer(
     } catch (RuntimeException unknown) {
       return true;
     }
+  }
+
+  @Override
+  public SerializedPayload unwrap(String type, SerializedPayload payload) {
+    return plain.unwrap(type, payload);
   }
 
   @Override

@@ -65,6 +65,11 @@ final class WrittenPayloads implements EventSerializer {
   }
 
   @Override
+  public SerializedPayload unwrap(String type, SerializedPayload payload) {
+    return plain.unwrap(type, payload);
+  }
+
+  @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     return plain.deserialize(type, payload);
   }

@@ -17,6 +17,11 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.serialization.SerializationException;
 import java.io.IOException;
 import java.nio.CharBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -141,8 +146,9 @@ public final class StoredJson {
 
   /** Parses JSON into a tree in which numbers keep all their digits. */
   public static JsonNode tree(ByteString json) {
-    try {
-      return TREES.readTree(json.utf8String());
+    try (JsonParser parser = new NegativeZeros(TREES.createParser(json.utf8String()))) {
+      JsonNode tree = TREES.readTree(parser);
+      return tree == null ? TREES.missingNode() : tree;
     } catch (IOException e) {
       throw new SerializationException("it cannot be read as JSON: " + e.getMessage(), e);
     }
@@ -150,12 +156,40 @@ public final class StoredJson {
 
   /**
    * Whether two JSON texts have the same meaning. The order of names in an object does not matter.
+   * Numbers are compared by value and sign.
    */
   public static boolean sameMeaning(ByteString one, ByteString other) {
     try {
-      return tree(one).equals(tree(other));
+      return sameMeaning(tree(one), tree(other));
     } catch (RuntimeException e) {
       return false;
     }
+  }
+
+  /** The same for trees. */
+  public static boolean sameMeaning(JsonNode one, JsonNode other) {
+    return one.equals((a, b) -> a.equals(b) || sameNumber(a, b) ? 0 : 1, other);
+  }
+
+  private static boolean sameNumber(JsonNode one, JsonNode other) {
+    return one.isNumber()
+        && other.isNumber()
+        && one.decimalValue().compareTo(other.decimalValue()) == 0
+        && NegativeZeros.is(one.numberValue()) == NegativeZeros.is(other.numberValue());
+  }
+
+  /** A tree with sorted names and arrays, because a set may be written in any order. */
+  public static JsonNode ordered(JsonNode node) {
+    if (node.isArray()) {
+      List<JsonNode> elements = new ArrayList<>();
+      node.forEach(element -> elements.add(ordered(element)));
+      elements.sort(Comparator.comparing(JsonNode::toString));
+      return TREES.createArrayNode().addAll(elements);
+    } else if (node.isObject()) {
+      Map<String, JsonNode> fields = new TreeMap<>();
+      node.properties().forEach(field -> fields.put(field.getKey(), ordered(field.getValue())));
+      return TREES.createObjectNode().setAll(fields);
+    }
+    return node;
   }
 }

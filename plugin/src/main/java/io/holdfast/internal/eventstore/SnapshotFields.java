@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import static io.holdfast.internal.serialization.ObjectFields.plainName;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.internal.serialization.ObjectFields;
+import io.holdfast.internal.serialization.SerializedSnapshot;
+import io.holdfast.internal.serialization.StoredJson;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.SerializationException;
+import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.serialization.TypedPayload;
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds snapshots that may have lost a field. Earlier builds stored a state without its fields that
+ * have no getter. Now the serializer refuses to lose a value, so a snapshot whose JSON lacks a
+ * field is marked as checked when it is saved. Without the mark, such a snapshot is not used.
+ */
+final class SnapshotFields {
+  private static final String CHECKED = "; fields=checked";
+
+  private SnapshotFields() {}
+
+  /** The state that a serializer has just written, with the mark if it needs one. */
+  static SerializedPayload marked(
+      EventSerializer serializer, String type, SerializedPayload state) {
+    try {
+      return serializer.deserialize(type, state).stream()
+              .anyMatch(read -> missing(serializer, type, state, read).isPresent())
+          ? new SerializedPayload(state.contentType() + CHECKED, state.bytes())
+          : state;
+    } catch (RuntimeException unreadable) {
+      return state; // Its readers report this.
+    }
+  }
+
+  /** The state as the serializer has written it. */
+  static SerializedPayload unmarked(SerializedPayload stored) {
+    String type = stored.contentType();
+    return type.endsWith(CHECKED)
+        ? new SerializedPayload(type.substring(0, type.length() - CHECKED.length()), stored.bytes())
+        : stored;
+  }
+
+  /**
+   * @param writer the store's serializer
+   * @param reader the same with the keys of subjects
+   * @throws SerializationException if a stored state may have lost a field
+   */
+  static void requireWhole(
+      EventSerializer writer, EventSerializer reader, SerializedSnapshot data, TypedPayload read) {
+    String type = data.type();
+    if (data.state().contentType().endsWith(CHECKED) || !read.type().equals(type)) {
+      return;
+    }
+    Optional<Field> missing = missing(reader, type, data.state(), read);
+    // If the schema version has changed, an upcaster has supplied the fields.
+    if (missing.isPresent()
+        && reader.unwrap(type, data.state()).schemaVersion()
+            == writer.unwrap(type, writer.serialize(type, read.payload())).schemaVersion()) {
+      throw new SerializationException(
+          "its JSON lacks the field '%s'".formatted(missing.get().getName()));
+    }
+  }
+
+  /** A field of a class of which no object in the JSON has all fields. */
+  private static Optional<Field> missing(
+      EventSerializer serializer, String type, SerializedPayload stored, TypedPayload read) {
+    Map<Class<?>, List<Field>> byClass = new LinkedHashMap<>();
+    var unused =
+        ObjectFields.reachable(
+            read.payload(), found -> byClass.computeIfAbsent(found, SnapshotFields::expected));
+    List<List<Field>> classes = byClass.values().stream().filter(all -> !all.isEmpty()).toList();
+    SerializedPayload plain = classes.isEmpty() ? null : serializer.unwrap(type, stored);
+    if (plain == null || !plain.isJson()) {
+      return Optional.empty();
+    }
+    Set<Set<String>> objects = new HashSet<>();
+    addNames(StoredJson.tree(plain.bytes()), objects);
+    for (List<Field> fields : classes) {
+      List<String> names = fields.stream().map(SnapshotFields::name).toList();
+      if (objects.stream().noneMatch(object -> object.containsAll(names))) {
+        return fields.stream()
+            .filter(field -> objects.stream().noneMatch(object -> object.contains(name(field))))
+            .findFirst()
+            .or(() -> Optional.of(fields.get(0)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static List<Field> expected(Class<?> type) {
+    boolean hasOwnForm =
+        Enum.class.isAssignableFrom(type)
+            || Iterable.class.isAssignableFrom(type)
+            || Stream.concat(
+                    Arrays.stream(type.getDeclaredMethods()), ObjectFields.data(type).stream())
+                .anyMatch(member -> member.isAnnotationPresent(JsonValue.class));
+    return hasOwnForm
+        ? List.of()
+        : ObjectFields.data(type).stream()
+            .filter(field -> !field.isAnnotationPresent(JsonIgnore.class))
+            .filter(field -> type.isRecord() || !ObjectFields.isCache(field))
+            .toList();
+  }
+
+  private static String name(Field field) {
+    JsonProperty given = field.getAnnotation(JsonProperty.class);
+    return plainName(given == null || given.value().isEmpty() ? field.getName() : given.value());
+  }
+
+  private static void addNames(JsonNode node, Set<Set<String>> objects) {
+    if (node.isObject()) {
+      Set<String> names = new HashSet<>();
+      node.fieldNames().forEachRemaining(name -> names.add(plainName(name)));
+      objects.add(names);
+    }
+    node.forEach(child -> addNames(child, objects));
+  }
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.serialization;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the fields of an application's objects by reflection. Thread-safe. */
+public final class ObjectFields {
+  private static final Pattern CACHE = Pattern.compile("_?(cached|memoized).*|.*[cC]ache|.*\\$.*");
+  private static final Pattern SEPARATORS = Pattern.compile("[-_.]");
+
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          List<Field> fields = new ArrayList<>();
+          for (Class<?> one = type; one != null && !isJdk(one); one = one.getSuperclass()) {
+            Arrays.stream(one.getDeclaredFields())
+                .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .forEach(fields::add);
+          }
+          if (type.isRecord()) {
+            List<String> order =
+                Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName).toList();
+            fields.sort(Comparator.comparing(field -> order.indexOf(field.getName())));
+          }
+          return fields.stream().allMatch(Field::trySetAccessible)
+              ? List.copyOf(fields)
+              : List.of();
+        }
+      };
+
+  private ObjectFields() {}
+
+  static boolean isJdk(Class<?> type) {
+    ClassLoader loader = type.getClassLoader();
+    return loader == null || loader == ClassLoader.getPlatformClassLoader();
+  }
+
+  /** The instance fields, also inherited ones; none that the JDK or a closed module declares. */
+  static List<Field> all(Class<?> type) {
+    return FIELDS.get(type);
+  }
+
+  /** The same without transient and synthetic fields. */
+  public static List<Field> data(Class<?> type) {
+    return all(type).stream()
+        .filter(field -> !field.isSynthetic() && !Modifier.isTransient(field.getModifiers()))
+        .toList();
+  }
+
+  /** Whether the name says that a field is a cache, or that a compiler has generated it. */
+  public static boolean isCache(Field field) {
+    return CACHE.matcher(field.getName()).matches();
+  }
+
+  /** The name of a field or a property, in the same form for all naming strategies. */
+  public static String plainName(String name) {
+    return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
+  }
+
+  static @Nullable Object get(Field field, Object owner) {
+    try {
+      return field.get(owner);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException("the field was made accessible", e);
+    }
+  }
+
+  /** The elements of a collection, an array of objects or a reference; otherwise {@code null}. */
+  static @Nullable Collection<?> elements(Object value) {
+    if (value instanceof Collection<?> collection) {
+      return collection;
+    } else if (value instanceof Object[] array) {
+      return Arrays.asList(array);
+    } else if (value instanceof Optional<?> optional) {
+      return optional.stream().toList();
+    }
+    return value instanceof AtomicReference<?> reference
+        ? Collections.singletonList(reference.get())
+        : null;
+  }
+
+  /**
+   * An object and all that it contains, each once, without the objects of the JDK.
+   *
+   * @param followed the fields of a class that are followed
+   */
+  public static List<Object> reachable(Object root, Function<Class<?>, List<Field>> followed) {
+    List<Object> found = new ArrayList<>();
+    Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<Object> waiting = new ArrayDeque<>(List.of(root));
+    while (!waiting.isEmpty()) {
+      Object next = waiting.remove();
+      Collection<?> elements = next instanceof Map<?, ?> map ? map.values() : elements(next);
+      if ((elements == null && isJdk(next.getClass())) || !seen.add(next)) {
+        continue;
+      }
+      if (elements == null) {
+        found.add(next);
+        elements = followed.apply(next.getClass()).stream().map(field -> get(field, next)).toList();
+      }
+      for (Object element : elements) {
+        if (element != null) {
+          waiting.add(element);
+        }
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.serialization;
+
+import static io.holdfast.internal.serialization.ObjectFields.plainName;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedConstructor;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import io.holdfast.internal.serialization.ObjectFields;
+import io.holdfast.internal.serialization.SameValues;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Finds values that a payload would lose because Jackson does not write their fields. The JSON does
+ * not show this, and neither does the class: such a field may be derived from others. So a payload
+ * with such fields is read back each time, and the fields are compared. Thread-safe.
+ */
+final class HiddenFields extends BeanSerializerModifier {
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * @param wanted the fields that the class does not declare as ignored
+   * @param hidden those of them that no property stands for
+   */
+  private record Bean(List<Field> wanted, List<Field> hidden) {}
+
+  private final ObjectMapper mapper;
+
+  /** The classes that the mapper writes as beans. */
+  private final Map<Class<?>, Bean> beans = new ConcurrentHashMap<>();
+
+  private volatile boolean hasFoundAny;
+
+  private HiddenFields(ObjectMapper mapper) {
+    this.mapper = mapper;
+  }
+
+  /** Watches which classes a mapper writes from now on. Its JSON stays the same. */
+  static HiddenFields of(ObjectMapper mapper) {
+    HiddenFields fields = new HiddenFields(mapper);
+    mapper.setSerializerFactory(mapper.getSerializerFactory().withSerializerModifier(fields));
+    return fields;
+  }
+
+  @Override
+  public JsonSerializer<?> modifySerializer(
+      SerializationConfig config, BeanDescription description, JsonSerializer<?> serializer) {
+    if (serializer instanceof BeanSerializerBase) {
+      Set<String> written = new HashSet<>();
+      description.findProperties().stream()
+          .filter(BeanPropertyDefinition::couldSerialize)
+          .forEach(property -> written.add(property.getInternalName()));
+      Set<String> ignored = ignoredNames(config, description);
+      List<Field> wanted =
+          ObjectFields.data(description.getBeanClass()).stream()
+              .filter(
+                  field ->
+                      written.contains(field.getName())
+                          || !(ignored.contains(plainName(field.getName()))
+                              || isIgnored(config, description, field)))
+              .toList();
+      // A property stands for one field, not for another one of its name in a superclass.
+      List<Field> hidden = wanted.stream().filter(f -> !written.remove(f.getName())).toList();
+      beans.put(description.getBeanClass(), new Bean(wanted, hidden));
+      if (!hidden.isEmpty()) {
+        hasFoundAny = true;
+      }
+    }
+    return serializer;
+  }
+
+  private static boolean isIgnored(SerializationConfig config, BeanDescription bean, Field field) {
+    JsonIncludeProperties.Value only =
+        config.getDefaultPropertyInclusions(bean.getBeanClass(), bean.getClassInfo());
+    AnnotatedClass type = config.introspectClassAnnotations(field.getType()).getClassInfo();
+    return ObjectFields.isCache(field)
+        || (only != null
+            && only.getIncluded() != null
+            && !only.getIncluded().contains(field.getName()))
+        || Boolean.TRUE.equals(config.getAnnotationIntrospector().isIgnorableType(type))
+        || Boolean.TRUE.equals(config.getConfigOverride(field.getType()).getIsIgnoredType());
+  }
+
+  private static Set<String> ignoredNames(SerializationConfig config, BeanDescription bean) {
+    AnnotationIntrospector annotations = config.getAnnotationIntrospector();
+    AnnotatedClass type = bean.getClassInfo();
+    Set<String> names = new HashSet<>();
+    JsonIgnoreProperties.Value listed = config.getDefaultPropertyIgnorals(type.getRawType(), type);
+    if (listed != null) {
+      listed.getIgnored().forEach(name -> names.add(plainName(name)));
+    }
+    List<AnnotatedMember> members = new ArrayList<>();
+    type.fields().forEach(members::add);
+    type.memberMethods().forEach(members::add);
+    for (AnnotatedConstructor constructor : type.getConstructors()) {
+      for (int i = 0; i < constructor.getParameterCount(); i++) {
+        members.add(constructor.getParameter(i));
+      }
+    }
+    for (AnnotatedMember member : members) {
+      AnnotationIntrospector.ReferenceProperty reference = annotations.findReferenceType(member);
+      if (annotations.hasIgnoreMarker(member)
+          || annotations.findPropertyAccess(member) == JsonProperty.Access.WRITE_ONLY
+          || annotations.findInjectableValue(member) != null
+          || (reference != null && reference.isBackReference())) {
+        PropertyName given = annotations.findNameForDeserialization(member);
+        names.add(plainName(member.getName()));
+        names.add(plainName(member.getName().replaceFirst("^(get|set|is)(?=\\p{Lu})", "")));
+        names.add(given == null ? "" : plainName(given.getSimpleName()));
+      }
+    }
+    return names;
+  }
+
+  /**
+   * Checks a payload that the mapper has just written.
+   *
+   * @param readBack reads its JSON
+   * @throws SerializationException if a field would come back with another value
+   */
+  void check(String type, Object payload, Supplier<Object> readBack) {
+    List<Object> owners = hasFoundAny ? owners(payload) : List.of();
+    if (owners.isEmpty()) {
+      return;
+    }
+    List<Object> copies = owners(readBack.get());
+    for (int i = 0; i < owners.size(); i++) {
+      Optional<Field> lost = lostField(owners.get(i), copies, i);
+      if (lost.isPresent()) {
+        throw new SerializationException(
+            "payload of event type '%s' (%s) would lose the field '%s' of %s, which Jackson does not write; add a getter or @JsonProperty, or make the field transient if it need not be stored"
+                .formatted(
+                    type,
+                    payload.getClass().getName(),
+                    lost.get().getName(),
+                    lost.get().getDeclaringClass().getName()));
+      }
+    }
+  }
+
+  /** The objects with hidden fields in a payload. */
+  private List<Object> owners(Object payload) {
+    return ObjectFields.reachable(payload, type -> bean(type).wanted()).stream()
+        .filter(object -> !bean(object.getClass()).hidden().isEmpty())
+        .toList();
+  }
+
+  private Bean bean(Class<?> type) {
+    Bean bean = beans.get(type);
+    return bean == null ? new Bean(List.of(), List.of()) : bean;
+  }
+
+  /**
+   * @param likely the index of the owner's copy, unless a set has changed its order
+   */
+  private Optional<Field> lostField(Object owner, List<Object> copies, int likely) {
+    Optional<Field> lost = Optional.empty();
+    for (int i = 0; i < copies.size(); i++) {
+      Object copy = copies.get((likely + i) % copies.size());
+      if (copy.getClass() == owner.getClass()) {
+        Optional<Field> differing = differingField(owner, copy);
+        if (differing.isEmpty()) {
+          return differing;
+        }
+        lost = lost.or(() -> differing);
+      }
+    }
+    return lost.or(() -> lostAlone(owner));
+  }
+
+  /** For an object that comes back as another class, such as a map in an {@code Object}. */
+  private Optional<Field> lostAlone(Object owner) {
+    try {
+      return differingField(
+          owner, mapper.readValue(mapper.writeValueAsString(owner), owner.getClass()));
+    } catch (IOException isNeverRead) {
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Field> differingField(Object owner, Object copy) {
+    return SameValues.differingField(
+        owner,
+        copy,
+        bean(owner.getClass()).hidden(),
+        type -> beans.containsKey(type) ? bean(type).wanted() : ObjectFields.data(type));
+  }
+}

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.serialization;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Fields that Jackson does not write. */
+@SuppressWarnings({"ArrayRecordComponent", "UnusedVariable", "UnusedMethod", "FieldCanBeLocal"})
+class HiddenFieldsTest {
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  static class Coded {
+    public String getCode() {
+      return "v";
+    }
+  }
+
+  static class Voucher extends Coded {
+    private long cents;
+
+    Voucher worth(long value) {
+      cents = value;
+      return this;
+    }
+
+    long cents() {
+      return cents;
+    }
+  }
+
+  static class Gift extends Voucher {}
+
+  static class Settable extends Coded {
+    private long cents;
+
+    public void setCents(long cents) {
+      this.cents = cents;
+    }
+  }
+
+  static class Switched extends Coded {
+    private boolean active = true;
+    private int uses;
+
+    int use() {
+      return ++uses;
+    }
+  }
+
+  record Nested(Voucher one) {}
+
+  record Listed(List<Voucher> all) {}
+
+  record InSet(Set<Voucher> all) {}
+
+  record Mapped(Map<String, Optional<Voucher[]>> all) {}
+
+  record Any(Object one) {}
+
+  record Base(Coded one) {}
+
+  static class Flat {
+    @JsonUnwrapped public Voucher one = new Voucher();
+  }
+
+  private static EventSerializer serializer(Class<?> type) {
+    return JsonEventSerializer.builder().register("T", type).build();
+  }
+
+  private static void assertRefused(EventSerializer serializer, Object payload, String field) {
+    assertThatExceptionOfType(SerializationException.class)
+        .as("%s", payload.getClass())
+        .isThrownBy(() -> serializer.serialize("T", payload))
+        .withMessageContainingAll("'T'", "field '" + field + "'", "getter", "transient");
+  }
+
+  @Test
+  void refusesAValueThatWouldBeLostWhereverItIs() {
+    List<Function<Voucher, Object>> places =
+        List.of(
+            voucher -> voucher,
+            voucher -> new Gift().worth(voucher.cents()),
+            voucher -> {
+              Settable settable = new Settable();
+              settable.setCents(voucher.cents());
+              return settable;
+            },
+            voucher -> {
+              Flat flat = new Flat();
+              flat.one = voucher;
+              return flat;
+            },
+            Nested::new,
+            Any::new,
+            Base::new,
+            voucher -> new Listed(List.of(new Voucher(), voucher)),
+            voucher -> new InSet(Set.of(new Voucher(), voucher)),
+            voucher -> new Mapped(Map.of("a", Optional.of(new Voucher[] {voucher}))));
+    for (Function<Voucher, Object> place : places) {
+      Object harmless = place.apply(new Voucher());
+      EventSerializer serializer = serializer(harmless.getClass());
+      serializer.serialize("T", harmless); // The next one has the same JSON.
+      assertRefused(serializer, place.apply(new Voucher().worth(500)), "cents");
+    }
+  }
+
+  @Test
+  void refusesItInASubclassThatComesLaterAndWithAnotherMapper() {
+    EventSerializer serializer =
+        JsonEventSerializer.builder()
+            .register("T", Base.class)
+            .mapper(JsonMapper.builder().build())
+            .build();
+    serializer.serialize("T", new Base(new Coded()));
+    assertRefused(serializer, new Base(new Voucher().worth(500)), "cents");
+  }
+
+  @Test
+  void takesNeitherAnInitialValueNorACounterForACache() {
+    Switched off = new Switched();
+    off.active = false;
+    assertRefused(serializer(Switched.class), off, "active");
+    Switched used = new Switched();
+    used.use();
+    assertRefused(serializer(Switched.class), used, "uses");
+  }
+
+  @Test
+  void readsWhatIsStored() {
+    SerializedPayload stored = SerializedPayload.json(1, ByteString.fromString("{\"code\":\"v\"}"));
+    assertThat(serializer(Voucher.class).deserialize("T", stored).get(0).payload())
+        .isInstanceOf(Voucher.class);
+  }
+
+  static class Line {
+    public int cents;
+    private @Nullable Invoice invoice;
+  }
+
+  @JsonIgnoreProperties("named")
+  static class Invoice {
+    private final Object lock = new Object();
+    private final Map<Integer, Integer> shareCache = new HashMap<>();
+    private List<Line> mLines = List.of();
+    private int count;
+    private @Nullable Integer total;
+    private transient int passing;
+    @JsonIgnore private int ignored;
+    private int named;
+    private int byGetter;
+
+    @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+    private int secret;
+
+    public List<Line> getLines() {
+      return mLines;
+    }
+
+    public void setLines(List<Line> lines) {
+      mLines = new ArrayList<>(lines);
+      count = lines.size();
+      lines.forEach(line -> line.invoice = this);
+    }
+
+    @JsonIgnore
+    public int getByGetter() {
+      return byGetter;
+    }
+
+    int total() {
+      if (total == null) {
+        total = mLines.stream().mapToInt(line -> line.cents).sum();
+      }
+      return total;
+    }
+  }
+
+  @Test
+  void writesAClassThatLosesNothingAsBefore() {
+    Line line = new Line();
+    line.cents = 5;
+    Invoice invoice = new Invoice();
+    invoice.setLines(List.of(line));
+    invoice.shareCache.put(1, invoice.total());
+    invoice.passing = 1;
+    invoice.ignored = 2;
+    invoice.named = 3;
+    invoice.byGetter = 4;
+    invoice.secret = 5;
+    assertThat(serializer(Invoice.class).serialize("T", invoice).bytes().utf8String())
+        .isEqualTo("{\"lines\":[{\"cents\":5}]}");
+  }
+}
