@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
@@ -49,22 +50,32 @@ class TypesAndEvolutionTest {
           .register("OrderPlaced", OrderPlaced.class, 3)
           // one to one, in two steps
           .upcaster(
-              "OrderPlaced", 1, event -> List.of(event.next(event.object().put("quantity", 1))))
+              "OrderPlaced",
+              1,
+              Set.of(),
+              event -> List.of(event.next(event.object().put("quantity", 1))))
           .upcaster(
-              "OrderPlaced", 2, event -> List.of(event.next(event.object().put("currency", "EUR"))))
+              "OrderPlaced",
+              2,
+              Set.of(),
+              event -> List.of(event.next(event.object().put("currency", "EUR"))))
           // another name
           .upcaster(
-              "OrderSent", 1, event -> List.of(new JsonEvent("OrderShipped", 1, event.payload())))
+              "OrderSent",
+              1,
+              Set.of("OrderShipped"),
+              event -> List.of(new JsonEvent("OrderShipped", 1, event.payload())))
           // one to many
           .upcaster(
               "OrderSold",
               1,
+              Set.of("OrderPlaced", "OrderShipped"),
               event ->
                   List.of(
                       new JsonEvent("OrderPlaced", 2, event.payload()),
                       new JsonEvent("OrderShipped", 1, event.payload())))
           // dropped
-          .upcaster("OrderViewed", 1, event -> List.of())
+          .upcaster("OrderViewed", 1, Set.of(), event -> List.of())
           .build();
     }
   }

@@ -21,8 +21,9 @@ import java.util.stream.Stream;
  *     .or(EventQuery.types("StudentSubscribedToCourse").withTags("student:s7"))
  * }</pre>
  *
- * <p>Types are those that the events were stored with. If an {@link
- * io.holdfast.serialization.Upcaster} converts events of an earlier type, name that type, too.
+ * <p>In an {@link EventStore}, a type selects the events that were stored with it, and those that
+ * an {@link io.holdfast.serialization.Upcaster} converts to it. The stream protocol knows only
+ * stored types.
  *
  * @param items an event matches the query if it matches at least one of them
  */

@@ -12,9 +12,8 @@ import java.util.List;
  *
  * @param event the event
  * @param offset the place after the event, from which a reader can continue. If an {@link
- *     io.holdfast.serialization.Upcaster} turns one stored event into several, they share the
- *     offset: save it after the last of them is handled
- * @param last whether this is the last event with its offset
+ *     io.holdfast.serialization.Upcaster} turns one stored event into several, each has its own
+ * @param last whether no further part of the same stored event follows
  * @param storedBytes the size of the stored payload; 0 if it is not known
  */
 public record FeedEvent(
@@ -34,7 +33,7 @@ public record FeedEvent(
     return sharing(offset, events, 0);
   }
 
-  /** The events that an upcaster made of one stored event, as events of the feed. */
+  /** The events that an upcaster made of one stored event, all with the offset after it. */
   public static List<FeedEvent> sharing(
       FeedOffset offset, List<StreamDomainEvent<?>> events, int storedBytes) {
     List<FeedEvent> all = new ArrayList<>(events.size());

@@ -3,6 +3,7 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.eventstore.PartIds;
 import java.time.Instant;
 import java.util.Set;
 import java.util.UUID;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * An event of a stream, as it is stored or as an {@link io.holdfast.serialization.Upcaster} has
  * converted it.
  *
- * @param id the event's id
+ * @param id the event's id. Each {@linkplain #part part} of a split event has its own
  * @param streamId the id of its stream
  * @param type its logical type name
  * @param version its position in the stream: 1, 2, 3, … without gaps
@@ -83,6 +84,15 @@ public record StreamDomainEvent<T>(
       T payload,
       EventMetadata metadata) {
     this(id, streamId, type, version, timestamp, payload, metadata, Set.of());
+  }
+
+  /**
+   * Which part of the stored event this is, from 0; 0 unless an upcaster has split it. The parts
+   * have the same version. The first one has the stored id; each later one has a UUID that is the
+   * same in every read.
+   */
+  public int part() {
+    return PartIds.partOf(id, streamId, version);
   }
 
   /** When the event was recorded, by the clock of the node that recorded it. */

@@ -21,8 +21,13 @@ public final class UnreadableEventException extends RejectedException {
       String streamId, long version, String type, @Nullable FeedOffset offset, Throwable cause) {
     super(
         streamId,
-        "event %d of stream '%s' (type '%s') cannot be read: %s"
-            .formatted(version, streamId, type, cause.getMessage()),
+        "event %d of stream '%s' (type '%s') cannot be read: %s%s"
+            .formatted(
+                version,
+                streamId,
+                type,
+                cause.getMessage(),
+                offset == null ? "" : ". To skip it, continue from offset " + offset),
         cause);
     this.version = version;
     this.type = type;

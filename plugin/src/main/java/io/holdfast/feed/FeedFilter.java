@@ -88,9 +88,10 @@ public final class FeedFilter {
   }
 
   /**
-   * Selects events of a type. For events of an event store, this is the logical type name. For
-   * events of other persistent actors, it is the manifest of their event adapter, or otherwise the
-   * manifest of their serializer.
+   * Selects events of a type. For events of an event store, this is the logical type name, as it is
+   * stored or as upcasters convert it; Pekko's queries know only the stored one. For events of
+   * other persistent actors, it is the manifest of their event adapter, or otherwise the manifest
+   * of their serializer.
    */
   public FeedFilter eventType(String... anyOf) {
     return new FeedFilter(
@@ -100,6 +101,21 @@ public final class FeedFilter {
         tags,
         minSlice,
         maxSlice);
+  }
+
+  /** The types that this filter asks for; empty for any type. */
+  public Set<String> eventTypes() {
+    return Set.copyOf(eventTypes);
+  }
+
+  /** This filter without its condition on types. */
+  public FeedFilter anyEventType() {
+    return new FeedFilter(entityType, categories, Set.of(), tags, minSlice, maxSlice);
+  }
+
+  /** The slices that this filter asks for. */
+  public SliceRange sliceRange() {
+    return new SliceRange(minSlice, maxSlice);
   }
 
   /** Selects events that have a tag. */

@@ -2,7 +2,9 @@
 package io.holdfast.feed;
 
 import io.holdfast.internal.feed.FeedPosition;
+import io.holdfast.internal.feed.SliceOffsets;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.persistence.query.Offset;
@@ -11,7 +13,8 @@ import org.apache.pekko.persistence.query.Offset;
  * A place in the feed of all events: where a reader begins, or how far it has read.
  *
  * <p>Every event comes with the offset after it. A reader that begins at this offset receives the
- * events that follow, with any filter.
+ * events that follow, with any filter. If an upcaster or an event adapter splits an event, each
+ * part has an offset of its own.
  *
  * <p>An offset is a vector with a position for each writer whose log the reader has begun and not
  * finished. It takes about ten bytes for each node. Nodes that died in the last few days count as
@@ -65,6 +68,22 @@ public abstract class FeedOffset extends Offset {
    */
   public static FeedOffset since(Instant time) {
     return FeedPosition.atTime(time);
+  }
+
+  /**
+   * One offset for ranges of slices that were read separately. A reader that begins at it continues
+   * each slice exactly where its range was. So it serves fewer, more or other ranges than before.
+   *
+   * <p>The offsets of events are as long as the merged one until the reader has caught up. A reader
+   * of slices that the ranges lack is refused. Queries for durable states take no merged offset.
+   *
+   * @param offsets by range. For a range that has stored none, the offset at which it begins.
+   *     Pekko's {@code NoOffset} and {@code TimestampOffset} mean the same as in queries
+   * @throws IllegalArgumentException if there are no ranges, if they overlap or have a gap, or if
+   *     an offset means nothing in a feed
+   */
+  public static FeedOffset merge(Map<FeedFilter.SliceRange, ? extends Offset> offsets) {
+    return SliceOffsets.merge(offsets);
   }
 
   /**

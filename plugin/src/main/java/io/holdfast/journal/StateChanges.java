@@ -10,7 +10,9 @@ import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.FeedPosition;
 import io.holdfast.internal.feed.StateChange;
 import io.holdfast.internal.feed.StateFilter;
+import io.holdfast.serialization.SerializationException;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -59,6 +61,7 @@ final class StateChanges {
     // The first states may be in no log.
     if (offset instanceof FeedPosition known
         && known.isKnown()
+        && known.merged().isEmpty()
         && !known.equals(FeedOffset.beginning())) {
       return known;
     }
@@ -78,6 +81,16 @@ final class StateChanges {
     long timestamp = state.storedAt().toEpochMilli();
     return reader
         .apply(state)
+        .exceptionally(
+            failure -> {
+              throw Stages.unwrap(failure) instanceof SerializationException unreadable
+                  ? new SerializationException(
+                      "%s. To skip it, continue from offset %s"
+                          .formatted(unreadable.getMessage(), change.offset()),
+                      unreadable.getCause(),
+                      change.offset())
+                  : new CompletionException(Stages.unwrap(failure));
+            })
         .thenApply(
             value ->
                 value.isPresent()

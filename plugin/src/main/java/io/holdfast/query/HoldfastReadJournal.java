@@ -72,9 +72,10 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <p>Sources can be run any number of times, on any materializer. They read one page at a time, as
  * fast as events are requested. Sources and stages fail with a {@link QueryUnavailableException},
- * or with the exception of the event's serializer or adapter. Nothing is retried: for a query that
- * should run permanently, use {@code RestartSource.onFailuresWithBackoff}, and begin after the last
- * event received. Thread-safe.
+ * or with a {@link io.holdfast.serialization.SerializationException} that has the offset after an
+ * event that its serializer or adapter cannot read. Nothing is retried: for a query that should run
+ * permanently, use {@code RestartSource.onFailuresWithBackoff}, and begin after the last event
+ * received. Thread-safe.
  *
  * <p>Arguments are checked in the call. It throws a {@link NullPointerException} with the
  * argument's name, or an {@link IllegalArgumentException} if no event can have such an id, or if no
@@ -271,7 +272,7 @@ public final class HoldfastReadJournal
    */
   public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> allEvents(
       FeedFilter filter, Offset offset) {
-    return typed(feed.live(requireNonNull(filter, "filter"), FeedPosition.convert(offset)));
+    return typed(feed::live, requireNonNull(filter, "filter"), offset);
   }
 
   /**
@@ -284,19 +285,19 @@ public final class HoldfastReadJournal
   public <E>
       Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentAllEvents(
           FeedFilter filter, Offset offset) {
-    return typed(feed.current(requireNonNull(filter, "filter"), FeedPosition.convert(offset)));
+    return typed(feed::current, requireNonNull(filter, "filter"), offset);
   }
 
   /** The events with a tag, delivered like {@link #allEvents}. */
   @Override
   public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
-    return untyped(feed.live(tagged(tag), FeedPosition.convert(offset)));
+    return untyped(feed::live, tagged(tag), offset);
   }
 
   /** The events with a tag, delivered like {@link #currentAllEvents}. */
   @Override
   public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
-    return untyped(feed.current(tagged(tag), FeedPosition.convert(offset)));
+    return untyped(feed::current, tagged(tag), offset);
   }
 
   /**
@@ -345,6 +346,35 @@ public final class HoldfastReadJournal
     return SliceRanges.of(numberOfRanges);
   }
 
+  /**
+   * Which part of its stored event an envelope of the feed has, from 0. An event adapter or an
+   * upcaster may split an event; its parts have the same sequence number.
+   *
+   * @throws IllegalArgumentException if the envelope is from a query of one persistence id. There,
+   *     all parts of an event come in a row, so count them
+   */
+  public static int partOf(org.apache.pekko.persistence.query.typed.EventEnvelope<?> envelope) {
+    return partOf(envelope.persistenceId(), envelope.offset());
+  }
+
+  /** The same as {@link #partOf(org.apache.pekko.persistence.query.typed.EventEnvelope)}. */
+  public static int partOf(EventEnvelope envelope) {
+    return partOf(envelope.persistenceId(), envelope.offset());
+  }
+
+  private static int partOf(String persistenceId, Offset offset) {
+    if (offset instanceof FeedPosition position) {
+      return Math.max(0, position.usedParts(persistenceId) - 1);
+    }
+    throw new IllegalArgumentException(
+        "offset %s is none of the feed, and does not tell the part; count the envelopes with the same sequence number"
+            .formatted(offset));
+  }
+
+  private interface FeedQuery {
+    Source<FeedRow, NotUsed> rows(FeedFilter filter, FeedOffset from);
+  }
+
   private static String checked(String persistenceId) {
     return PersistenceIds.checked(requireNonNull(persistenceId, "persistenceId"));
   }
@@ -354,17 +384,22 @@ public final class HoldfastReadJournal
   }
 
   private <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> typed(
-      Source<FeedRow, NotUsed> source) {
+      FeedQuery query, FeedFilter filter, Offset offset) {
+    FeedPosition begin = FeedPosition.of(FeedPosition.convert(offset));
     return translated(
-        source
-            .mapAsync(4, event -> ended(envelopes.<E>typed(event.row(), event.offset())))
+        query
+            .rows(filter, begin)
+            .mapAsync(4, event -> ended(envelopes.<E>typed(event.row(), event.offset(), begin)))
             .mapConcat(Supplier::get));
   }
 
-  private Source<EventEnvelope, NotUsed> untyped(Source<FeedRow, NotUsed> source) {
+  private Source<EventEnvelope, NotUsed> untyped(
+      FeedQuery query, FeedFilter filter, Offset offset) {
+    FeedPosition begin = FeedPosition.of(FeedPosition.convert(offset));
     return translated(
-        source
-            .mapAsync(4, event -> ended(envelopes.of(event.row(), event.offset())))
+        query
+            .rows(filter, begin)
+            .mapAsync(4, event -> ended(envelopes.of(event.row(), event.offset(), begin)))
             .mapConcat(Supplier::get));
   }
 

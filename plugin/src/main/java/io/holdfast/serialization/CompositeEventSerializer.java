@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Combines serializers for several content types in one event store. The payload's class selects
@@ -53,6 +54,13 @@ public final class CompositeEventSerializer implements EventSerializer {
           "media type '%s' has a serializer already".formatted(mediaType));
     }
     return new CompositeEventSerializer(otherwise, Collections.unmodifiableMap(more));
+  }
+
+  @Override
+  public List<TypeChange> typeChanges() {
+    return Stream.concat(Stream.of(otherwise), byMediaType.values().stream())
+        .flatMap(serializer -> serializer.typeChanges().stream())
+        .toList();
   }
 
   @Override

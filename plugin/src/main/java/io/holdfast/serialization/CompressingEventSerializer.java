@@ -69,6 +69,11 @@ public final class CompressingEventSerializer implements EventSerializer {
   }
 
   @Override
+  public List<TypeChange> typeChanges() {
+    return inner.typeChanges();
+  }
+
+  @Override
   public Optional<String> typeOf(Object payload) {
     return inner.typeOf(payload);
   }

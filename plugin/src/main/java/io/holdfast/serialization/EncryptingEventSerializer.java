@@ -71,6 +71,11 @@ public final class EncryptingEventSerializer implements EventSerializer {
   }
 
   @Override
+  public List<TypeChange> typeChanges() {
+    return inner.typeChanges();
+  }
+
+  @Override
   public Optional<String> typeOf(Object payload) {
     return inner.typeOf(payload);
   }

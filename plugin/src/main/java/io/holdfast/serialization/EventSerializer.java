@@ -47,4 +47,13 @@ public interface EventSerializer {
   default SerializedPayload unwrap(String type, SerializedPayload payload) {
     return payload;
   }
+
+  /**
+   * The cases in which {@link #deserialize} returns another type than the stored one; always the
+   * same. With them, a type in a filter, query or condition includes the stored types that become
+   * it. A serializer that wraps another one must return the changes of that one.
+   */
+  default List<TypeChange> typeChanges() {
+    return List.of();
+  }
 }

@@ -111,6 +111,11 @@ public final class JsonEventSerializer implements EventSerializer {
   }
 
   @Override
+  public List<TypeChange> typeChanges() {
+    return upcasters.typeChanges();
+  }
+
+  @Override
   public Optional<String> typeOf(Object payload) {
     return Optional.ofNullable(names.get(classOf(payload)));
   }
@@ -402,8 +407,25 @@ public final class JsonEventSerializer implements EventSerializer {
      * @throws IllegalArgumentException if the type and version already have an upcaster
      */
     public Builder upcaster(String type, int schemaVersion, Upcaster upcaster) {
-      requireNonNull(type, "type");
-      upcasters = upcasters.with(type, schemaVersion, requireNonNull(upcaster, "upcaster"));
+      return upcaster(new TypeChange(type, schemaVersion, Optional.empty()), upcaster);
+    }
+
+    /**
+     * Registers an upcaster that declares which other types it produces. Filters, queries and
+     * conditions then read its events only if they ask for one of these types. An event for which
+     * it returns yet another type cannot be read.
+     *
+     * @param produces empty if the upcaster keeps the type or drops the event
+     * @throws IllegalArgumentException if the type and version already have an upcaster
+     */
+    public Builder upcaster(
+        String type, int schemaVersion, Set<String> produces, Upcaster upcaster) {
+      requireNonNull(produces, "produces");
+      return upcaster(new TypeChange(type, schemaVersion, Optional.of(produces)), upcaster);
+    }
+
+    private Builder upcaster(TypeChange change, Upcaster upcaster) {
+      upcasters = upcasters.with(change, requireNonNull(upcaster, "upcaster"));
       return this;
     }
 

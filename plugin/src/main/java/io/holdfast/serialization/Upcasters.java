@@ -8,6 +8,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Upcasters by event type and schema version. They run one after the other until no upcaster takes
@@ -29,9 +31,11 @@ final class Upcasters {
     }
   }
 
-  private final Map<Source, Upcaster> upcasters;
+  private record Step(TypeChange change, Upcaster upcaster) {}
 
-  private Upcasters(Map<Source, Upcaster> upcasters) {
+  private final Map<Source, Step> upcasters;
+
+  private Upcasters(Map<Source, Step> upcasters) {
     this.upcasters = Map.copyOf(upcasters);
   }
 
@@ -39,13 +43,17 @@ final class Upcasters {
     return new Upcasters(Map.of());
   }
 
-  Upcasters with(String type, int schemaVersion, Upcaster upcaster) {
-    Source source = new Source(type, schemaVersion);
-    Map<Source, Upcaster> more = new HashMap<>(upcasters);
-    if (more.put(source, upcaster) != null) {
+  Upcasters with(TypeChange change, Upcaster upcaster) {
+    Source source = new Source(change.type(), change.schemaVersion());
+    Map<Source, Step> more = new HashMap<>(upcasters);
+    if (more.put(source, new Step(change, upcaster)) != null) {
       throw new IllegalArgumentException("%s has an upcaster already".formatted(source));
     }
     return new Upcasters(more);
+  }
+
+  List<TypeChange> typeChanges() {
+    return upcasters.values().stream().map(Step::change).toList();
   }
 
   boolean take(String type, int schemaVersion) {
@@ -60,8 +68,8 @@ final class Upcasters {
     int steps = 0;
     while (!pending.isEmpty()) {
       JsonEvent event = pending.pop();
-      Upcaster upcaster = upcasters.get(Source.of(event));
-      if (upcaster == null) {
+      Step step = upcasters.get(Source.of(event));
+      if (step == null) {
         done.add(event);
         continue;
       }
@@ -71,7 +79,7 @@ final class Upcasters {
             "%s was upcast %,d times and has come to %s; upcasters must not lead in a circle"
                 .formatted(Source.of(stored), MAX_STEPS, Source.of(event)));
       }
-      List<JsonEvent> results = run(upcaster, event);
+      List<JsonEvent> results = run(step, event);
       for (int i = results.size() - 1; i >= 0; i--) {
         pending.push(results.get(i));
       }
@@ -79,11 +87,11 @@ final class Upcasters {
     return done;
   }
 
-  private static List<JsonEvent> run(Upcaster upcaster, JsonEvent event) {
+  private static List<JsonEvent> run(Step step, JsonEvent event) {
     Source source = Source.of(event);
     List<JsonEvent> results;
     try {
-      results = ErrorsAsExceptions.call(() -> List.copyOf(upcaster.upcast(event)));
+      results = ErrorsAsExceptions.call(() -> List.copyOf(step.upcaster().upcast(event)));
     } catch (Exception e) { // any exception of an upcaster
       throw new SerializationException(
           "the upcaster of %s failed: %s".formatted(source, e.getMessage()), e);
@@ -93,6 +101,14 @@ final class Upcasters {
         throw new SerializationException(
             "the upcaster of %s returned the same type and version; it must change one of them"
                 .formatted(source));
+      }
+      Set<String> declared = step.change().produces().orElse(null);
+      if (declared != null
+          && !declared.contains(result.type())
+          && !result.type().equals(source.type())) {
+        throw new SerializationException(
+            "the upcaster of %s returned type '%s', but declares only %s; add the type where the upcaster is registered"
+                .formatted(source, result.type(), new TreeSet<>(declared)));
       }
     }
     return results;

@@ -3,10 +3,12 @@ package io.holdfast.testkit;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.feed.FeedPosition;
+import io.holdfast.internal.feed.SliceOffsets;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import java.time.Instant;
@@ -16,6 +18,9 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 
 /** A single log with the events of all streams, in the order of their appends. Thread-safe. */
 final class InMemoryFeed {
@@ -32,8 +37,9 @@ final class InMemoryFeed {
   void add(String streamId, VersionedEvent event) {
     CompletableFuture<Void> waiting;
     synchronized (this) {
-      long next = FIRST + items.size() + 1;
-      items.add(new FeedItem(streamId, event, FeedPosition.inSingleLog(next).in(id)));
+      FeedOffset after =
+          FeedPosition.afterEventInSingleLog(id, FIRST + items.size(), event.version());
+      items.add(new FeedItem(streamId, event, after));
       waiting = added;
       added = new CompletableFuture<>();
     }
@@ -43,12 +49,50 @@ final class InMemoryFeed {
     }
   }
 
-  FeedOffset find(FeedPosition from) {
+  FeedPosition find(FeedPosition from) {
+    if (from.merged().isPresent()) {
+      return from.merged().get().map(this::find);
+    }
     long position = position(from);
     return from.isKnown() ? from : FeedPosition.inSingleLog(position).in(id);
   }
 
-  synchronized long position(FeedPosition from) {
+  /**
+   * The events after an offset, as far as they are in the filter's slices.
+   *
+   * @param items reads the log from a position on
+   */
+  Source<FeedItem, NotUsed> read(
+      FeedFilter filter, FeedPosition from, LongFunction<Source<FeedItem, NotUsed>> items) {
+    FeedPosition begin =
+        find(from.merged().map(all -> all.within(filter.sliceRange())).orElse(from));
+    if (begin.merged().isEmpty()) {
+      return items.apply(position(begin));
+    }
+    SliceOffsets ranges = begin.merged().get();
+    long first =
+        ranges.ranges().stream().mapToLong(range -> position(range.offset())).min().orElseThrow();
+    return items
+        .apply(first)
+        .filter(item -> filter.includesStream(item.streamId()))
+        .filter(item -> !isPassed(item, ranges.ofStream(item.streamId())))
+        .map(
+            item ->
+                new FeedItem(
+                    item.streamId(), item.event(), ranges.map(place -> after(item, place))));
+  }
+
+  /** Prefers the offset of the item to an equal one, because only that knows its event. */
+  private FeedPosition after(FeedItem item, FeedPosition place) {
+    FeedPosition own = FeedPosition.of(item.offset());
+    return isPassed(item, place) && !place.equals(own) ? place : own;
+  }
+
+  private boolean isPassed(FeedItem item, FeedPosition place) {
+    return position(place) >= position(FeedPosition.of(item.offset()));
+  }
+
+  private synchronized long position(FeedPosition from) {
     long end = FIRST + items.size();
     OptionalLong known = from.positionInSingleLog();
     if (known.isPresent()) {

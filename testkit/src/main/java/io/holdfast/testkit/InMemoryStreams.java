@@ -204,20 +204,21 @@ final class InMemoryStreams implements Streams {
 
   @Override
   public Source<FeedItem, NotUsed> subscribeAll(FeedFilter filter, FeedOffset from) {
-    return Source.lazySource(
-            () ->
-                Source.unfoldAsync(
-                    feed.position(FeedPosition.of(from)),
-                    next ->
-                        feed.from(next)
-                            .thenApply(item -> Optional.of(Pair.create(next + 1, item)))))
+    return Source.lazySource(() -> feed.read(filter, FeedPosition.of(from), this::follow))
         .filter(item -> isWanted(item, filter))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
+  private Source<FeedItem, NotUsed> follow(long position) {
+    return Source.unfoldAsync(
+        position,
+        next -> feed.from(next).thenApply(item -> Optional.of(Pair.create(next + 1, item))));
+  }
+
   @Override
   public Source<FeedItem, NotUsed> readAll(FeedFilter filter, FeedOffset from) {
-    return Source.lazySource(() -> Source.from(feed.all(feed.position(FeedPosition.of(from)))))
+    return Source.lazySource(
+            () -> feed.read(filter, FeedPosition.of(from), first -> Source.from(feed.all(first))))
         .filter(item -> isWanted(item, filter))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }

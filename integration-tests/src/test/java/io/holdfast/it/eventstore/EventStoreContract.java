@@ -57,6 +57,7 @@ abstract class EventStoreContract
         EventContentsContract,
         ReadingContract,
         FeedContract,
+        UpcastingContract,
         LifecycleContract,
         DecidersContract {
   private final TestClock clock = TestClock.at(NOW);

@@ -170,7 +170,7 @@ class EvolvedEventsTest {
         .extracting(StreamDomainEvent::type)
         .isEqualTo(List.of("Placed", "Shipped"));
     assertThat(first.events()).extracting(StreamDomainEvent::version).isEqualTo(List.of(1L, 1L));
-    assertThat(first.events().get(0).id()).isEqualTo(first.events().get(1).id());
+    assertThat(first.events().get(0).id()).isNotEqualTo(first.events().get(1).id());
     assertThat(first.continueFrom()).hasValue(2);
 
     ReadStreamResult dropped = get(store.readStream(stream, all.fromVersion(2).limit(2)));

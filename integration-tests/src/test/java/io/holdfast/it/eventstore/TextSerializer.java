@@ -7,10 +7,12 @@ import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.serialization.TypeChange;
 import io.holdfast.serialization.TypedPayload;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /** Payloads that are texts, of type "Told"; and some that go wrong. */
@@ -24,6 +26,12 @@ final class TextSerializer implements EventSerializer {
           .upcaster("Renamed", 1, event -> List.of(told(event.payload())))
           .upcaster(
               "Split", 1, event -> List.of(told(event.payload()), told(TextNode.valueOf("again"))))
+          .upcaster("Ancient", 1, Set.of("Mixed"), event -> List.of(as("Mixed", event)))
+          .upcaster(
+              "Mixed",
+              1,
+              Set.of("Noted", "Renamed"),
+              event -> List.of(as("Noted", event), as("Renamed", event), as("Renamed", event)))
           .upcaster("Dropped", 1, event -> List.of())
           .upcaster("Unlinked", 1, event -> failWith(new NoClassDefFoundError("com/example/Gone")))
           .upcaster("TooDeep", 1, event -> failWith(new StackOverflowError()))
@@ -42,6 +50,15 @@ final class TextSerializer implements EventSerializer {
 
   private static JsonEvent told(JsonNode payload) {
     return new JsonEvent("Told", 1, payload);
+  }
+
+  private static JsonEvent as(String type, JsonEvent event) {
+    return new JsonEvent(type, 1, event.payload());
+  }
+
+  @Override
+  public List<TypeChange> typeChanges() {
+    return json.typeChanges();
   }
 
   @Override

@@ -13,6 +13,7 @@ import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.StoredOwner;
@@ -20,6 +21,7 @@ import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.query.HoldfastScalaReadJournal;
 import io.holdfast.query.QueryUnavailableException;
+import io.holdfast.serialization.SerializationException;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +30,9 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.EventEnvelope;
@@ -260,6 +264,10 @@ class CurrentEventsTest {
       List<EventEnvelope> found = Reader.of(adapting).current("words", 1, END);
       assertThat(found.stream().map(Reader::text)).containsExactly("one", "two", "three", "four");
       assertThat(Reader.sequenceNrs(found)).containsExactly(1L, 2L, 2L, 4L);
+      assertThat(found)
+          .map(EventEnvelope::offset)
+          .isEqualTo(Stream.of(1, 1, 2, 4).map(Offset::sequence).toList());
+      continuesAfterEachPart(Reader.of(adapting));
 
       // All parts come before the failure of the next event.
       writer.store("unreadable", 1, "one two three", TestEvent.UNLINKED);
@@ -272,9 +280,51 @@ class CurrentEventsTest {
                       .map(Reader::text)))
           .hasSize(4)
           .startsWith("one", "two", "three");
+      writer.store("unreadable", 3, "four");
+      skipsWhatCannotBeRead(reading);
       // Other tests read all events of this keyspace.
-      writer.deleteTo("unreadable", 2);
+      writer.deleteTo("unreadable", 3);
     }
+  }
+
+  /** The events of one actor in the feed, which other tests' events share. */
+  private static Source<String, ?> inFeed(
+      Reader reader, String id, Offset from, List<Offset> offsets) {
+    int slice = FeedFilter.sliceOf(id);
+    return reader
+        .journal()
+        .<TestEvent>currentEventsBySlices("", slice, slice, from)
+        .map(
+            event -> {
+              offsets.add(FeedOffset.parse(event.offset().toString()));
+              return event.sequenceNr()
+                  + "."
+                  + HoldfastReadJournal.partOf(event)
+                  + " "
+                  + event.event().text();
+            });
+  }
+
+  private static void continuesAfterEachPart(Reader reader) {
+    List<Offset> offsets = new CopyOnWriteArrayList<>();
+    List<String> all = reader.all(inFeed(reader, "words", Offset.noOffset(), offsets));
+    assertThat(all).containsExactly("1.0 one", "2.0 two", "2.1 three", "4.0 four");
+    for (int i = 0; i < all.size(); i++) {
+      assertThat(reader.all(inFeed(reader, "words", offsets.get(i), offsets)))
+          .isEqualTo(all.subList(i + 1, all.size()));
+    }
+  }
+
+  private static void skipsWhatCannotBeRead(Reader reader) {
+    List<Offset> offsets = new CopyOnWriteArrayList<>();
+    List<Object> read =
+        reader.allAndFailure(inFeed(reader, "unreadable", Offset.noOffset(), offsets));
+    Offset after = ((SerializationException) read.get(3)).offset().orElseThrow();
+    assertThat(reader.all(inFeed(reader, "unreadable", after, offsets)))
+        .containsExactly("3.0 four");
+    read =
+        reader.allAndFailure(reader.journal().currentEventsByPersistenceId("unreadable", 2, END));
+    assertThat(((SerializationException) read.get(0)).offset()).contains(Offset.sequence(2));
   }
 
   @Test

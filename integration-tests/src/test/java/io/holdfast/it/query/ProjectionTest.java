@@ -17,6 +17,8 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.eventstore.projection.SourceProviders;
 import io.holdfast.eventstore.projection.TypedSourceProvider;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
@@ -26,6 +28,7 @@ import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.query.HoldfastReadJournal;
+import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.RecordedEvent;
@@ -46,6 +49,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -180,9 +184,10 @@ class ProjectionTest {
           connection -> {
             try (PreparedStatement insert =
                 connection.prepareStatement(
-                    "INSERT INTO handled (stream, version) VALUES (?, ?)")) {
+                    "INSERT INTO handled (stream, version, part) VALUES (?, ?, ?)")) {
               insert.setString(1, event.persistenceId());
               insert.setLong(2, event.sequenceNr());
+              insert.setInt(3, HoldfastReadJournal.partOf(event));
               return insert.executeUpdate();
             }
           });
@@ -267,6 +272,19 @@ class ProjectionTest {
     }
   }
 
+  static class Rescaling {
+    static FeedOffset merged(Map<SliceRange, Optional<Offset>> stored, FeedOffset firstBegin) {
+      Map<SliceRange, Offset> offsets = new HashMap<>();
+      stored.forEach((slices, offset) -> offsets.put(slices, offset.orElse(firstBegin)));
+      return FeedOffset.merge(offsets);
+    }
+
+    static SourceProvider<Offset, EventEnvelope<RecordedEvent>> events(
+        ActorSystem<?> system, Pair<Integer, Integer> slices, FeedOffset merged) {
+      return SourceProviders.beginningAt(merged, Orders.events(system, slices));
+    }
+  }
+
   /** Fails after it has written: the transaction takes that back. */
   private static final class FailingCounter extends OrderCounter {
     @Override
@@ -342,7 +360,7 @@ class ProjectionTest {
   void handlesEachEventExactlyOnceWithAnOffsetInTheSameTransaction() throws Exception {
     execute(
         "CREATE TABLE handled (id BIGINT AUTO_INCREMENT PRIMARY KEY, stream VARCHAR(100), version"
-            + " BIGINT)");
+            + " BIGINT, part INT)");
     int events = 0;
     try (TestCluster cluster =
         TestCluster.start(CASSANDRA, CASSANDRA.newKeyspaceName(), 2, SETTINGS)) {
@@ -382,7 +400,7 @@ class ProjectionTest {
   }
 
   @Test
-  void handsOverEventsWithTheirTypes() throws Exception {
+  void handsOverEventsWithTheirTypesAndChangesItsRanges() throws Exception {
     try (TestCluster cluster =
         TestCluster.start(
             CASSANDRA,
@@ -416,6 +434,7 @@ class ProjectionTest {
                 Adapter.toClassic(projection), Patience.LIMIT, ProjectionBehavior.stopMessage()));
       }
       assertThat(PlacedOrders.PLACED).containsExactlyElementsOf(placed);
+      changesTheNumberOfRanges(cluster.store(0), system);
     }
   }
 
@@ -423,9 +442,8 @@ class ProjectionTest {
     return new JsonEvent("OrderPlaced", 1, event.payload());
   }
 
-  /** If the projection stored the offset after the first half, it could miss the second one. */
   @Test
-  void movesTheOffsetAfterTheLastPartOfAnEvent() {
+  void continuesAfterEachPartAndAfterAnEventOfAnotherType() {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "parts");
     EventStore store =
         InMemoryEventStore.builder()
@@ -448,9 +466,71 @@ class ProjectionTest {
                 .take(3)
                 .runWith(Sink.seq(), system));
     assertThat(read).extracting(EventEnvelope::sequenceNr).containsExactly(1L, 2L, 2L);
-    assertThat(read.get(1).offset()).isEqualTo(read.get(0).offset());
-    assertThat(read.get(2).offset()).isNotEqualTo(read.get(1).offset());
+    assertThat(read).map(HoldfastReadJournal::partOf).containsExactly(0, 0, 1);
+    assertThat(get(next(events, read.get(1).offset(), system)).event())
+        .isEqualTo(read.get(2).event());
+
+    get(store.append(AppendEventInput.of("Order|1", "Unknown", Map.of())));
+    get(store.append(AppendEventInput.of("Order|1", new OrderPlaced("map", 3))));
+    UnreadableEventException other =
+        failure(next(events, read.get(2).offset(), system), UnreadableEventException.class);
+    assertThat(get(next(events, other.offset().orElseThrow(), system)).sequenceNr()).isEqualTo(4);
     Stages.end(system);
+  }
+
+  private static <E> CompletionStage<E> next(
+      SourceProvider<Offset, E> events, Offset stored, ActorSystem<?> system) {
+    return get(events.source(() -> completedFuture(Optional.of(stored))))
+        .runWith(Sink.head(), system);
+  }
+
+  /**
+   * Begins with the streams, stops half-way, and goes from two ranges to four, and then to one.
+   * Only events that are written while the streams are read may come twice.
+   */
+  private static void changesTheNumberOfRanges(EventStore store, ActorSystem<?> system) {
+    FeedFilter orders = FeedFilter.all().entityType("Order");
+    IntStream.rangeClosed(1, 10).forEach(round -> append(store, round));
+    FeedOffset from = get(store.findOffset(FeedOffset.streamsFirst()));
+    for (int i = 0; i < STREAMS; i++) {
+      get(store.append(AppendEventInput.of("Order|" + i, "Late", 1)));
+    }
+    List<String> all =
+        get(
+            store
+                .readAll(orders, FeedOffset.beginning())
+                .map(item -> item.event().id())
+                .runWith(Sink.seq(), system));
+    List<EventData> handled = new ArrayList<>();
+    for (int ranges : List.of(2, 4)) {
+      Map<SliceRange, Optional<Offset>> stored = new HashMap<>();
+      for (SliceRange slices : FeedFilter.sliceRanges(ranges)) {
+        FeedFilter range = orders.slices(slices.min(), slices.max());
+        int half = get(store.readAll(range, from).runWith(Sink.seq(), system)).size() / 2;
+        stored.put(slices, run(system, slices, from, half, handled));
+      }
+      from = Rescaling.merged(stored, from);
+    }
+    int rest = get(store.readAll(orders, from).runWith(Sink.seq(), system)).size();
+    run(system, FeedFilter.sliceRanges(1).get(0), from, rest, handled);
+    assertThat(handled).map(EventData::id).containsAll(all);
+    assertThat(handled).filteredOn(event -> !event.type().equals("Late")).doesNotHaveDuplicates();
+  }
+
+  private static Optional<Offset> run(
+      ActorSystem<?> system,
+      SliceRange slices,
+      FeedOffset from,
+      int count,
+      List<EventData> handled) {
+    List<EventEnvelope<RecordedEvent>> read =
+        get(
+            get(Rescaling.events(system, Pair.create(slices.min(), slices.max()), from)
+                    .source(() -> completedFuture(Optional.empty())))
+                .take(count)
+                .runWith(Sink.seq(), system));
+    read.forEach(envelope -> handled.add(envelope.event().data()));
+    return read.stream().reduce((before, last) -> last).map(EventEnvelope::offset);
   }
 
   /** As the queries do, from which a projection may have been moved here. */

@@ -7,6 +7,7 @@ import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
@@ -29,9 +30,10 @@ import org.apache.pekko.stream.javadsl.Source;
  * of them, each stream's in version order, and sometimes again after a stream has moved to another
  * node. {@linkplain ErasedPayload Erased} events are left out. The source fails if an event cannot
  * be deserialized or has another type, and the projection then begins again at its stored offset.
+ * The failure is an {@link UnreadableEventException} with the offset after that event.
  *
- * <p>If an {@link io.holdfast.serialization.Upcaster} turns one stored event into several, only the
- * last of them has a new offset. So after a failure, a projection may get the others again.
+ * <p>If an {@link io.holdfast.serialization.Upcaster} turns one stored event into several, each has
+ * its own id and offset.
  *
  * @param <E> the type of the events
  */
@@ -79,7 +81,7 @@ public final class TypedSourceProvider<E>
 
   /** The envelopes of one run. */
   private final class Envelopes {
-    /** The place after the last stored event of which the projection has everything. */
+    /** Stays where it is while another implementation of the store gives parts one offset. */
     private FeedOffset offset;
 
     Envelopes(FeedOffset begin) {
@@ -87,13 +89,19 @@ public final class TypedSourceProvider<E>
     }
 
     Iterable<EventEnvelope<StreamDomainEvent<E>>> of(FeedEvent item) {
+      String streamId = item.event().streamId();
+      FeedPosition after = FeedPosition.of(item.offset());
       if (item.last()) {
-        offset = item.offset();
+        // As in Pekko's queries, the offset tells the part.
+        int part = item.event().part();
+        offset = part == 0 ? after : after.afterPart(streamId, part);
+      } else if (after.usedParts(streamId) > 0) {
+        offset = after;
       }
       if (item.event().payload() instanceof ErasedPayload) {
         return List.of();
       }
-      StreamDomainEvent<E> event = streams.typed(item.event());
+      StreamDomainEvent<E> event = typed(item.event());
       return List.of(
           EventEnvelope.create(
               offset,
@@ -103,6 +111,15 @@ public final class TypedSourceProvider<E>
               event.timestamp(),
               streams.entityType(),
               FeedFilter.sliceOf(event.streamId())));
+    }
+
+    private StreamDomainEvent<E> typed(StreamDomainEvent<?> event) {
+      try {
+        return streams.typed(event);
+      } catch (UnreadableEventException e) {
+        throw new UnreadableEventException(
+            e.streamId(), e.version(), e.type(), offset, requireNonNull(e.getCause()));
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import io.holdfast.serialization.SerializationException;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.persistence.query.Offset;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,13 +74,24 @@ public record EventRow(
    * the event if it could not be read.
    */
   public <T> CompletableFuture<T> named(CompletableFuture<T> read) {
+    return named(read, null);
+  }
+
+  /** The same for a query, whose reader can skip the event by continuing from an offset. */
+  public <T> CompletableFuture<T> named(CompletableFuture<T> read, @Nullable Offset after) {
     return read.exceptionally(
         failure -> {
           Throwable cause = Stages.unwrap(failure);
           throw new SerializationException(
-              "event %d of '%s' (type '%s') cannot be read: %s"
-                  .formatted(sequenceNr, persistenceId, type(), cause),
-              cause);
+              "event %d of '%s' (type '%s') cannot be read: %s%s"
+                  .formatted(
+                      sequenceNr,
+                      persistenceId,
+                      type(),
+                      cause,
+                      after == null ? "" : ". To skip it, continue from offset " + after),
+              cause,
+              after);
         });
   }
 

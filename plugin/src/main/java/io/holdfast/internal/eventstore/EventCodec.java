@@ -118,8 +118,8 @@ record EventCodec(
 
   /**
    * Deserializes a stored event, usually into one event. The serializer may also return several
-   * payloads, or none. All resulting events have the id, version, time and metadata of the stored
-   * event.
+   * payloads, or none. All resulting events have the version, time and metadata of the stored
+   * event, and {@linkplain PartIds ids of their own}.
    *
    * @param offset the offset after the event, if it comes from the feed
    * @throws UnreadableEventException if the event cannot be deserialized
@@ -131,21 +131,22 @@ record EventCodec(
       EventMetadata metadata = MetadataJson.read(data.metadata());
       List<TypedPayload> payloads =
           ErrorsAsExceptions.call(() -> serializer.deserialize(data.type(), data.payload()));
-      return payloads.stream()
-          .<StreamDomainEvent<?>>map(
-              read ->
-                  new StreamDomainEvent<>(
-                      data.id(),
-                      streamId,
-                      read.type(),
-                      versioned.version(),
-                      versioned.event().timestampMillis(),
-                      read.payload(),
-                      metadata,
-                      data.tags(),
-                      versioned.event().transactionId(),
-                      SubjectPayloads.subjectOf(data.payload())))
-          .toList();
+      List<StreamDomainEvent<?>> events = new ArrayList<>(payloads.size());
+      for (TypedPayload read : payloads) {
+        events.add(
+            new StreamDomainEvent<>(
+                PartIds.of(data.id(), streamId, versioned.version(), events.size()),
+                streamId,
+                read.type(),
+                versioned.version(),
+                versioned.event().timestampMillis(),
+                read.payload(),
+                metadata,
+                data.tags(),
+                versioned.event().transactionId(),
+                SubjectPayloads.subjectOf(data.payload())));
+      }
+      return events;
     } catch (Exception e) { // a serializer may throw any exception
       throw new UnreadableEventException(streamId, versioned.version(), data.type(), offset, e);
     }

@@ -169,7 +169,7 @@ record SeveralAppends(StreamAppends appends) {
     return refused.isEmpty() ? new AppendAllOutcome.Stored(stored) : refused(refused);
   }
 
-  private static AppendAllOutcome refused(List<AppendOutcome.Refused> streams) {
+  static AppendAllOutcome refused(List<AppendOutcome.Refused> streams) {
     EventStoreException first = streams.get(0).exception();
     if (streams.size() == 1 || !(first instanceof ConcurrencyException conflict)) {
       return new AppendAllOutcome.Refused(first, streams);

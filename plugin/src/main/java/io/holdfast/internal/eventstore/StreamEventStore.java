@@ -15,10 +15,12 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendResult;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
@@ -40,10 +42,13 @@ import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.DecodedSources.Ready;
+import io.holdfast.internal.feed.FeedPosition;
 import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.query.MapConcat;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.serialization.TypeChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -87,6 +92,8 @@ final class StreamEventStore implements EventStore {
   private final Snapshots snapshots;
   private final Subscriptions subscriptions;
   private final DecodedSources sources;
+  private final List<TypeChange> typeChanges;
+  private final UpcastAppends upcastAppends;
 
   /**
    * @param config the path of the store's sections; empty for a store in memory
@@ -145,6 +152,9 @@ final class StreamEventStore implements EventStore {
     this.pages = pages;
     this.snapshots = new Snapshots(streams, codec, limits);
     this.sources = new DecodedSources(codec);
+    this.typeChanges = List.copyOf(codec.serializer().typeChanges());
+    this.upcastAppends =
+        new UpcastAppends(streams, codec, limits, typeChanges, clocks, appendTimeout);
     this.subscriptions = new Subscriptions(streams, sources, infos, limits, clocks.wall());
   }
 
@@ -158,8 +168,17 @@ final class StreamEventStore implements EventStore {
     if (requireNonNull(timeout, "timeout").isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("timeout %s: must be above zero".formatted(timeout));
     }
+    return within(timeout);
+  }
+
+  private StreamEventStore within(Duration timeout) {
     return new StreamEventStore(
         config, streams, codec, clocks, measurements, settings, pages, timeout);
+  }
+
+  /** The store for a round of an append, which has all of its time only in the first one. */
+  private StreamEventStore forRound(Duration left) {
+    return left.equals(appendTimeout) ? this : within(left);
   }
 
   /** Views of one store are equal, so that subscriptions know them for one. */
@@ -200,13 +219,23 @@ final class StreamEventStore implements EventStore {
   @Override
   public CompletionStage<AppendOutcome> tryAppend(AppendEventInput<?> input) {
     requireNonNull(input, "input");
-    return appends.tryAppend(input.streamId(), List.of(input.event()), input.expectedVersion());
+    return tryAppend(input.streamId(), List.of(input.event()), input.expectedVersion());
   }
 
   @Override
   public CompletionStage<AppendOutcome> tryAppend(AppendBatchInput input) {
     requireNonNull(input, "input");
-    return appends.tryAppend(input.streamId(), input.events(), input.expectedVersion());
+    return tryAppend(input.streamId(), input.events(), input.expectedVersion());
+  }
+
+  private CompletionStage<AppendOutcome> tryAppend(
+      String streamId, List<? extends NewEvent<?>> events, ExpectedVersion expected) {
+    return upcastAppends.affect(expected)
+        ? upcastAppends.tryAppend(
+            streamId,
+            expected,
+            (sent, left) -> forRound(left).appends.tryAppend(streamId, events, sent))
+        : appends.tryAppend(streamId, events, expected);
   }
 
   @Override
@@ -226,7 +255,10 @@ final class StreamEventStore implements EventStore {
   @Override
   public CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     requireNonNull(input, "input");
-    return severalAppends.tryAppendAll(input);
+    return upcastAppends.affect(input)
+        ? upcastAppends.tryAppendAll(
+            input, (sent, left) -> forRound(left).severalAppends.tryAppendAll(sent))
+        : severalAppends.tryAppendAll(input);
   }
 
   @Override
@@ -238,13 +270,14 @@ final class StreamEventStore implements EventStore {
         () -> {
           checkRead(streamId, options);
           int maxEvents = Math.min(options.limit().orElse(maxReadEvents), maxReadEvents);
+          TypeSelection types = new TypeSelection(typeChanges, options.query());
           return infos
               .info(streamId, options.consistency())
               .thenCompose(
                   info -> {
-                    StreamReader.Range range = range(options, info);
+                    StreamReader.Range range = range(options, types, info);
                     return pages
-                        .read(streamId, options, range, maxEvents)
+                        .read(streamId, options, range, maxEvents, types, codec)
                         .thenCompose(
                             page ->
                                 codec
@@ -253,6 +286,7 @@ final class StreamEventStore implements EventStore {
                                         ready ->
                                             readResult(
                                                 ready,
+                                                types,
                                                 range,
                                                 page,
                                                 described(streamId, afterRead(info, page)))));
@@ -274,10 +308,14 @@ final class StreamEventStore implements EventStore {
   }
 
   private static ReadStreamResult readResult(
-      EventCodec ready, StreamReader.Range range, StreamReader.Page page, StreamInfo stream) {
+      EventCodec ready,
+      TypeSelection types,
+      StreamReader.Range range,
+      StreamReader.Page page,
+      StreamInfo stream) {
     List<StreamDomainEvent<?>> events = new ArrayList<>(page.events().size());
     for (VersionedEvent event : page.events()) {
-      events.addAll(ready.decode(stream.streamId(), event, null));
+      events.addAll(types.decode(ready, stream.streamId(), event, null));
     }
     long readTo =
         range.reverse() ? range.toVersion() : page.continueFrom().orElse(range.toVersion() + 1) - 1;
@@ -307,32 +345,42 @@ final class StreamEventStore implements EventStore {
     // A limit below 1 is rejected with the range, for which take(0) would not ask.
     long limit =
         options.limit().isPresent() ? Math.max(1, options.limit().getAsInt()) : Long.MAX_VALUE;
+    TypeSelection types = new TypeSelection(typeChanges, options.query());
     Source<VersionedEvent, NotUsed> events =
-        streams
-            .read(
-                streamId,
-                () ->
-                    checked(
-                        () -> {
-                          checkRead(streamId, options);
-                          return infos
-                              .info(streamId, options.consistency())
-                              .thenApply(info -> range(options, info).first(limit));
-                        }))
-            .take(limit);
-    return decoded(streamId, sources.withKeys(events, event -> event));
+        streams.read(
+            streamId,
+            () ->
+                checked(
+                    () -> {
+                      checkRead(streamId, options);
+                      return infos
+                          .info(streamId, options.consistency())
+                          .thenApply(info -> range(options, types, info).first(limit));
+                    }));
+    if (!types.isWider()) {
+      return decoded(streamId, types, sources.withKeys(events.take(limit), event -> event));
+    }
+    // Events that turn out not to match do not count for the limit.
+    Function<Ready<VersionedEvent>, List<Ready<VersionedEvent>>> included =
+        event -> types.includes(event.codec(), streamId, event.item()) ? List.of(event) : List.of();
+    return decoded(
+        streamId,
+        types,
+        sources.withKeys(events, event -> event).via(new MapConcat<>(included)).take(limit));
   }
 
   @Override
   public Source<StreamDomainEvent<?>, NotUsed> subscribeToStream(
       String streamId, long fromVersion) {
     requireNonNull(streamId, "streamId");
-    return decoded(streamId, subscriptions.toStream(streamId, fromVersion));
+    TypeSelection all = new TypeSelection(typeChanges, EventQuery.all());
+    return decoded(streamId, all, subscriptions.toStream(streamId, fromVersion));
   }
 
   private static Source<StreamDomainEvent<?>, NotUsed> decoded(
-      String streamId, Source<Ready<VersionedEvent>, NotUsed> events) {
-    return DecodedSources.decode(events, (ready, event) -> ready.decode(streamId, event, null))
+      String streamId, TypeSelection types, Source<Ready<VersionedEvent>, NotUsed> events) {
+    return DecodedSources.decode(
+            events, (ready, event) -> types.decode(ready, streamId, event, null))
         .mapError(Throwable.class, failure -> readFailure(streamId, failure));
   }
 
@@ -340,14 +388,19 @@ final class StreamEventStore implements EventStore {
   public Source<FeedEvent, NotUsed> subscribeAll(FeedFilter filter, FeedOffset from) {
     requireNonNull(filter, "filter");
     requireNonNull(from, "from");
-    return decoded(subscriptions.toAll(filter, from));
+    TypeSelection types = TypeSelection.of(typeChanges, filter);
+    return decoded(types, from, subscriptions.toAll(types.stored(filter), from));
   }
 
   @Override
   public Source<FeedEvent, NotUsed> readAll(FeedFilter filter, FeedOffset from) {
     requireNonNull(filter, "filter");
     requireNonNull(from, "from");
-    return decoded(sources.withKeys(streams.readAll(filter, from), FeedItem::event));
+    TypeSelection types = TypeSelection.of(typeChanges, filter);
+    return decoded(
+        types,
+        from,
+        sources.withKeys(streams.readAll(types.stored(filter), from), FeedItem::event));
   }
 
   @Override
@@ -364,14 +417,9 @@ final class StreamEventStore implements EventStore {
                     }));
   }
 
-  private static Source<FeedEvent, NotUsed> decoded(Source<Ready<FeedItem>, NotUsed> items) {
-    return DecodedSources.decode(
-            items,
-            (ready, item) ->
-                FeedEvent.sharing(
-                    item.offset(),
-                    ready.decode(item.streamId(), item.event(), item.offset()),
-                    item.event().event().data().sizeInBytes()))
+  private static Source<FeedEvent, NotUsed> decoded(
+      TypeSelection types, FeedOffset from, Source<Ready<FeedItem>, NotUsed> items) {
+    return DecodedSources.decode(items, new FeedEvents(types, FeedPosition.of(from))::of)
         .mapError(Throwable.class, failure -> readFailure(ALL_STREAMS, failure));
   }
 
@@ -587,13 +635,14 @@ final class StreamEventStore implements EventStore {
     reject(streamId, limits.checkRange(options.fromVersion(), limit));
   }
 
-  private StreamReader.Range range(ReadStreamOptions options, StreamReply.Info info) {
+  private StreamReader.Range range(
+      ReadStreamOptions options, TypeSelection types, StreamReply.Info info) {
     return KeptEvents.range(
         info,
         options.fromVersion(),
         options.toVersion(),
         options.reverse(),
-        options.query(),
+        types.stored(),
         clocks.wall().instant());
   }
 }

@@ -47,6 +47,29 @@ public final class StreamPages {
         : readGrowing(streamId, range, limit, bytes.page());
   }
 
+  /** The same, with only the events that a selection includes. */
+  CompletionStage<Page> read(
+      String streamId,
+      ReadStreamOptions options,
+      Range range,
+      int limit,
+      TypeSelection types,
+      EventCodec codec) {
+    if (!types.isWider()) {
+      return read(streamId, options, range, limit);
+    }
+    long maxBytes =
+        options.toVersion() == PAGED_END || !bytes.isAuto() ? bytes.page() : bytes.result();
+    return new SelectedPage(
+            streamId,
+            types,
+            codec,
+            limit,
+            maxBytes,
+            (rest, count) -> read(streamId, options, rest, count))
+        .read(range);
+  }
+
   private CompletionStage<Page> readGrowing(
       String streamId, Range range, int limit, long maxBytes) {
     return streams

@@ -4,6 +4,7 @@ package io.holdfast.internal.eventstore;
 import io.holdfast.internal.serialization.WithheldFailures;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.serialization.TypeChange;
 import io.holdfast.serialization.TypedPayload;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,11 @@ record WithholdingSerializer(
       }
       throw failure;
     }
+  }
+
+  @Override
+  public List<TypeChange> typeChanges() {
+    return plain.typeChanges();
   }
 
   private boolean mayHaveSubject(String type, Object payload) {

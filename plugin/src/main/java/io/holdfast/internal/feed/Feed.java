@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.Clocks;
@@ -19,6 +21,7 @@ import io.holdfast.internal.fence.LastRowResolver;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -105,12 +108,52 @@ public final class Feed {
 
   /** The events after an offset, including future ones. The source does not end. */
   public Source<FeedRow, NotUsed> live(FeedFilter filter, FeedOffset from) {
-    return run(from, Feed::never, range -> events(filter, range));
+    return isMerged(from)
+        ? merged(filter, from, MergedReads::live)
+        : run(from, Feed::never, range -> events(filter, range, new SeenStreams()));
   }
 
   /** The events after an offset that were acknowledged before the source was run. */
   public Source<FeedRow, NotUsed> current(FeedFilter filter, FeedOffset from) {
-    return run(from, this::present, range -> events(filter, range));
+    return isMerged(from)
+        ? merged(filter, from, MergedReads::current)
+        : run(from, this::present, range -> events(filter, range, new SeenStreams()));
+  }
+
+  private static boolean isMerged(FeedOffset offset) {
+    return FeedPosition.of(offset).merged().isPresent();
+  }
+
+  private Source<FeedRow, NotUsed> merged(
+      FeedFilter filter, FeedOffset from, Function<MergedReads, Source<FeedRow, NotUsed>> read) {
+    return Source.lazyCompletionStageSource(
+            () -> storeId().thenCompose(id -> mergedReads(id, filter, from)).thenApply(read))
+        .via(systemEnd.flow())
+        .mapMaterializedValue(ignored -> NotUsed.getInstance());
+  }
+
+  private CompletionStage<MergedReads> mergedReads(String id, FeedFilter filter, FeedOffset from) {
+    SliceRange slices = filter.sliceRange();
+    SeenStreams seen = new SeenStreams();
+    return find(FeedPosition.of(from).merged().orElseThrow().within(slices))
+        .thenApply(FeedPosition::of)
+        .thenApply(
+            begin ->
+                begin
+                    .merged()
+                    .map(SliceOffsets::ranges)
+                    .orElse(List.of(new SliceOffsets.Range(slices.min(), slices.max(), begin))))
+        .thenCompose(
+            ranges ->
+                snapshot()
+                    .thenApply(
+                        end ->
+                            new MergedReads(
+                                id,
+                                filter,
+                                ranges,
+                                end,
+                                (part, range) -> events(part, range, seen))));
   }
 
   /**
@@ -165,18 +208,17 @@ public final class Feed {
         .thenCompose(begin -> end.get().thenApply(to -> new FeedRange(storeId, begin, to)));
   }
 
-  private Source<FeedRow, NotUsed> events(FeedFilter filter, FeedRange range) {
+  private Source<FeedRow, NotUsed> events(FeedFilter filter, FeedRange range, SeenStreams seen) {
     boolean ends = range.end().isPresent();
     EntryReads.Mode mode =
         new EntryReads.Mode(
             filter, ends ? EventPages.Use.byConsumer() : EventPages.Use.bySubscriber());
-    return rows(filter, range)
+    return rows(filter, range, seen)
         .via(new FeedPages(reads, mode, settings.maxEventsAhead(), measurements));
   }
 
   /** For one run of the source only. */
-  private Source<WantedRow, NotUsed> rows(FeedFilter filter, FeedRange range) {
-    SeenStreams seen = new SeenStreams();
+  private Source<WantedRow, NotUsed> rows(FeedFilter filter, FeedRange range, SeenStreams seen) {
     EntryFilter unseen = new UnseenEvents(filter, seen, measurements);
     return range.begin().streams() == null
         ? logRows(unseen, range)
@@ -211,6 +253,10 @@ public final class Feed {
    * it needs are deleted.
    */
   public CompletionStage<FeedOffset> find(FeedOffset from) {
+    Optional<SliceOffsets> merged = FeedPosition.of(from).merged();
+    if (merged.isPresent()) {
+      return find(merged.get());
+    }
     return storeId()
         .thenCompose(
             id -> {
@@ -222,6 +268,17 @@ public final class Feed {
                   : logPositions(FeedPosition.of(from))
                       .thenApply(logPositions -> FeedPosition.of(logPositions).in(id));
             });
+  }
+
+  private CompletionStage<FeedOffset> find(SliceOffsets merged) {
+    Map<FeedPosition, FeedOffset> found = new ConcurrentHashMap<>();
+    CompletionStage<?> all = completedFuture(null);
+    for (FeedPosition offset :
+        merged.ranges().stream().map(SliceOffsets.Range::offset).distinct().toList()) {
+      all = all.thenCompose(done -> find(offset)).thenAccept(place -> found.put(offset, place));
+    }
+    return all.thenApply(
+        done -> merged.map(offset -> FeedPosition.of(requireNonNull(found.get(offset)))));
   }
 
   private CompletionStage<LogPositions> logPositions(FeedPosition from) {

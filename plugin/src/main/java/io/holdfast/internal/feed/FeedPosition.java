@@ -35,6 +35,8 @@ public final class FeedPosition extends FeedOffset {
   public static final FeedPosition STREAMS_FIRST = new FeedPosition(null, null, null, true);
 
   private static final Pattern STORE = Pattern.compile("([0-9a-f]{16}):(.*)");
+  private static final String PARTS_TEXT = "@p";
+  private static final Pattern PARTS = Pattern.compile("(.*)" + PARTS_TEXT + "([1-9][0-9]*)");
 
   /**
    * How far all logs have been read. The log of a writer below {@code nextWriter} is finished if it
@@ -96,6 +98,26 @@ public final class FeedPosition extends FeedOffset {
       return new LogPositions(nextWriter, unread, positions, event);
     }
 
+    /** Whether these positions say which event was used last. */
+    boolean namesEvent() {
+      return usedPart != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
+    }
+
+    /** Whether both name the same event, however far they have read other logs. */
+    boolean namesSameEvent(LogPositions other) {
+      return usedPart == null
+          ? Objects.equals(streams, other.streams)
+          : usedPart.equals(other.usedPart)
+              && firstNeeded(usedPart.writer()) == other.firstNeeded(usedPart.writer());
+    }
+
+    /** The positions from which the event that these name is read again. */
+    LogPositions beforeEvent() {
+      return usedPart == null
+          ? withStreams(requireNonNull(streams).beforeEvent())
+          : at(new UsedPart(usedPart.writer(), usedPart.entry(), usedPart.sequenceNr() - 1));
+    }
+
     /** The same positions, with the streams to read before the logs. */
     LogPositions withStreams(StreamPlace place) {
       return new LogPositions(nextWriter, unread, positions, null, place);
@@ -150,11 +172,40 @@ public final class FeedPosition extends FeedOffset {
   private final @Nullable Instant since;
   private final boolean isStreamsFirst;
 
+  /**
+   * Above 0 within an event that is split when it is read: the number of its parts that are used.
+   * The log positions name that event.
+   */
+  private final int usedParts;
+
+  /**
+   * For the offset that comes with the last event of a row, the positions that name this event. It
+   * is no part of the offset's value.
+   */
+  private final @Nullable LogPositions lastEvent;
+
+  /** Not {@code null} if ranges of slices are at different places. Nothing else is set then. */
+  private final @Nullable SliceOffsets merged;
+
   private FeedPosition(
       @Nullable String store,
       @Nullable LogPositions logPositions,
       @Nullable Instant since,
       boolean isStreamsFirst) {
+    this(store, logPositions, since, isStreamsFirst, 0, null, null);
+  }
+
+  private FeedPosition(
+      @Nullable String store,
+      @Nullable LogPositions logPositions,
+      @Nullable Instant since,
+      boolean isStreamsFirst,
+      int usedParts,
+      @Nullable LogPositions lastEvent,
+      @Nullable SliceOffsets merged) {
+    this.usedParts = usedParts;
+    this.lastEvent = lastEvent;
+    this.merged = merged;
     this.store = store;
     this.logPositions = logPositions;
     this.since = since;
@@ -190,13 +241,75 @@ public final class FeedPosition extends FeedOffset {
     return new FeedPosition(null, logPositions, null, false);
   }
 
+  static FeedPosition of(SliceOffsets merged) {
+    return new FeedPosition(null, null, null, false, 0, null, merged);
+  }
+
+  /**
+   * The position after a row.
+   *
+   * @param lastEvent names the last event of the row that the reader gets
+   */
+  static FeedPosition afterRow(String storeId, LogPositions after, LogPositions lastEvent) {
+    return new FeedPosition(storeId, after, null, false, 0, lastEvent, null);
+  }
+
+  /** The offsets of the ranges, if this one was {@linkplain FeedOffset#merge merged} from them. */
+  public Optional<SliceOffsets> merged() {
+    return Optional.ofNullable(merged);
+  }
+
+  private FeedPosition ofStream(String streamId) {
+    return merged == null ? this : merged.ofStream(streamId);
+  }
+
+  private @Nullable LogPositions event() {
+    return logPositions != null && logPositions.namesEvent() ? logPositions : lastEvent;
+  }
+
+  /**
+   * The position after one part of the event with which this offset came from the feed.
+   *
+   * @param streamId of that event
+   * @param part from 0
+   */
+  public FeedPosition afterPart(String streamId, int part) {
+    if (merged != null) {
+      return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part));
+    }
+    LogPositions event = event();
+    return event == null ? this : new FeedPosition(store, event, null, false, part + 1, null, null);
+  }
+
+  /** The number of used parts, if this is a position within an event of the stream; else 0. */
+  public int usedParts(String streamId) {
+    return ofStream(streamId).usedParts;
+  }
+
+  /**
+   * How many parts of an event a reader leaves out that has begun at this position.
+   *
+   * @param after the offset with which the event comes from the feed
+   */
+  public int usedParts(String streamId, FeedOffset after) {
+    FeedPosition begin = ofStream(streamId);
+    if (begin.usedParts == 0) {
+      return 0;
+    }
+    LogPositions event = of(after).ofStream(streamId).event();
+    return event != null && requireNonNull(begin.logPositions).namesSameEvent(event)
+        ? begin.usedParts
+        : 0;
+  }
+
   /**
    * The same position in the feed of one store.
    *
    * @param storeId 16 hexadecimal digits
    */
   public FeedPosition in(String storeId) {
-    return new FeedPosition(storeId, logPositions, since, isStreamsFirst);
+    return new FeedPosition(
+        storeId, logPositions, since, isStreamsFirst, usedParts, lastEvent, merged);
   }
 
   /**
@@ -205,6 +318,9 @@ public final class FeedPosition extends FeedOffset {
    * @throws ForeignOffsetException if it is a position in another store's feed
    */
   public FeedPosition checkedFor(String storeId) {
+    if (merged != null) {
+      merged.ranges().forEach(range -> range.offset().checkedFor(storeId));
+    }
     if (store != null && !store.equals(storeId)) {
       throw new ForeignOffsetException(
           this, "belongs to the store %s, and this is the store %s".formatted(store, storeId));
@@ -234,16 +350,31 @@ public final class FeedPosition extends FeedOffset {
       if (text.startsWith(SINCE_TEXT)) {
         return atTime(Instant.parse(text.substring(SINCE_TEXT.length())));
       }
+      if (SliceOffsets.isText(text)) {
+        return SliceOffsets.parse(text);
+      }
       Matcher inStore = STORE.matcher(text);
       return inStore.matches()
-          ? of(parseLogPositions(inStore.group(2))).in(inStore.group(1))
-          : of(parseLogPositions(text));
+          ? parseKnown(inStore.group(2)).in(inStore.group(1))
+          : parseKnown(text);
     } catch (DateTimeException | IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException(
           "'%s' is no offset of the feed; it is what FeedOffset.toString gives, 'now', 'streams-first', or 'since:' and a time like 2026-01-31T12:00:00Z"
               .formatted(text.length() > 100 ? text.substring(0, 100) + "…" : text),
           e);
     }
+  }
+
+  private static FeedPosition parseKnown(String text) {
+    Matcher parts = PARTS.matcher(text);
+    if (!parts.matches()) {
+      return of(parseLogPositions(text));
+    }
+    LogPositions event = parseLogPositions(parts.group(1));
+    if (!event.namesEvent()) {
+      throw new IllegalArgumentException(text);
+    }
+    return new FeedPosition(null, event, null, false, Integer.parseInt(parts.group(2)), null, null);
   }
 
   private static LogPositions parseLogPositions(String text) {
@@ -310,10 +441,18 @@ public final class FeedPosition extends FeedOffset {
    */
   @SuppressWarnings("deprecation") // Only applications should not call it.
   public static FeedPosition inSingleLog(long position) {
-    return of(
-        LogPositions.of(
-            LogPositions.FIRST_WRITER + 1,
-            new TreeMap<>(Map.of(LogPositions.FIRST_WRITER, position))));
+    return of(singleLog(position));
+  }
+
+  /** The position after the event at a position of a single log, which has one in each row. */
+  public static FeedPosition afterEventInSingleLog(String storeId, long position, long version) {
+    UsedPart event = new UsedPart(LogPositions.FIRST_WRITER, 0, version);
+    return afterRow(storeId, singleLog(position + 1), singleLog(position).at(event));
+  }
+
+  private static LogPositions singleLog(long position) {
+    return LogPositions.of(
+        LogPositions.FIRST_WRITER + 1, new TreeMap<>(Map.of(LogPositions.FIRST_WRITER, position)));
   }
 
   /**
@@ -352,7 +491,9 @@ public final class FeedPosition extends FeedOffset {
    * a time must be resolved first.
    */
   public boolean isKnown() {
-    return logPositions != null;
+    return merged == null
+        ? logPositions != null
+        : merged.ranges().stream().allMatch(range -> range.offset().isKnown());
   }
 
   /**
@@ -362,6 +503,9 @@ public final class FeedPosition extends FeedOffset {
    * @param logEnd the first position without a row in the log of a writer, by the writer's number
    */
   public boolean isBeyond(long writers, LongUnaryOperator logEnd) {
+    if (merged != null) {
+      return merged.ranges().stream().anyMatch(range -> range.offset().isBeyond(writers, logEnd));
+    }
     return logPositions != null
         && (logPositions.nextWriter() - 1 > writers
             || logPositions.positions().entrySet().stream()
@@ -373,9 +517,10 @@ public final class FeedPosition extends FeedOffset {
     return isStreamsFirst;
   }
 
-  /** Empty if the offset has not been resolved. */
+  /** Where a reader begins. Empty if the offset has not been resolved, or is a merged one. */
   Optional<LogPositions> logPositions() {
-    return Optional.ofNullable(logPositions);
+    return Optional.ofNullable(logPositions)
+        .map(positions -> usedParts == 0 ? positions : positions.beforeEvent());
   }
 
   @Override
@@ -384,16 +529,21 @@ public final class FeedPosition extends FeedOffset {
         && Objects.equals(store, offset.store)
         && Objects.equals(logPositions, offset.logPositions)
         && Objects.equals(since, offset.since)
-        && isStreamsFirst == offset.isStreamsFirst;
+        && isStreamsFirst == offset.isStreamsFirst
+        && usedParts == offset.usedParts
+        && Objects.equals(merged, offset.merged);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(store, logPositions, since, isStreamsFirst);
+    return Objects.hash(store, logPositions, since, isStreamsFirst, usedParts, merged);
   }
 
   @Override
   public String toString() {
+    if (merged != null) {
+      return merged.toString();
+    }
     if (since != null) {
       return SINCE_TEXT + since;
     }
@@ -422,6 +572,9 @@ public final class FeedPosition extends FeedOffset {
     StreamPlace streams = logPositions.streams();
     if (streams != null) {
       text.append('@').append(streams);
+    }
+    if (usedParts > 0) {
+      text.append(PARTS_TEXT).append(usedParts);
     }
     return text.toString();
   }

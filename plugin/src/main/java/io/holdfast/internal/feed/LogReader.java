@@ -375,7 +375,10 @@ final class LogReader extends GraphStage<SourceShape<WantedRow>> {
               Quantity.FEED_DELAY,
               Math.max(0, clocks.wall().millis() - taken.row().loggedAt().toEpochMilli()));
         }
-        FeedOffset after = FeedPosition.of(positions.current()).in(range.storeId());
+        EntryPart last = wanted.get(wanted.size() - 1);
+        UsedPart event = new UsedPart(number, last.index(), last.entry().lastSequenceNr());
+        FeedOffset after =
+            FeedPosition.afterRow(range.storeId(), positions.current(), before.at(event));
         push(out, new WantedRow(offsetsInRow(number, before), after, wanted));
       }
     }

@@ -46,6 +46,11 @@ record StreamPlace(String persistenceId, long sequenceNr) {
     throw new IllegalArgumentException(text);
   }
 
+  /** The place from which the last used event is read again. */
+  StreamPlace beforeEvent() {
+    return new StreamPlace(persistenceId, sequenceNr - 1);
+  }
+
   /** The text in offsets. The id is in hexadecimal digits, since it may have any characters. */
   @Override
   public String toString() {

@@ -5,12 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.EventRow;
+import io.holdfast.internal.feed.FeedPosition;
 import io.holdfast.internal.serialization.ObjectSerialization;
 import io.holdfast.internal.serialization.SerializedObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.journal.EventAdapters;
@@ -22,7 +22,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Converts rows to the envelopes of Pekko Persistence Query. The journal's event adapters may turn
- * a row into no event, one event or several. All of them have the offset of the row. Thread-safe.
+ * a row into no event, one event or several. Each of them has its own offset. Thread-safe.
  */
 public final class EventEnvelopes {
   private final ObjectSerialization objects;
@@ -43,14 +43,20 @@ public final class EventEnvelopes {
    * describes it.
    */
   public CompletableFuture<List<EventEnvelope>> of(EventRow row) {
-    return of(row, Offset.sequence(row.sequenceNr()));
+    return of(row, Offset.sequence(row.sequenceNr()), FeedPosition.BEGINNING);
   }
 
-  /** The same as {@link #of(EventRow)}, with an offset of the feed. */
-  public CompletableFuture<List<EventEnvelope>> of(EventRow row, Offset offset) {
+  /**
+   * The same as {@link #of(EventRow)}, with an offset of the feed.
+   *
+   * @param begin where the reader has begun; it gets no parts before that
+   */
+  public CompletableFuture<List<EventEnvelope>> of(EventRow row, Offset after, FeedPosition begin) {
     return envelopes(
         row,
-        (event, metadata) ->
+        after,
+        begin,
+        (event, metadata, offset) ->
             new EventEnvelope(
                 offset,
                 row.persistenceId(),
@@ -67,18 +73,20 @@ public final class EventEnvelopes {
   public <E>
       CompletableFuture<List<org.apache.pekko.persistence.query.typed.EventEnvelope<E>>> typed(
           EventRow row) {
-    return typed(row, Offset.sequence(row.sequenceNr()));
+    return typed(row, Offset.sequence(row.sequenceNr()), FeedPosition.BEGINNING);
   }
 
-  /** The same as {@link #typed(EventRow)}, with an offset of the feed. */
+  /** The same as {@link #of(EventRow, Offset, FeedPosition)}, in typed envelopes. */
   @SuppressWarnings("unchecked")
   public <E>
       CompletableFuture<List<org.apache.pekko.persistence.query.typed.EventEnvelope<E>>> typed(
-          EventRow row, Offset offset) {
+          EventRow row, Offset after, FeedPosition begin) {
     String persistenceId = row.persistenceId();
     return envelopes(
         row,
-        (event, metadata) ->
+        after,
+        begin,
+        (event, metadata, offset) ->
             new org.apache.pekko.persistence.query.typed.EventEnvelope<>(
                 offset,
                 persistenceId,
@@ -90,19 +98,42 @@ public final class EventEnvelopes {
                 persistence.sliceForPersistenceId(persistenceId)));
   }
 
+  private interface Wrapper<T> {
+    T wrap(Object event, Option<Object> metadata, Offset offset);
+  }
+
   private <T> CompletableFuture<List<T>> envelopes(
-      EventRow row, BiFunction<Object, Option<Object>, T> envelope) {
+      EventRow row, Offset after, FeedPosition begin, Wrapper<T> envelope) {
+    int used =
+        after instanceof FeedPosition event ? begin.usedParts(row.persistenceId(), event) : 0;
     return row.named(
         row.payload(objects)
             .thenCombine(
                 metadata(row),
                 (payload, metadata) -> {
+                  List<Object> parts = adapted(payload, row.manifest());
                   List<T> envelopes = new ArrayList<>(1);
-                  for (Object event : adapted(payload, row.manifest())) {
-                    envelopes.add(envelope.apply(event, metadata));
+                  for (int part = used; part < parts.size(); part++) {
+                    envelopes.add(
+                        envelope.wrap(
+                            parts.get(part), metadata, afterPart(row, after, part, parts.size())));
                   }
                   return envelopes;
-                }));
+                }),
+        after);
+  }
+
+  /**
+   * In the feed, also the last part has an offset within its event, since only that tells its
+   * number. A query of one id continues at whole events, so its offset moves with the last part.
+   */
+  private static Offset afterPart(EventRow row, Offset after, int part, int parts) {
+    if (parts == 1) {
+      return after;
+    } else if (after instanceof FeedPosition event) {
+      return event.afterPart(row.persistenceId(), part);
+    }
+    return part == parts - 1 ? after : Offset.sequence(row.sequenceNr() - 1);
   }
 
   private CompletableFuture<Option<Object>> metadata(EventRow row) {
@@ -112,7 +143,7 @@ public final class EventEnvelopes {
         : objects.deserialize(metadata).thenApply(Option::apply);
   }
 
-  private Iterable<Object> adapted(Object payload, String manifest) {
+  private List<Object> adapted(Object payload, String manifest) {
     return CollectionConverters.asJava(
         adapters.get(payload.getClass()).fromJournal(payload, manifest).events());
   }

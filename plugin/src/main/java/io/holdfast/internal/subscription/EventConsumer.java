@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
@@ -8,6 +9,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
@@ -84,7 +86,10 @@ public record EventConsumer(
 
   /** Reads a stored event again and deserializes it; empty if the event is deleted. */
   CompletionStage<List<FeedEvent>> stored(String streamId, long version, FeedOffset offset) {
-    ReadStreamOptions itself = ReadStreamOptions.all().fromVersion(version).toVersion(version);
+    // The filter may select only some parts of the event.
+    EventQuery types = new EventQuery(List.of(new EventQuery.Item(filter.eventTypes(), Set.of())));
+    ReadStreamOptions itself =
+        ReadStreamOptions.all().fromVersion(version).toVersion(version).matching(types);
     return store
         .readStream(streamId, itself)
         .thenApply(read -> FeedEvent.sharing(offset, read.events(), 0));

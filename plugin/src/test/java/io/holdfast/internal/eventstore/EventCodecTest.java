@@ -63,13 +63,20 @@ class EventCodecTest {
   }
 
   @Test
-  void givesTheStoredEventsIdVersionTimeAndMetadataToAllItsParts() {
+  void givesTheStoredEventsVersionTimeAndMetadataToAllItsParts() {
     assertThat(codec().decode("s", stored("Sold", Map.of("amount", 3, "to", "Ü")), null))
         .isEqualTo(
             List.of(
                 new StreamDomainEvent<>("id-1", "s", "Paid", 7, 17, new Paid(3), METADATA),
                 new StreamDomainEvent<>(
-                    "id-1", "s", "Shipped", 7, 17, new Shipped("Ü"), METADATA)));
+                    // Applications store such ids, so they must never change.
+                    "ea922a62-7148-86c9-b083-f27cc5000001",
+                    "s",
+                    "Shipped",
+                    7,
+                    17,
+                    new Shipped("Ü"),
+                    METADATA)));
   }
 
   @Test

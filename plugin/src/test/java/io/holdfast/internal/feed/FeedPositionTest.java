@@ -2,14 +2,17 @@
 package io.holdfast.internal.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.FeedOffsetSerializer;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.feed.FeedPosition.LogPositions;
 import io.holdfast.internal.feed.FeedPosition.UsedPart;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -172,5 +175,42 @@ class FeedPositionTest {
     assertThat(FeedOffset.parse("6:1.1,2.1,3.1,4.7,5.1@2.0.3"))
         .isEqualTo(FeedOffset.parse("6:1-3,4.7,5.1@2.0.3"))
         .hasToString("6:1-3,4.7,5.1@2.0.3");
+  }
+
+  @Test
+  void keepsPartsAndMergedRangesInTheText() {
+    for (String text :
+        List.of(
+            "2:1.5@1.0.1@p2",
+            "0123456789abcdef:2:1.5@s61.1@p1",
+            "slices:0-9:streams-first@@10-1023:0123456789abcdef:2:1.5@1.0.1@p2")) {
+      assertThat(FeedOffset.parse(text)).hasToString(text);
+    }
+    for (String text :
+        List.of(
+            "2:1.5@p1",
+            "2:1.5@s@p1",
+            "2:1.5@1.0.1@p0",
+            "slices:",
+            "slices:0-9:1@@11-20:2",
+            "slices:0-1024:1",
+            "slices:0-9:slices:0-9:1")) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> FeedOffset.parse(text))
+          .withMessageContaining(text);
+    }
+  }
+
+  @Test
+  void mergesOnlyRangesThatFitTogether() {
+    FeedOffset one = FeedOffset.parse("2:1.5");
+    SliceRange low = new SliceRange(0, 9);
+    assertThat(FeedOffset.merge(Map.of(low, one, new SliceRange(10, 20), one))).isEqualTo(one);
+    for (SliceRange other : List.of(new SliceRange(9, 20), new SliceRange(11, 20))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> FeedOffset.merge(Map.of(low, one, other, one)))
+          .withMessageContaining("slices 0 to 9 are followed by");
+    }
+    assertThatIllegalArgumentException().isThrownBy(() -> FeedOffset.merge(Map.of()));
   }
 }

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.eventstore.projection;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.feed.FeedOffset;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.projection.javadsl.SourceProvider;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Adapts source providers of Pekko Projection that read Holdfast's feed. */
+public final class SourceProviders {
+  private SourceProviders() {}
+
+  /**
+   * The same events, for a projection that begins at an offset while it has stored none.
+   *
+   * @param from for example the {@linkplain FeedOffset#merge merged} offsets of former ranges
+   */
+  public static <E> SourceProvider<Offset, E> beginningAt(
+      FeedOffset from, SourceProvider<Offset, E> events) {
+    requireNonNull(from, "from");
+    requireNonNull(events, "events");
+    return new SourceProvider<>() {
+      @Override
+      public CompletionStage<Source<E, NotUsed>> source(
+          Supplier<CompletionStage<Optional<Offset>>> stored) {
+        return events.source(() -> stored.get().thenApply(own -> Optional.of(own.orElse(from))));
+      }
+
+      @Override
+      public Offset extractOffset(E envelope) {
+        return events.extractOffset(envelope);
+      }
+
+      @Override
+      public long extractCreationTime(E envelope) {
+        return events.extractCreationTime(envelope);
+      }
+    };
+  }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.internal.feed.FeedPosition;
+import io.holdfast.internal.query.StreamReader.FeedItem;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Converts the stored events of the feed for one reader. Each part of a split event gets an offset
+ * of its own; the last one gets the offset after the stored event.
+ *
+ * @param begin where the reader has begun; it gets no parts before that
+ */
+record FeedEvents(TypeSelection types, FeedPosition begin) {
+  List<FeedEvent> of(EventCodec ready, FeedItem item) {
+    List<StreamDomainEvent<?>> parts =
+        types.decode(ready, item.streamId(), item.event(), item.offset());
+    int bytes = item.event().event().data().sizeInBytes();
+    int used = begin.usedParts(item.streamId(), item.offset());
+    if (parts.size() == 1 && used == 0) {
+      return List.of(new FeedEvent(parts.get(0), item.offset(), true, bytes));
+    }
+    FeedPosition after = FeedPosition.of(item.offset());
+    List<FeedEvent> events = new ArrayList<>(parts.size());
+    for (int i = 0; i < parts.size(); i++) {
+      StreamDomainEvent<?> event = parts.get(i);
+      int part = event.part();
+      boolean isLast = i == parts.size() - 1;
+      if (part >= used) {
+        events.add(
+            new FeedEvent(
+                event, isLast ? after : after.afterPart(item.streamId(), part), isLast, bytes));
+      }
+    }
+    return events;
+  }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.query.StreamReader.Page;
+import io.holdfast.internal.query.StreamReader.Range;
+import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/**
+ * Reads one page of the events that a {@link TypeSelection} includes. The other events that storage
+ * returns do not count for the limits. Use it once.
+ */
+final class SelectedPage {
+  /** Reads grow to this number of events while they return unwanted ones. */
+  private static final int MAX_GROWTH = 1_000;
+
+  private final String streamId;
+  private final TypeSelection types;
+  private final EventCodec codec;
+  private final int limit;
+  private final long maxBytes;
+  private final BiFunction<Range, Integer, CompletionStage<Page>> pages;
+
+  private final List<VersionedEvent> events = new ArrayList<>();
+  private long bytes;
+  private long goneTo;
+
+  /**
+   * @param maxBytes no further read begins when the events have this size
+   * @param pages reads at most a number of events of a range
+   */
+  SelectedPage(
+      String streamId,
+      TypeSelection types,
+      EventCodec codec,
+      int limit,
+      long maxBytes,
+      BiFunction<Range, Integer, CompletionStage<Page>> pages) {
+    this.streamId = streamId;
+    this.types = types;
+    this.codec = codec;
+    this.limit = limit;
+    this.maxBytes = maxBytes;
+    this.pages = pages;
+  }
+
+  CompletionStage<Page> read(Range range) {
+    return read(range, limit);
+  }
+
+  private CompletionStage<Page> read(Range range, int count) {
+    return pages
+        .apply(range, count)
+        .thenCompose(
+            page ->
+                codec.toDecode(page.events()).thenCompose(ready -> add(ready, page, range, count)));
+  }
+
+  private CompletionStage<Page> add(EventCodec ready, Page page, Range range, int count) {
+    goneTo = Math.max(goneTo, page.goneTo());
+    boolean hasUnwanted = false;
+    for (VersionedEvent event : page.events()) {
+      if (events.size() == limit) {
+        return result(OptionalLong.of(event.version()));
+      } else if (types.includes(ready, streamId, event)) {
+        events.add(event);
+        bytes += event.event().data().sizeInBytes();
+      } else {
+        hasUnwanted = true;
+      }
+    }
+    if (!hasUnwanted
+        || page.continueFrom().isEmpty()
+        || events.size() == limit
+        || bytes >= maxBytes) {
+      return result(page.continueFrom());
+    }
+    long next = page.continueFrom().getAsLong();
+    Range rest =
+        new Range(
+            range.reverse() ? range.fromVersion() : next,
+            range.reverse() ? next : range.toVersion(),
+            range.reverse(),
+            range.oldestMillis(),
+            range.filter());
+    return read(rest, count >= MAX_GROWTH ? count : Math.min(MAX_GROWTH, 8 * count));
+  }
+
+  private CompletionStage<Page> result(OptionalLong continueFrom) {
+    events.removeIf(event -> event.version() <= goneTo);
+    return completedFuture(new Page(events, continueFrom, goneTo));
+  }
+}

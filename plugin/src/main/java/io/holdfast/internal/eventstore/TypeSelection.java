@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventQuery;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.internal.serialization.EncryptedPayloads;
+import io.holdfast.internal.serialization.GzipPayloads;
+import io.holdfast.serialization.EventData;
+import io.holdfast.serialization.SerializationException;
+import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.serialization.TypeChange;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects events by the types that upcasters give them. Storage knows only stored types, so it is
+ * asked for all that may become a wanted one, and their events are decoded to find out. An upcaster
+ * that declares nothing may produce any type. Immutable.
+ *
+ * <p>An event whose stored type is wanted is selected with all its parts. Of any other event, only
+ * the parts with a wanted type are.
+ */
+final class TypeSelection {
+  /** The advice for an event that may or may not be wanted. */
+  static final String DECLARE =
+      "declare which types the upcasters of this type produce, with upcaster(type, version, produces, upcaster)";
+
+  private final List<TypeChange> changes;
+  private final EventQuery wanted;
+
+  /** With the stored types that are declared to become a wanted one. */
+  private final EventQuery declared;
+
+  /** With all stored types that may become a wanted one. */
+  private final EventQuery stored;
+
+  private final boolean isWider;
+
+  TypeSelection(List<TypeChange> changes, EventQuery wanted) {
+    this.changes = changes;
+    this.wanted = wanted;
+    boolean isSame = changes.isEmpty() || wanted.isAll();
+    this.declared = isSame ? wanted : widened(changes, wanted, false);
+    this.stored = isSame ? wanted : widened(changes, wanted, true);
+    this.isWider = !isSame && !stored.equals(wanted);
+  }
+
+  /** The selection of a filter's types. */
+  static TypeSelection of(List<TypeChange> changes, FeedFilter filter) {
+    return new TypeSelection(
+        changes, new EventQuery(List.of(new EventQuery.Item(filter.eventTypes(), Set.of()))));
+  }
+
+  private static EventQuery widened(
+      List<TypeChange> changes, EventQuery query, boolean undeclared) {
+    return new EventQuery(
+        query.items().stream()
+            .map(
+                item ->
+                    item.types().isEmpty()
+                        ? item
+                        : new EventQuery.Item(
+                            sources(changes, item.types(), undeclared), item.tags()))
+            .toList());
+  }
+
+  /** The types, and those that lead to one of them in any number of steps. */
+  private static Set<String> sources(
+      List<TypeChange> changes, Set<String> types, boolean undeclared) {
+    Set<String> all = new HashSet<>(types);
+    int known;
+    do {
+      known = all.size();
+      for (TypeChange change : changes) {
+        if (change.produces().map(next -> !Collections.disjoint(next, all)).orElse(undeclared)) {
+          all.add(change.type());
+        }
+      }
+    } while (all.size() > known);
+    all.remove(""); // No event has it, and no query may.
+    return all;
+  }
+
+  /** Whether storage returns events that may not be wanted. */
+  boolean isWider() {
+    return isWider;
+  }
+
+  /** The query for storage. */
+  EventQuery stored() {
+    return stored;
+  }
+
+  /** The filter for storage, if this is the selection of that filter. */
+  FeedFilter stored(FeedFilter filter) {
+    return isWider
+        ? filter.anyEventType().eventType(stored.items().get(0).types().toArray(String[]::new))
+        : filter;
+  }
+
+  /** The same selection, as if nothing changed events of one type. */
+  TypeSelection without(String type) {
+    return new TypeSelection(
+        changes.stream().filter(change -> !change.type().equals(type)).toList(), wanted);
+  }
+
+  /** Whether an event is wanted as it is stored. */
+  boolean isNamed(EventData event) {
+    return wanted.matches(event.type(), event.tags());
+  }
+
+  /** Whether the type of an event is wanted, or declared to become a wanted one. */
+  boolean isDeclared(EventData event) {
+    return declared.matches(event.type(), event.tags());
+  }
+
+  /** Whether an upcaster takes the event, as far as its type and content type tell. */
+  boolean mayChange(EventData event) {
+    int version = jsonVersion(event.payload());
+    for (TypeChange change : changes) {
+      if (change.type().equals(event.type())
+          && (version == 0 || version == change.schemaVersion())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The schema version of JSON, which may be compressed or encrypted; 0 for other payloads. */
+  private static int jsonVersion(SerializedPayload payload) {
+    try {
+      SerializedPayload inner = payload;
+      while (EncryptedPayloads.isEncrypted(inner)
+          || inner.mediaType().equals(GzipPayloads.MEDIA_TYPE)) {
+        inner = new SerializedPayload(inner.parameter("content").orElse(""), inner.bytes());
+      }
+      return inner.isJson() ? inner.schemaVersion() : 0;
+    } catch (SerializationException malformed) {
+      return 0;
+    }
+  }
+
+  /**
+   * The wanted parts of an event that storage has selected. An erased event is wanted if its type
+   * is declared to become a wanted one.
+   *
+   * @throws UnreadableEventException as {@link EventCodec#decode} does
+   */
+  List<StreamDomainEvent<?>> decode(
+      EventCodec ready, String streamId, VersionedEvent event, @Nullable FeedOffset offset) {
+    EventData data = event.event().data();
+    if (!isWider || isNamed(data)) {
+      return ready.decode(streamId, event, offset);
+    } else if (!mayChange(data)) {
+      return List.of();
+    }
+    try {
+      return ready.decode(streamId, event, offset).stream()
+          .filter(
+              part ->
+                  part.payload() instanceof ErasedPayload
+                      ? isDeclared(data)
+                      : wanted.matches(part.type(), part.tags()))
+          .toList();
+    } catch (UnreadableEventException e) {
+      Throwable cause = e.getCause();
+      if (isDeclared(data) || cause == null) {
+        throw e;
+      }
+      String reason =
+          "%s. It is read because it may become an event %s; if it cannot, %s"
+              .formatted(cause.getMessage(), wanted, DECLARE);
+      throw new UnreadableEventException(
+          streamId,
+          event.version(),
+          data.type(),
+          offset,
+          new SerializationException(reason, cause));
+    }
+  }
+
+  /** Whether an event that storage has selected is wanted, or cannot be read to find out. */
+  boolean includes(EventCodec ready, String streamId, VersionedEvent event) {
+    try {
+      return isNamed(event.event().data()) || !decode(ready, streamId, event, null).isEmpty();
+    } catch (UnreadableEventException unreadable) {
+      return true;
+    }
+  }
+}

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.AppendAllOutcome;
+import io.holdfast.eventstore.AppendOutcome;
+import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.ConcurrencyException;
+import io.holdfast.eventstore.EventStoreException;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.ExpectedVersion.NoneMatching;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.entity.StreamLimits;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.serialization.TypeChange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Sends appends with an {@link UpcastCondition}, until they are stored or their conflict is real.
+ * Thread-safe.
+ *
+ * @param timeout for all rounds of an append together
+ */
+record UpcastAppends(
+    Streams streams,
+    EventCodec codec,
+    StreamLimits limits,
+    List<TypeChange> changes,
+    Clocks clocks,
+    Duration timeout) {
+  /** After so many rounds, a conflict stands. */
+  private static final int MAX_ROUNDS = 10;
+
+  /** Whether upcasters may matter for a condition. */
+  boolean affect(ExpectedVersion expected) {
+    return !changes.isEmpty()
+        && expected instanceof NoneMatching condition
+        && new TypeSelection(changes, condition.query()).isWider();
+  }
+
+  boolean affect(AppendToStreams input) {
+    return !changes.isEmpty()
+        && (input.batches().stream().anyMatch(batch -> affect(batch.expectedVersion()))
+            || input.checks().values().stream().anyMatch(this::affect));
+  }
+
+  /**
+   * @param send appends with a condition, within a time
+   */
+  CompletionStage<AppendOutcome> tryAppend(
+      String streamId,
+      ExpectedVersion expected,
+      BiFunction<ExpectedVersion, Duration, CompletionStage<AppendOutcome>> send) {
+    Rounds rounds = new Rounds();
+    rounds.add(streamId, expected);
+    return rounds.run(
+        left -> send.apply(rounds.toSend(streamId, expected), left),
+        outcome -> outcome instanceof AppendOutcome.Refused refused ? List.of(refused) : List.of(),
+        refused -> refused.get(0));
+  }
+
+  /**
+   * @param send appends within a time
+   */
+  CompletionStage<AppendAllOutcome> tryAppendAll(
+      AppendToStreams input,
+      BiFunction<AppendToStreams, Duration, CompletionStage<AppendAllOutcome>> send) {
+    Rounds rounds = new Rounds();
+    input.batches().forEach(batch -> rounds.add(batch.streamId(), batch.expectedVersion()));
+    input.checks().forEach(rounds::add);
+    return rounds.run(
+        left -> send.apply(rounds.toSend(input), left),
+        outcome ->
+            outcome instanceof AppendAllOutcome.Refused refused ? refused.streams() : List.of(),
+        SeveralAppends::refused);
+  }
+
+  /** The rounds of one append. */
+  private final class Rounds {
+    private final Map<String, UpcastCondition> conditions = new HashMap<>();
+    private final Moment began = clocks.now();
+    private int round;
+
+    void add(String streamId, ExpectedVersion expected) {
+      if (expected instanceof NoneMatching condition && affect(condition)) {
+        TypeSelection types = new TypeSelection(changes, condition.query());
+        conditions.put(
+            streamId, new UpcastCondition(streams, codec, limits, streamId, condition, types));
+      }
+    }
+
+    ExpectedVersion toSend(String streamId, ExpectedVersion expected) {
+      UpcastCondition condition = conditions.get(streamId);
+      return condition == null ? expected : condition.toSend();
+    }
+
+    AppendToStreams toSend(AppendToStreams input) {
+      Map<String, ExpectedVersion> checks = new HashMap<>(input.checks());
+      checks.replaceAll(this::toSend);
+      return new AppendToStreams(
+          input.batches().stream()
+              .map(
+                  batch ->
+                      batch.withExpectedVersion(toSend(batch.streamId(), batch.expectedVersion())))
+              .toList(),
+          checks);
+    }
+
+    /**
+     * @param refusals those in an outcome; all are of the same kind
+     * @param refused the outcome for refusals
+     */
+    <O> CompletionStage<O> run(
+        Function<Duration, CompletionStage<O>> send,
+        Function<O, List<AppendOutcome.Refused>> refusals,
+        Function<List<AppendOutcome.Refused>, O> refused) {
+      round++;
+      return send.apply(round == 1 ? timeout : left())
+          .thenCompose(
+              outcome -> {
+                List<AppendOutcome.Refused> all = refusals.apply(outcome);
+                if (all.isEmpty() || !(all.get(0) instanceof AppendOutcome.Conflict)) {
+                  return completedFuture(outcome);
+                }
+                return real(all)
+                    .thenCompose(
+                        real ->
+                            real.isEmpty()
+                                ? run(send, refusals, refused)
+                                : completedFuture(refused.apply(real)));
+              });
+    }
+
+    private Duration left() {
+      return Duration.ofMillis(Math.max(1, clocks.remaining(timeout, began).toMillis()));
+    }
+
+    /** The conflicts that stand, or else the first failure of a check. */
+    private CompletionStage<List<AppendOutcome.Refused>> real(List<AppendOutcome.Refused> all) {
+      CompletionStage<List<AppendOutcome.Refused>> checked = completedFuture(new ArrayList<>());
+      for (AppendOutcome.Refused one : all) {
+        checked =
+            checked.thenCombine(
+                check(one.exception()),
+                (real, refusal) -> {
+                  refusal.ifPresent(e -> real.add((AppendOutcome.Refused) AppendOutcome.of(e)));
+                  return real;
+                });
+      }
+      return checked.thenApply(
+          real -> {
+            List<AppendOutcome.Refused> conflicts =
+                real.stream().filter(AppendOutcome.Conflict.class::isInstance).toList();
+            return conflicts.isEmpty() ? real.stream().limit(1).toList() : conflicts;
+          });
+    }
+
+    private CompletionStage<Optional<EventStoreException>> check(EventStoreException refusal) {
+      String streamId = refusal.streamId();
+      UpcastCondition condition = conditions.get(streamId);
+      if (condition == null || !(refusal instanceof ConcurrencyException conflict)) {
+        return completedFuture(Optional.of(refusal));
+      } else if (round == MAX_ROUNDS) {
+        return completedFuture(Optional.of(condition.restated(conflict)));
+      }
+      CompletableFuture<Optional<EventStoreException>> checked =
+          condition
+              .check(conflict)
+              .exceptionally(failure -> Optional.of(Refusals.readFailure(streamId, failure)))
+              .toCompletableFuture();
+      clocks.onTimeout(checked, left(), () -> checked.complete(Optional.of(late(streamId))));
+      return checked;
+    }
+
+    private EventStoreException late(String streamId) {
+      return new UnavailableException(
+          streamId,
+          "the events of stream '%s' that upcasters may turn into matching ones were not read within %,d ms; fewer are read if each upcaster declares which types it produces"
+              .formatted(streamId, timeout.toMillis()));
+    }
+  }
+}

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.ConcurrencyException;
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventQuery;
+import io.holdfast.eventstore.EventStoreException;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.ExpectedVersion.NoneMatching;
+import io.holdfast.eventstore.ReadConsistency;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.internal.entity.KeptEvents;
+import io.holdfast.internal.entity.StreamLimits;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.query.StreamReader.Range;
+import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.serialization.EventData;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The condition of one append that no event matches, if upcasters may make other stored types
+ * match. The stream knows only stored types, so it is asked for all that may match. If it finds
+ * one, the caller's node reads these events. If none of them matches, the append is sent again with
+ * a condition that begins after them. Call one method after the other.
+ */
+final class UpcastCondition {
+  /** How a stream names the last event that matches. */
+  private static final Pattern MATCH = Pattern.compile("event (\\d+) of type '.*", Pattern.DOTALL);
+
+  private static final int PAGE_EVENTS = 1_000;
+  private static final int PAGE_BYTES = 1 << 20;
+
+  private final Streams streams;
+  private final EventCodec codec;
+  private final StreamLimits limits;
+  private final String streamId;
+  private final NoneMatching condition;
+  private final TypeSelection types;
+
+  /** The types that the stream is still asked for. */
+  private TypeSelection asked;
+
+  /** No event up to this version matches. */
+  private long checkedTo;
+
+  UpcastCondition(
+      Streams streams,
+      EventCodec codec,
+      StreamLimits limits,
+      String streamId,
+      NoneMatching condition,
+      TypeSelection types) {
+    this.streams = streams;
+    this.codec = codec;
+    this.limits = limits;
+    this.streamId = streamId;
+    this.condition = condition;
+    this.types = types;
+    this.asked = types;
+    this.checkedTo = condition.afterVersion();
+  }
+
+  /** The condition for the stream. If the stored types are too many, it asks for tags only. */
+  ExpectedVersion toSend() {
+    ExpectedVersion wide = ExpectedVersion.noneMatching(asked.stored(), checkedTo);
+    if (limits.checkExpectedVersion(wide).isEmpty()) {
+      return wide;
+    } else if (limits.checkExpectedVersion(condition).isPresent()) {
+      return condition;
+    }
+    List<EventQuery.Item> anyType =
+        condition.query().items().stream()
+            .map(item -> new EventQuery.Item(Set.of(), item.tags()))
+            .toList();
+    return ExpectedVersion.noneMatching(new EventQuery(anyType), checkedTo);
+  }
+
+  /** The stream's conflict, with the condition of the caller. */
+  ConcurrencyException restated(ConcurrencyException conflict) {
+    return new ConcurrencyException(
+        streamId, condition, conflict.actualVersion(), reason(conflict).orElse(null));
+  }
+
+  private static Optional<String> reason(ConcurrencyException conflict) {
+    String message = String.valueOf(conflict.getMessage());
+    String before =
+        "%s, and is at version %d: ".formatted(conflict.expected(), conflict.actualVersion());
+    int index = message.indexOf(before);
+    return index < 0 ? Optional.empty() : Optional.of(message.substring(index + before.length()));
+  }
+
+  /**
+   * Finds out whether a conflict is real.
+   *
+   * @return the refusal of the append; empty if it is to be sent again. Fails if events cannot be
+   *     read
+   */
+  CompletionStage<Optional<EventStoreException>> check(ConcurrencyException conflict) {
+    Matcher match = MATCH.matcher(reason(conflict).orElse(""));
+    if (!match.matches()) {
+      return completedFuture(Optional.of(restated(conflict)));
+    }
+    long last = Long.parseLong(match.group(1));
+    return new StreamInfos(streams)
+        .info(streamId, ReadConsistency.OWNER)
+        .thenCompose(
+            info -> {
+              if (last > info.version()) {
+                return completedFuture(Optional.of(restated(conflict)));
+              }
+              long first = Math.max(checkedTo + 1, KeptEvents.firstVersion(info));
+              return search(first, last, 1, conflict.actualVersion())
+                  .thenApply(
+                      refusal -> {
+                        checkedTo = last;
+                        return refusal;
+                      });
+            });
+  }
+
+  /** Reads from the last event down. Mostly, the first one that is read matches. */
+  private CompletionStage<Optional<EventStoreException>> search(
+      long first, long last, int count, long version) {
+    if (last < first) {
+      return completedFuture(Optional.empty());
+    }
+    long from = count == 1 ? last : first;
+    Range range = new Range(from, last, true, Long.MIN_VALUE, types.stored()::matches);
+    return streams
+        .readPage(streamId, range, count, PAGE_BYTES)
+        .thenCompose(
+            page ->
+                codec
+                    .toDecode(page.events())
+                    .thenCompose(
+                        ready -> {
+                          for (VersionedEvent event : page.events()) {
+                            if (matches(ready, event)) {
+                              return completedFuture(Optional.of(conflict(event, version)));
+                            }
+                          }
+                          return search(
+                              first, page.continueFrom().orElse(from - 1), PAGE_EVENTS, version);
+                        }));
+  }
+
+  private boolean matches(EventCodec ready, VersionedEvent event) {
+    EventData data = event.event().data();
+    if (types.isNamed(data)) {
+      return true;
+    } else if (!types.mayChange(data)) {
+      // This type is being appended during the call, in a version that no upcaster takes. If the
+      // stream were asked for it again, a busy stream would never take the append.
+      if (checkedTo > condition.afterVersion() && !types.isDeclared(data)) {
+        asked = asked.without(data.type());
+      }
+      return false;
+    } else if (types.isDeclared(data)) {
+      return types.includes(ready, streamId, event);
+    } else if (!types.decode(ready, streamId, event, null).isEmpty()) {
+      return true;
+    } else if (ready.decode(streamId, event, null).stream()
+        .anyMatch(part -> part.payload() instanceof ErasedPayload)) {
+      throw new RejectedException(
+          streamId,
+          "event %d of stream '%s' (type '%s') is erased, so it is not known whether it would become an event %s; %s"
+              .formatted(
+                  event.version(),
+                  streamId,
+                  data.type(),
+                  condition.query(),
+                  TypeSelection.DECLARE));
+    }
+    return false;
+  }
+
+  private EventStoreException conflict(VersionedEvent event, long version) {
+    EventData data = event.event().data();
+    return new ConcurrencyException(
+        streamId,
+        condition,
+        version,
+        "event %d of type '%s' matches, with the id '%s'"
+            .formatted(event.version(), data.type(), data.id()));
+  }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.feed.LogReader.FeedRange;
+import io.holdfast.internal.feed.SliceOffsets.Range;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * One run of a reader that begins at a merged offset. One range of slices after the other is read
+ * from its own place up to a common one, so that no event is missed or repeated. Until then, the
+ * offsets of the events are merged ones, too.
+ *
+ * @param begin resolved offsets, for just the slices of the filter
+ * @param end the common place; taken after the offsets were resolved
+ * @param events reads a part of the feed
+ */
+record MergedReads(
+    String storeId,
+    FeedFilter filter,
+    List<Range> begin,
+    FeedSnapshot end,
+    BiFunction<FeedFilter, FeedRange, Source<FeedRow, NotUsed>> events) {
+
+  /** The events before the common place. */
+  Source<FeedRow, NotUsed> current() {
+    return Source.from(IntStream.range(0, begin.size()).boxed().toList())
+        .flatMapConcat(this::catchUp)
+        // The place of an interruption is that of one range only.
+        .mapError(FeedInterruptedException.class, FeedInterruptedException::reason);
+  }
+
+  /** All events. The source does not end. */
+  Source<FeedRow, NotUsed> live() {
+    FeedRange rest = new FeedRange(storeId, end.logPositions(), Optional.empty());
+    return current().concatLazy(Source.lazySource(() -> events.apply(filter, rest)));
+  }
+
+  private Source<FeedRow, NotUsed> catchUp(int index) {
+    FeedPosition common = FeedPosition.of(end.logPositions()).in(storeId);
+    List<Range> ranges = new ArrayList<>(begin);
+    ranges.subList(0, index).replaceAll(done -> done.at(common));
+    SliceOffsets places = new SliceOffsets(ranges);
+    Range range = begin.get(index);
+    return events
+        .apply(
+            filter.slices(range.min(), range.max()),
+            new FeedRange(storeId, range.offset().logPositions().orElseThrow(), Optional.of(end)))
+        .map(
+            event ->
+                new FeedRow(
+                    event.row(),
+                    places.with(event.row().persistenceId(), FeedPosition.of(event.offset()))));
+  }
+}
