@@ -17,7 +17,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses driver settings with which writes would fail, or a quorum would not be a real quorum. */
+/**
+ * Refuses driver settings with which writes would fail, or a quorum would not be a real quorum. It
+ * begins with the {@link ServerCheck}.
+ */
 final class DriverCheck {
   private static final String FAILOVER =
       "advanced.load-balancing-policy.dc-failover.allow-for-local-consistency-levels";
@@ -36,6 +39,7 @@ final class DriverCheck {
    * @throws IllegalStateException that says what to change
    */
   Optional<String> run() {
+    ServerCheck.of(session).run();
     DriverContext context = session.getContext();
     String name = settings.driverProfile();
     if (context.getProtocolVersion().getCode() < DefaultProtocolVersion.V4.getCode()) {
