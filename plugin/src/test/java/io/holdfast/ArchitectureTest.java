@@ -11,6 +11,7 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.HasDescription;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
@@ -175,6 +176,19 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("com.datastax..");
+
+  @ArchTest
+  static final ArchRule ONE_PACKAGE_KNOWS_PEKKOS_PRIVATE_API =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.holdfast.internal.pekko")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "org\\.apache\\.pekko\\.(.*\\.(internal|impl)\\..*|persistence\\.(JournalProtocol|SnapshotProtocol|NonPersistentRepr|PersistentEnvelope).*)")
+          .orShould()
+          .callMethodWhere(
+              JavaCall.Predicates.target(name("journalFor").or(name("snapshotStoreFor"))));
 
   @ArchTest
   static final ArchRule METRICS_KNOW_NOBODY =

@@ -4,7 +4,6 @@ package io.holdfast.journal;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.typesafe.config.ConfigFactory;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
@@ -20,6 +19,7 @@ import io.holdfast.internal.feed.SliceRanges;
 import io.holdfast.internal.feed.StateFilter;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.TimedOperation;
+import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.serialization.ObjectSerialization;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.internal.serialization.Utf8;
@@ -37,7 +37,6 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.japi.Pair;
-import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.javadsl.DurableStateStorePagedPersistenceIdsQuery;
@@ -197,8 +196,7 @@ final class DurableStates
   private CompletionStage<OptionalLong> log(
       LogEntry entry, Supplier<CompletionStage<OptionalLong>> write) {
     CompletableFuture<OptionalLong> result = new CompletableFuture<>();
-    Persistence.get(system)
-        .journalFor(journal, ConfigFactory.empty())
+    PluginActors.journal(system, journal)
         .tell(new StateWrite(entry, write, result), ActorRef.noSender());
     clocks.onTimeout(
         result,

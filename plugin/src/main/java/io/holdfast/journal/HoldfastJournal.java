@@ -17,6 +17,8 @@ import io.holdfast.internal.hints.HintSender;
 import io.holdfast.internal.journal.OwnerRequest;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.TimedOperation;
+import io.holdfast.internal.pekko.ReplayRequest;
+import io.holdfast.internal.pekko.WriteRequest;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.journal.EventWrites.EventRange;
@@ -38,8 +40,6 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.AtomicWrite;
-import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
-import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.PartialFunction;
 import scala.concurrent.Future;
-import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -91,7 +90,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal permits UnfencedJo
   private final ReplayBackpressure replays = new ReplayBackpressure(self());
 
   private CurrentWriter writer;
-  private @Nullable ReplayMessages recovery;
+  private @Nullable ReplayRequest recovery;
   private Cancellable maintenance = Cancellable.alreadyCancelled();
 
   /**
@@ -133,7 +132,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal permits UnfencedJo
     this.writerLog = new WriterLog(clocks.nanoTime());
     this.hints = HintSender.start(context(), storage.keyspace());
     this.requests =
-        new WriteRequests(section.section("circuit-breaker"), system.scheduler(), clocks, self());
+        new WriteRequests(section.section("circuit-breaker"), system.scheduler(), clocks);
     this.sweep = new StreamSweep(storage, clocks, this::newAdoption);
     OwnDoubts doubts = new OwnDoubts(clocks, this::newAdoption, settings.feed());
     this.writer = new CurrentWriter(this::newWriter, doubts, storage.shutdown(), measurements);
@@ -230,7 +229,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal permits UnfencedJo
 
   /**
    * Only for callers of the plugin's SPI. Requests of actors take another way, see {@link
-   * #write(WriteMessages)}.
+   * #write(WriteRequest)}.
    */
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
@@ -240,15 +239,13 @@ public sealed class HoldfastJournal extends AsyncWriteJournal permits UnfencedJo
     return ScalaFutures.of(write(all, plan(all)));
   }
 
-  private void write(WriteMessages request) {
+  private void write(WriteRequest request) {
     requests.execute(
         request,
         () -> {
           List<AtomicWrite> adapted;
           try {
-            adapted =
-                CollectionConverters.asJava(
-                    ErrorsAsExceptions.call(() -> preparePersistentBatch(request.messages())));
+            adapted = ErrorsAsExceptions.call(() -> request.adapted(this::preparePersistentBatch));
           } catch (Exception thrown) { // by an event adapter
             return reject(request, thrown);
           }
@@ -259,12 +256,8 @@ public sealed class HoldfastJournal extends AsyncWriteJournal permits UnfencedJo
   }
 
   private CompletionStage<List<Optional<Exception>>> reject(
-      WriteMessages request, Exception reason) {
-    List<AtomicWrite> all =
-        CollectionConverters.asJava(request.messages()).stream()
-            .filter(AtomicWrite.class::isInstance)
-            .map(AtomicWrite.class::cast)
-            .toList();
+      WriteRequest request, Exception reason) {
+    List<AtomicWrite> all = request.writes();
     return write(all, CompletableFuture.completedFuture(WritePlan.rejected(all, reason, settings)));
   }
 
@@ -304,12 +297,14 @@ public sealed class HoldfastJournal extends AsyncWriteJournal permits UnfencedJo
       refusal.answer(message, sender(), self());
       return;
     }
-    if (message instanceof WriteMessages request) {
-      write(request);
+    WriteRequest write = WriteRequest.of(message, self());
+    if (write != null) {
+      write(write);
       return;
     }
-    if (message instanceof ReplayMessages request) {
-      recovery = request;
+    ReplayRequest replay = ReplayRequest.of(message);
+    if (replay != null) {
+      recovery = replay;
     }
     super.aroundReceive(receive, message);
   }
@@ -319,7 +314,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal permits UnfencedJo
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    ReplayMessages request = recovery;
+    ReplayRequest request = recovery;
     return ScalaFutures.of(
         Stopwatch.start(measurements, TimedOperation.RECOVERY)
             .stopAfter(writer.use(w -> w.recover(PersistenceIds.checked(persistenceId))))

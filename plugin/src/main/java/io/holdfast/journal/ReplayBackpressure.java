@@ -3,13 +3,13 @@ package io.holdfast.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.pekko.ReplayRequest;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Identify;
-import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,10 +38,10 @@ final class ReplayBackpressure {
    *
    * @param highestSequenceNr the highest sequence number of the actor's stream
    */
-  void expect(ReplayMessages request, long highestSequenceNr) {
+  void expect(ReplayRequest request, long highestSequenceNr) {
     long to = Math.min(request.toSequenceNr(), highestSequenceNr);
     if (to > 0 && request.fromSequenceNr() <= to) {
-      expected.put(request.persistenceId(), request.persistentActor());
+      expected.put(request.persistenceId(), request.actor());
     }
   }
 

@@ -3,6 +3,8 @@ package io.holdfast.journal;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.pekko.WriteRequest;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,11 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.pattern.CircuitBreaker;
 import org.apache.pekko.pattern.CircuitBreakerOpenException;
-import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
 import scala.concurrent.ExecutionContext;
 import scala.jdk.javaapi.DurationConverters;
 
@@ -44,7 +44,6 @@ final class WriteRequests {
   private final Duration callTimeout;
   private final String callTimeoutPath;
   private final Duration resetTimeout;
-  private final ActorRef journal;
   private final Object[] orders = new Object[ORDERS];
   private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
@@ -53,9 +52,8 @@ final class WriteRequests {
 
   /**
    * @param settings the section {@code circuit-breaker}
-   * @param journal the sender of the answers
    */
-  WriteRequests(Section settings, Scheduler scheduler, Clocks clocks, ActorRef journal) {
+  WriteRequests(Section settings, Scheduler scheduler, Clocks clocks) {
     this.clocks = clocks;
     this.callTimeout = settings.positiveTime("call-timeout");
     this.callTimeoutPath = settings.pathOf("call-timeout");
@@ -67,7 +65,6 @@ final class WriteRequests {
             DurationConverters.toScala(callTimeout),
             DurationConverters.toScala(resetTimeout),
             ExecutionContext.parasitic$.MODULE$);
-    this.journal = journal;
     for (int i = 0; i < ORDERS; i++) {
       orders[i] = new Object();
     }
@@ -79,16 +76,19 @@ final class WriteRequests {
    * @param write returns for each atomic write the reason for its rejection, if it was rejected; an
    *     empty list if no write was
    */
-  void execute(WriteMessages request, Supplier<CompletionStage<List<Optional<Exception>>>> write) {
-    WriteAnswer answer = new WriteAnswer(request, journal);
+  void execute(WriteRequest request, Supplier<CompletionStage<List<Optional<Exception>>>> write) {
     // An actor may send its next request after the first message of this answer. The other messages
     // of this answer must arrive before the next answer.
-    Object order = orders[Math.floorMod(request.persistentActor().hashCode(), ORDERS)];
+    Object order = orders[Math.floorMod(request.actor().hashCode(), ORDERS)];
     guarded(write)
         .whenComplete(
             (rejections, failure) -> {
               synchronized (order) {
-                answer.tell(rejections, failure);
+                if (failure == null) {
+                  request.succeed(rejections);
+                } else {
+                  request.fail(ScalaFutures.translate(Stages.unwrap(failure)));
+                }
               }
             });
   }

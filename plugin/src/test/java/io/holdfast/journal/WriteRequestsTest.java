@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.journal;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.pekko.WriteRequest;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.test.Patience;
 import java.util.ArrayList;
@@ -82,8 +84,7 @@ class WriteRequestsTest {
                     .formatted(maxFailures, callTimeout, resetTimeout)),
             "journal.circuit-breaker"),
         system.scheduler(),
-        Clocks.system(),
-        ActorRef.noSender());
+        Clocks.system());
   }
 
   private Recipient recipient() {
@@ -104,9 +105,12 @@ class WriteRequestsTest {
     return new AtomicWrite(CollectionConverters.asScala(events).toList());
   }
 
-  private static WriteMessages request(Recipient actor, PersistentEnvelope... messages) {
-    return new WriteMessages(
-        CollectionConverters.asScala(List.of(messages)).toList(), actor.ref(), 7);
+  private static WriteRequest request(Recipient actor, PersistentEnvelope... messages) {
+    return requireNonNull(
+        WriteRequest.of(
+            new WriteMessages(
+                CollectionConverters.asScala(List.of(messages)).toList(), actor.ref(), 7),
+            ActorRef.noSender()));
   }
 
   private static Object receive(Recipient actor) throws InterruptedException {
@@ -127,7 +131,7 @@ class WriteRequestsTest {
   void tellsOfEachEventInOrder() throws Exception {
     Recipient actor = recipient();
     Exception rejection = new IllegalArgumentException("too large");
-    WriteMessages request =
+    WriteRequest request =
         request(
             actor,
             write(1, 2),
@@ -153,7 +157,7 @@ class WriteRequestsTest {
   @Test
   void tellsWhyAllFailed() throws Exception {
     Recipient actor = recipient();
-    WriteMessages request =
+    WriteRequest request =
         request(
             actor, write(1), new NonPersistentRepr("deferred", ActorRef.noSender()), write(2, 3));
 

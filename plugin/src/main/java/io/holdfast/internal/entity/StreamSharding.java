@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
-import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamSnapshots;
 import java.lang.reflect.RecordComponent;
@@ -32,7 +32,6 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import org.apache.pekko.persistence.Persistence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -201,9 +200,7 @@ public final class StreamSharding {
     }
     settings.contradiction(system.settings().config()).ifPresent(LOG::warn);
     StreamReader reader = new StreamReader(system, settings.store());
-    ActorRef journal =
-        Persistence.get(system.classicSystem())
-            .journalFor(settings.journal(), ConfigFactory.empty());
+    ActorRef journal = PluginActors.journal(system.classicSystem(), settings.journal());
     StreamEntity.Environment environment =
         new StreamEntity.Environment(settings, journal, reader, clock, InstantSource.system());
     EntityTypeKey<StreamCommand> typeKey =

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.journal;
+package io.holdfast.internal.pekko;
 
-import io.holdfast.internal.Stages;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -14,30 +13,61 @@ import org.apache.pekko.persistence.NonPersistentRepr;
 import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.jspecify.annotations.Nullable;
+import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The answer to a persistent actor's write request, in Pekko's journal protocol. The actor first
- * receives the outcome of the request, and then the outcome of each event in order. The sender of
- * an event's outcome is the sender of the command to the actor.
+ * A persistent actor's write request, in Pekko's journal protocol. The actor first receives the
+ * outcome of the request, and then the outcome of each event in order. The sender of an event's
+ * outcome is the sender of the command to the actor.
  */
-record WriteAnswer(WriteMessages request, ActorRef journal) {
-  /**
-   * Sends the answer to the actor.
-   *
-   * @param rejections for each atomic write the reason for its rejection, if it was rejected; empty
-   *     if no write was rejected
-   * @param failure the reason why all writes failed, if they did
-   */
-  void tell(List<Optional<Exception>> rejections, @Nullable Throwable failure) {
-    if (failure == null) {
-      succeed(rejections.iterator());
-    } else {
-      fail(ScalaFutures.translate(Stages.unwrap(failure)));
-    }
+public final class WriteRequest {
+  private final WriteMessages request;
+  private final ActorRef journal;
+
+  private WriteRequest(WriteMessages request, ActorRef journal) {
+    this.request = request;
+    this.journal = journal;
   }
 
-  private void succeed(Iterator<Optional<Exception>> rejections) {
+  /**
+   * Returns {@code null} if the message is something else.
+   *
+   * @param journal the sender of the answer
+   */
+  public static @Nullable WriteRequest of(Object message, ActorRef journal) {
+    return message instanceof WriteMessages write ? new WriteRequest(write, journal) : null;
+  }
+
+  public ActorRef actor() {
+    return request.persistentActor();
+  }
+
+  /** The writes as the actor has sent them. */
+  public List<AtomicWrite> writes() {
+    return CollectionConverters.asJava(request.messages()).stream()
+        .filter(AtomicWrite.class::isInstance)
+        .map(AtomicWrite.class::cast)
+        .toList();
+  }
+
+  /**
+   * The writes as the event adapters make them.
+   *
+   * @param adapters the journal's {@code preparePersistentBatch}
+   */
+  public List<AtomicWrite> adapted(Function<Seq<PersistentEnvelope>, Seq<AtomicWrite>> adapters) {
+    return CollectionConverters.asJava(adapters.apply(request.messages()));
+  }
+
+  /**
+   * Tells the actor that its writes are stored or rejected.
+   *
+   * @param reasons for each atomic write the reason for its rejection, if it was rejected; empty if
+   *     no write was rejected
+   */
+  public void succeed(List<Optional<Exception>> reasons) {
+    Iterator<Optional<Exception>> rejections = reasons.iterator();
     tell(JournalProtocol.WriteMessagesSuccessful$.MODULE$, journal);
     int instance = request.actorInstanceId();
     for (PersistentEnvelope message : messages()) {
@@ -54,7 +84,8 @@ record WriteAnswer(WriteMessages request, ActorRef journal) {
     }
   }
 
-  private void fail(Throwable cause) {
+  /** Tells the actor that all its writes have failed. */
+  public void fail(Throwable cause) {
     int writes = 0;
     for (PersistentEnvelope message : messages()) {
       writes += message instanceof AtomicWrite ? 1 : 0;

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.pekko;
+
+import com.typesafe.config.ConfigFactory;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.Persistence;
+
+/** Finds the actors of persistence plugins. */
+public final class PluginActors {
+  private PluginActors() {}
+
+  /** The actor of a journal, which starts if it does not run. */
+  public static ActorRef journal(ActorSystem system, String pluginId) {
+    return Persistence.get(system).journalFor(pluginId, ConfigFactory.empty());
+  }
+}

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Everything that depends on Pekko's private API, which any version of Pekko may change. {@code
+ * docs/decisions/0013-pekkos-private-api-in-one-package.md} says why Holdfast needs it.
+ */
+@NullMarked
+package io.holdfast.internal.pekko;
+
+import org.jspecify.annotations.NullMarked;
