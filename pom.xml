@@ -32,7 +32,7 @@
     <tag>v${project.version}</tag>
   </scm>
 
-  <!-- The longest tests come early: Maven begins modules in this order, two at a time. -->
+  <!-- The published modules, and what their tests need. The profile "all-modules" has the others. -->
   <modules>
     <module>bom</module>
     <module>test-support</module>
@@ -41,11 +41,8 @@
     <module>plugin</module>
     <module>testkit</module>
     <module>spring-boot-starter</module>
-    <module>integration-tests</module>
-    <module>sample-app</module>
-    <module>chaos-testing</module>
     <module>cli</module>
-    <module>benchmarks</module>
+    <module>testkit-in-memory</module>
   </modules>
 
   <properties>
@@ -661,6 +658,49 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>all-modules</id>
+      <activation>
+        <property>
+          <name>!published</name>
+        </property>
+      </activation>
+      <modules>
+        <module>integration-tests</module>
+        <module>sample-app</module>
+        <module>chaos-testing</module>
+        <module>benchmarks</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- "mvn install -Dpublished" installs what a release would publish, without tests and checks. So it keeps its
+           classes apart from those of the full build. -->
+      <id>published</id>
+      <activation>
+        <property>
+          <name>published</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/published</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <failOnWarning>false</failOnWarning>
+                <compilerArgs combine.self="override" />
+                <annotationProcessorPaths combine.self="override" />
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <!-- A test that -Dtest names also runs if it is slow, and the other modules need not have it. -->
       <id>named-tests</id>

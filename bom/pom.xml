@@ -32,6 +32,11 @@
       </dependency>
       <dependency>
         <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-testkit-in-memory</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
         <artifactId>holdfast-embedded-cassandra</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -50,4 +50,18 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>published</id>
+      <activation>
+        <property>
+          <name>published</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

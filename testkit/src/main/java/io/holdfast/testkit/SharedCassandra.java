@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedCassandra {
 
-  static final SharedCassandra INSTANCE = new SharedCassandra(NodeStarter.create()::start);
+  static final SharedCassandra INSTANCE =
+      new SharedCassandra(settings -> NodeStarter.create().start(settings));
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Function<TestSettings, CassandraNode> starter;
@@ -98,6 +99,13 @@ final class SharedCassandra {
     } catch (RuntimeException e) {
       failure = e;
       throw e;
+    } catch (NoClassDefFoundError missing) {
+      throw new IllegalStateException(
+          "A Cassandra for tests needs the class "
+              + missing.getMessage()
+              + ". If you depend on holdfast-testkit-in-memory, depend on"
+              + " io.holdfast:holdfast-testkit instead",
+          missing);
     }
   }
 }

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.it.fixtures.Page;
+import io.holdfast.it.fixtures.PageCompiler;
+import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.test.ChildJvm;
+import io.holdfast.test.FreePort;
+import io.holdfast.testkit.CassandraExtension;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the programs of {@code docs/getting-started.md} as processes. */
+@Tag("slow")
+class GettingStartedTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  /** Follows the feed with the page's read model, and then runs the shop once more. */
+  private static final String RESTART =
+      """
+      import org.apache.pekko.actor.typed.ActorSystem;
+
+      class Restart {
+        public static void main(String[] args) {
+          var system =
+              ActorSystem.create(org.apache.pekko.actor.typed.javadsl.Behaviors.empty(), "shop");
+          var store = io.holdfast.eventstore.EventStore.start(system, OrderEvent.class);
+          io.holdfast.eventstore.Blocking.await(store.ready());
+          Books books = new Books();
+          books.follow(store, system);
+          org.awaitility.Awaitility.await().until(() -> !books.byOrder.isEmpty());
+          System.out.println("Books: " + books.byOrder);
+          system.terminate();
+          system.getWhenTerminated().toCompletableFuture().join();
+          Shop.main(args);
+        }
+      }
+      """;
+
+  @TempDir private Path folder;
+
+  @Test
+  void theShopEndsAfterEachRunAndTheReadModelOutlivesARestart() throws IOException {
+    Page page = Page.ofDocs("getting-started.md");
+    PageCompiler.compile(page, folder, RESTART);
+    String settings =
+        page.blocks("hocon")
+            .get(0)
+            .code()
+            .replace("17355", Integer.toString(FreePort.on("127.0.0.1")))
+            .replace("\"shop\"", CASSANDRA.newKeyspaceName());
+    Files.writeString(
+        folder.resolve("application.conf"),
+        CASSANDRA
+            .config()
+            .withFallback(ConfigFactory.parseString(settings))
+            .withFallback(TestConfig.PATIENT)
+            .root()
+            .render());
+
+    String order = "OrderPlaced[item=book, quantity=2]";
+    assertThat(run("Shop")).contains("Order 17: " + List.of(order));
+    assertThat(run("Restart"))
+        .contains("Books: {Order|17=2}", "Order 17: " + List.of(order, order));
+  }
+
+  /** Returns the output, once the program has ended by itself. */
+  private List<String> run(String main) {
+    ChildJvm program =
+        ChildJvm.startSmall(
+            main,
+            folder + File.pathSeparator + System.getProperty("java.class.path"),
+            ProcessBuilder.Redirect.PIPE,
+            List.of(main));
+    List<String> lines = new CopyOnWriteArrayList<>();
+    AtomicBoolean ended = new AtomicBoolean();
+    program.readErrors(lines::add);
+    program.readAnswers(lines::add, () -> ended.set(true));
+    try {
+      await().untilAsserted(() -> assertThat(ended).as("ended after %s", lines).isTrue());
+    } finally {
+      program.kill();
+    }
+    return lines;
+  }
+}
