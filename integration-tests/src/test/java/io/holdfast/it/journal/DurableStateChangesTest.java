@@ -10,16 +10,20 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.feed.Feed;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlGate.Side;
 import io.holdfast.it.fixtures.Seeds;
 import io.holdfast.it.fixtures.StateWriter;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.it.fixtures.TestEvent;
+import io.holdfast.it.fixtures.TestEventSerializer;
 import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.it.journal.DurableStateTest.Note;
 import io.holdfast.it.journal.DurableStateTest.Notes;
 import io.holdfast.journal.JournalException;
 import io.holdfast.journal.JournalException.Outcome;
+import io.holdfast.serialization.SerializationException;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
@@ -130,7 +134,9 @@ class DurableStateChangesTest {
         TestConfig.journal(
             CASSANDRA,
             keyspace,
-            settings + "\npekko.persistence.state.plugin = \"%s\"".formatted(PLUGIN)));
+            TestEventSerializer.SETTINGS
+                + settings
+                + "\npekko.persistence.state.plugin = \"%s\"".formatted(PLUGIN)));
   }
 
   @AfterAll
@@ -205,6 +211,21 @@ class DurableStateChangesTest {
     get(new Notes(kit.system()).delete(id));
     await().until(() -> !notes.containsKey("Note|" + id));
     assertThat(following.toCompletableFuture()).isNotDone();
+  }
+
+  @Test
+  void continuesAfterAStateThatCannotBeRead() {
+    String tag = "unreadable-" + id;
+    Offset begin = get(Feed.get(kit.system(), "holdfast").find(FeedOffset.now()));
+    get(states.upsertObject("a-" + tag, 1, new TestEvent(TestEvent.UNLINKED), tag));
+    get(states.upsertObject("b-" + tag, 1, "one", tag));
+    SerializationException unreadable =
+        failure(
+            byTag(kit).currentChanges(tag, begin).runWith(Sink.ignore(), kit.system()),
+            SerializationException.class);
+    assertThat(texts(all(kit, byTag(kit).currentChanges(tag, unreadable.offset().orElseThrow()))))
+        .containsExactly(text("b-" + tag, 1, "one"));
+    get(states.deleteObject("a-" + tag, 2));
   }
 
   @Test
