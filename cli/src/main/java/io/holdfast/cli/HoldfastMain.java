@@ -4,6 +4,7 @@ package io.holdfast.cli;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.copy.CopyCommand;
+import io.holdfast.cli.importing.ImportCommands;
 import io.holdfast.cli.repair.RepairCommand;
 import io.holdfast.cli.store.PrepareRestoreCommand;
 import io.holdfast.cli.store.SchemaCommands;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Command;
       VerifyCommand.class,
       RepairCommand.class,
       CopyCommand.class,
+      ImportCommands.class,
       PrepareRestoreCommand.class,
       SwitchDatacenterCommand.class,
       StreamCommands.class,

@@ -14,8 +14,8 @@ import io.holdfast.internal.serialization.StoredJson;
  * Writes the JSON of all commands. It is plain ASCII, so that neither the locale nor a terminal can
  * change it. Numbers keep all their digits. Fields without a value are left out.
  */
-final class Json {
-  static final JsonMapper MAPPER =
+public final class Json {
+  public static final JsonMapper MAPPER =
       JsonMapper.builder(StoredJson.factory())
           .addModule(new JavaTimeModule())
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)

@@ -25,7 +25,7 @@ import org.apache.pekko.actor.ActorSystem;
  * An actor system with the parts of a node that read settled events and change subscriptions, for
  * commands that must do this exactly as nodes do. It belongs to no cluster and has no journal. So
  * it owns no stream and is on no list of writers, unless a command makes a writer on its {@link
- * #storage}. It never creates tables.
+ * #storage}. Only {@link #setUp} creates tables.
  */
 public final class LocalNode implements AutoCloseable {
   /** How often to look at a stream that is being taken over. */
@@ -56,11 +56,26 @@ public final class LocalNode implements AutoCloseable {
           "Keyspace '%s' is not in use yet: start a node of this version first."
               .formatted(keyspace.keyspace()));
     }
+    Config withoutCreation =
+        ConfigFactory.parseMap(Map.of(keyspace.store() + ".cassandra.schema.create", "off"));
+    return new LocalNode(
+        startSystem(withoutCreation.withFallback(keyspace.config())), new Reads(keyspace));
+  }
+
+  /** Creates the keyspace and its tables, and stores its settings, as the first node does. */
+  public static void setUp(Config config, String store) {
+    ActorSystem system = startSystem(config);
+    try {
+      Answers.get(new CassandraStorage(system, store).connect());
+    } finally {
+      system.terminate();
+    }
+  }
+
+  private static ActorSystem startSystem(Config given) {
     Config own =
         ConfigFactory.parseMap(
             Map.of(
-                keyspace.store() + ".cassandra.schema.create",
-                "off",
                 "pekko.loglevel",
                 "OFF",
                 "pekko.stdout-loglevel",
@@ -69,10 +84,10 @@ public final class LocalNode implements AutoCloseable {
                 "off"));
     // An application's settings of Pekko may name classes that are not here.
     Config config =
-        own.withFallback(keyspace.config().withoutPath("pekko"))
+        own.withFallback(given.withoutPath("pekko"))
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
-    return new LocalNode(ActorSystem.create("holdfast-cli", config), new Reads(keyspace));
+    return ActorSystem.create("holdfast-cli", config);
   }
 
   public ActorSystem system() {

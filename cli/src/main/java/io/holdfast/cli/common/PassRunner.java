@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class PassRunner {
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
-  private final Reads reads;
+  private final Pace reads;
   private final int threads;
   private final Consumer<String> progress;
 
@@ -27,7 +27,7 @@ public final class PassRunner {
    * @param threads how many parts are run at a time
    * @param progress gets lines for people
    */
-  public PassRunner(Reads reads, int threads, Consumer<String> progress) {
+  public PassRunner(Pace reads, int threads, Consumer<String> progress) {
     this.reads = reads;
     this.threads = threads;
     this.progress = progress;
@@ -51,13 +51,15 @@ public final class PassRunner {
   public void run(Pass pass, BitSet done, BooleanSupplier isEnough, Runnable meanwhile) {
     ExecutorService workers = Executors.newFixedThreadPool(threads);
     try {
+      long beganNanos = System.nanoTime();
+      int doneBefore = count(done);
       AtomicInteger next = new AtomicInteger();
       for (int i = 0; i < threads; i++) {
         workers.execute(() -> work(pass, done, isEnough, next));
       }
       workers.shutdown();
       while (!workers.awaitTermination(PROGRESS_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
-        report(pass, done);
+        report(pass, count(done), doneBefore, System.nanoTime() - beganNanos);
         meanwhile.run();
       }
     } catch (InterruptedException e) {
@@ -99,14 +101,22 @@ public final class PassRunner {
     }
   }
 
-  private void report(Pass pass, BitSet done) {
-    int parts;
+  private static int count(BitSet done) {
     synchronized (done) {
-      parts = done.cardinality();
+      return done.cardinality();
+    }
+  }
+
+  private void report(Pass pass, int parts, int partsBefore, long nanos) {
+    String left = "";
+    if (parts > partsBefore) {
+      long seconds =
+          TimeUnit.NANOSECONDS.toSeconds(nanos) * (pass.parts() - parts) / (parts - partsBefore);
+      left = ", about %d:%02d:%02d left".formatted(seconds / 3600, seconds / 60 % 60, seconds % 60);
     }
     progress.accept(
-        "%s: %d%%, %,d rows read"
-            .formatted(pass.title(), 100 * parts / pass.parts(), reads.rows()));
+        "%s: %d%%, %,d rows read%s"
+            .formatted(pass.title(), 100 * parts / pass.parts(), reads.rows(), left));
   }
 
   private synchronized @Nullable RuntimeException failure() {

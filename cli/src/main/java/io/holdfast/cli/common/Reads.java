@@ -15,10 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -27,7 +24,7 @@ import java.util.function.Function;
  * Reads a keyspace at a limited rate, and again after failures. Thread-safe. All methods block, and
  * fail with a {@link CancellationException} after {@link #stop}.
  */
-public final class Reads {
+public final class Reads extends Pace {
   /** The most rows that are read in a second, unless somebody asks for another rate. */
   public static final int USUAL_RATE = 50_000;
 
@@ -37,24 +34,15 @@ public final class Reads {
   /** The first pause before something that looks wrong is read again. Each next one is longer. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
 
-  /** The time for which the limit is an average. */
-  private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   private final KeyspaceReader keyspace;
-  private final int maxRowsPerSecond;
   private final Duration moment;
-  private final CountDownLatch stopped = new CountDownLatch(1);
-  private final LongAdder rows = new LongAdder();
-
-  /** When all rows that were read so far would have been read, at the limit. */
-  private long dueNanos = System.nanoTime();
 
   /**
    * @param moment how long something must look wrong
    */
   public Reads(KeyspaceReader keyspace, int maxRowsPerSecond, Duration moment) {
+    super(maxRowsPerSecond);
     this.keyspace = keyspace;
-    this.maxRowsPerSecond = maxRowsPerSecond;
     this.moment = moment;
   }
 
@@ -70,16 +58,6 @@ public final class Reads {
 
   public KeyspaceReader keyspace() {
     return keyspace;
-  }
-
-  /** Ends all waiting. */
-  public void stop() {
-    stopped.countDown();
-  }
-
-  /** How many rows were read so far. */
-  public long rows() {
-    return rows.sum();
   }
 
   /**
@@ -144,20 +122,6 @@ public final class Reads {
     return owners;
   }
 
-  /** Counts rows that are read. Waits if there were too many in the last second. */
-  public void count(long more) {
-    rows.add(more);
-    long wait;
-    synchronized (this) {
-      long now = System.nanoTime();
-      dueNanos =
-          Math.max(dueNanos, now - BURST_NANOS)
-              + more * TimeUnit.SECONDS.toNanos(1) / maxRowsPerSecond;
-      wait = dueNanos - now;
-    }
-    pause(Duration.ofNanos(Math.max(0, wait)));
-  }
-
   /**
    * Checks suspects several times within a moment, and returns the last faults of those that have
    * some each time. Ends early if none is left.
@@ -192,20 +156,5 @@ public final class Reads {
   /** After this, every change is over that was under way. */
   public void waitAMoment() {
     pause(moment);
-  }
-
-  private void pause(Duration time) {
-    try {
-      if (stopped.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new CancellationException("stopped");
-      }
-    } catch (InterruptedException e) {
-      throw interrupted();
-    }
-  }
-
-  private static CancellationException interrupted() {
-    Thread.currentThread().interrupt();
-    return new CancellationException("interrupted");
   }
 }

@@ -6,11 +6,17 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.EventRow;
 import io.holdfast.internal.cassandra.KeyspaceReader;
 import io.holdfast.internal.cassandra.SnapshotStorage;
+import io.holdfast.internal.commitlog.LogProof;
+import io.holdfast.internal.commitlog.LogProof.PreviousOwner;
+import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.commitlog.WriterList;
+import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.fence.WriterListener;
 import io.holdfast.internal.fence.WriterSettings;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -38,14 +44,14 @@ public final class WritingNode implements AutoCloseable {
   private final SnapshotStorage snapshots;
   private final Writer<EventRow> writer;
 
-  private WritingNode(LocalNode node, Reads reads) {
+  private WritingNode(LocalNode node, Reads reads, UUID writerId) {
     this.node = node;
     this.reads = reads;
     this.storage = node.storage();
     this.snapshots = node.snapshots();
     this.writer =
         new Writer<>(
-            CassandraStorage.newWriterId(),
+            writerId,
             storage,
             Clocks.system(),
             new WriterSettings(
@@ -54,7 +60,12 @@ public final class WritingNode implements AutoCloseable {
   }
 
   public static WritingNode start(Reads reads) {
-    return new WritingNode(LocalNode.start(reads.keyspace()), reads);
+    return start(reads, CassandraStorage.newWriterId());
+  }
+
+  /** Starts a node whose writer has the given id, a fresh time UUID. */
+  public static WritingNode start(Reads reads, UUID writerId) {
+    return new WritingNode(LocalNode.start(reads.keyspace()), reads, writerId);
   }
 
   /** The most sequence numbers that the writer takes in a batch. */
@@ -94,6 +105,23 @@ public final class WritingNode implements AutoCloseable {
   public <T> T change(Supplier<CompletionStage<T>> request) {
     reads.count(REQUESTS);
     return reads.get(keyspace -> request.get());
+  }
+
+  /**
+   * Whether the feed has a stream's last batch. A command that failed or was killed may have stored
+   * the batch without logging it. To take the stream over logs it.
+   */
+  public boolean isLogged(String id, SettledStream found) {
+    if (!reads.keyspace().hasFeed() || found.sequenceNr() == found.deletedTo()) {
+      return true;
+    }
+    Optional<StoredBatch> last = Answers.get(storage.readBatch(id, found.sequenceNr()));
+    return last.isEmpty()
+        || Answers.get(
+                new LogProof(storage)
+                    .search(new PreviousOwner(last.get().writer(), found.deletedTo()), last))
+            .unproved()
+            .isEmpty();
   }
 
   /** Must be called every few seconds. Tells the readers of the log that the writer is alive. */

@@ -16,17 +16,19 @@ import org.jspecify.annotations.Nullable;
  * Puts events into batches of a moderate size. An event that is larger is a batch of its own. All
  * events of a batch have the same transaction, or none.
  */
-final class Batches {
+public final class Batches {
   private static final int MAX_BYTES = 256 << 10;
 
   private Batches() {}
 
   /**
+   * Splits events into batches.
+   *
    * @param rows of one stream, ascending; at least one
    * @param after the highest sequence number of the stream that gets the batches
    * @param maxSize the most sequence numbers in a batch
    */
-  static List<Batch<EventRow>> of(List<EventRow> rows, long after, int maxSize) {
+  public static List<Batch<EventRow>> of(List<EventRow> rows, long after, int maxSize) {
     List<Batch<EventRow>> batches = new ArrayList<>();
     EventRow next = rows.get(0);
     if (next.sequenceNr() - after > maxSize) {

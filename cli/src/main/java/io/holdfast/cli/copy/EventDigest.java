@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.internal.cassandra.EventRow;
 import io.holdfast.internal.cassandra.EventRow.ActorEvent;
 import io.holdfast.internal.cassandra.EventRow.StreamEvent;
+import io.holdfast.internal.cassandra.SnapshotRow;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.serialization.EventData;
 import java.nio.ByteBuffer;
@@ -20,16 +21,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The number of events, and a SHA-256 of everything that belongs to them: sequence numbers, ids,
- * types, times, payloads, metadata, tags and transactions. Not thread-safe.
+ * types, times, payloads, metadata, tags and transactions. It also takes snapshots. Not
+ * thread-safe.
  */
-final class EventDigest {
+public final class EventDigest {
   /** The digest of the events that were added so far. */
-  record Value(long events, String sha256) {}
+  public record Value(long events, String sha256) {}
 
   private final MessageDigest digest;
   private long events;
+  private long snapshots;
 
-  EventDigest() {
+  public EventDigest() {
     try {
       this.digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -37,7 +40,7 @@ final class EventDigest {
     }
   }
 
-  void add(EventRow row) {
+  public void add(EventRow row) {
     events++;
     add(row.sequenceNr());
     add(row.timestampMillis());
@@ -57,6 +60,14 @@ final class EventDigest {
     } else {
       add(((ActorEvent) row.content()).event());
     }
+  }
+
+  public void add(SnapshotRow row) {
+    snapshots++;
+    add(row.sequenceNr());
+    add(row.timestampMillis());
+    add(row.snapshot());
+    add(row.metadata());
   }
 
   private void add(@Nullable SerializedObject object) {
@@ -86,8 +97,13 @@ final class EventDigest {
     digest.update(ByteBuffer.allocate(Long.BYTES).putLong(0, number));
   }
 
+  /** The number of snapshots that were added. */
+  public long snapshots() {
+    return snapshots;
+  }
+
   /** The value of what was added so far. */
-  Value value() {
+  public Value value() {
     try {
       MessageDigest copy = (MessageDigest) digest.clone();
       return new Value(events, HexFormat.of().formatHex(copy.digest()));

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reads the settled events of streams, at a limited rate. */
-record EventReads(CassandraStorage storage, Reads reads) {
+public record EventReads(CassandraStorage storage, Reads reads) {
   /**
    * Passes events to a consumer, page by page.
    *
    * @param from inclusive; all events before it may be deleted
    * @param to inclusive, up to which the stream is settled
    */
-  void forEachPage(String streamId, long from, long to, Consumer<List<EventRow>> consumer) {
+  public void forEachPage(String streamId, long from, long to, Consumer<List<EventRow>> consumer) {
     if (from > to) {
       return;
     }

@@ -10,9 +10,6 @@ import io.holdfast.cli.common.WritingNode;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.EventRow;
-import io.holdfast.internal.commitlog.LogProof;
-import io.holdfast.internal.commitlog.LogProof.PreviousOwner;
-import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.RecoveredStream;
@@ -77,7 +74,7 @@ final class StreamCopy {
       return different(id, original, 0, "the target has other events in this stream");
     }
     long written = 0;
-    if (!isComplete(original, found) || !isLogged(id, found)) {
+    if (!isComplete(original, found) || !target.isLogged(id, found)) {
       written = write(id, original, found, wanted);
       SettledStream copy = target.node().settled(id);
       if (!isComplete(original, copy)
@@ -86,23 +83,6 @@ final class StreamCopy {
       }
     }
     return new Outcome(written, original.complete() ? "" : IN_DOUBT);
-  }
-
-  /**
-   * Whether the target's feed has the last batch. A copy that failed or was killed may have stored
-   * the batch without logging it. To take the stream over, as {@link #begin} does, logs it.
-   */
-  private boolean isLogged(String id, SettledStream found) {
-    if (!target.reads().keyspace().hasFeed() || found.sequenceNr() == found.deletedTo()) {
-      return true;
-    }
-    Optional<StoredBatch> last = Answers.get(target.storage().readBatch(id, found.sequenceNr()));
-    return last.isEmpty()
-        || Answers.get(
-                new LogProof(target.storage())
-                    .search(new PreviousOwner(last.get().writer(), found.deletedTo()), last))
-            .unproved()
-            .isEmpty();
   }
 
   /** The original may have changed while it was compared. Then that is the reason. */

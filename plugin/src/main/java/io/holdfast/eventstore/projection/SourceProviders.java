@@ -11,6 +11,10 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.stream.javadsl.Source;
+import scala.Function0;
+import scala.Option;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.Future;
 
 /** Adapts source providers of Pekko Projection that read Holdfast's feed. */
 public final class SourceProviders {
@@ -19,7 +23,8 @@ public final class SourceProviders {
   /**
    * The same events, for a projection that begins at an offset while it has stored none.
    *
-   * @param from for example the {@linkplain FeedOffset#merge merged} offsets of former ranges
+   * @param from for example the {@linkplain FeedOffset#merge merged} offsets of former ranges, or
+   *     the offset that {@code holdfast import} has printed
    */
   public static <E> SourceProvider<Offset, E> beginningAt(
       FeedOffset from, SourceProvider<Offset, E> events) {
@@ -42,5 +47,36 @@ public final class SourceProviders {
         return events.extractCreationTime(envelope);
       }
     };
+  }
+
+  /** The same for a provider of the Scala API. */
+  public static <E> org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> beginningAt(
+      FeedOffset from, org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> events) {
+    return new ForScala<>(requireNonNull(from, "from"), requireNonNull(events, "events"));
+  }
+
+  private record ForScala<E>(
+      FeedOffset from, org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> events)
+      implements org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> {
+    @Override
+    public Future<org.apache.pekko.stream.scaladsl.Source<E, NotUsed>> source(
+        Function0<Future<Option<Offset>>> stored) {
+      return events.source(
+          () -> stored.apply().map(this::orFrom, ExecutionContext.parasitic$.MODULE$));
+    }
+
+    private Option<Offset> orFrom(Option<Offset> own) {
+      return own.isDefined() ? own : Option.apply(from);
+    }
+
+    @Override
+    public Offset extractOffset(E envelope) {
+      return events.extractOffset(envelope);
+    }
+
+    @Override
+    public long extractCreationTime(E envelope) {
+      return events.extractCreationTime(envelope);
+    }
   }
 }

@@ -12,12 +12,15 @@ import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.StoredKey;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -269,6 +272,23 @@ public final class KeyspaceReader implements AutoCloseable {
         .thenApply(
             found ->
                 found.stream().map(one -> StoredSnapshot.of(persistenceId, one.key())).toList());
+  }
+
+  /** The timestamps of a persistent actor's snapshots in milliseconds, by sequence number. */
+  public CompletionStage<NavigableMap<Long, Long>> readSnapshotTimes(String persistenceId) {
+    return snapshots
+        .find(persistenceId, SnapshotCriteria.between(0, Long.MAX_VALUE), Integer.MAX_VALUE)
+        .thenApply(
+            found -> {
+              NavigableMap<Long, Long> times = new TreeMap<>();
+              for (SnapshotsTable.Found one : found) {
+                Instant savedAt = one.key().savedAt();
+                if (savedAt != null) {
+                  times.putIfAbsent(one.key().sequenceNr(), savedAt.toEpochMilli());
+                }
+              }
+              return times;
+            });
   }
 
   /** Reads a snapshot, and tells whether it has all its parts and does not match its checksum. */

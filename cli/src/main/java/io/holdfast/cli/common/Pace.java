@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.common;
+
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Limits the rate of reads. Thread-safe. Waiting fails with a {@link CancellationException} after
+ * {@link #stop}.
+ */
+public class Pace {
+  /** The time for which the limit is an average. */
+  private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final int maxRowsPerSecond;
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final LongAdder rows = new LongAdder();
+
+  /** When all rows that were read so far would have been read, at the limit. */
+  private long dueNanos = System.nanoTime();
+
+  public Pace(int maxRowsPerSecond) {
+    this.maxRowsPerSecond = maxRowsPerSecond;
+  }
+
+  /** Ends all waiting. */
+  public void stop() {
+    stopped.countDown();
+  }
+
+  /** How many rows were read so far. */
+  public long rows() {
+    return rows.sum();
+  }
+
+  /** Counts rows that are read. Waits if there were too many in the last second. */
+  public void count(long more) {
+    rows.add(more);
+    long wait;
+    synchronized (this) {
+      long now = System.nanoTime();
+      dueNanos =
+          Math.max(dueNanos, now - BURST_NANOS)
+              + more * TimeUnit.SECONDS.toNanos(1) / maxRowsPerSecond;
+      wait = dueNanos - now;
+    }
+    pause(Duration.ofNanos(Math.max(0, wait)));
+  }
+
+  public void pause(Duration time) {
+    try {
+      if (stopped.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new CancellationException("stopped");
+      }
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+  }
+
+  private static CancellationException interrupted() {
+    Thread.currentThread().interrupt();
+    return new CancellationException("interrupted");
+  }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import java.util.NavigableMap;
+
+/**
+ * An id in the target, without its events.
+ *
+ * @param isLogged whether the feed has the last batch. A run that was killed may have only stored
+ *     it
+ * @param hasProperties whether the event store has closed or limited the stream
+ * @param snapshots their timestamps, by sequence number
+ */
+record Copy(
+    Holder holder,
+    long deletedTo,
+    long highest,
+    boolean isLogged,
+    boolean hasProperties,
+    NavigableMap<Long, Long> snapshots) {
+  /** The last one who has used the id. */
+  enum Holder {
+    NOBODY,
+    /** An import of the same source. */
+    IMPORT,
+    /** An application, or an import of another source. */
+    OTHER
+  }
+
+  static Copy withoutStream(NavigableMap<Long, Long> snapshots) {
+    return new Copy(
+        snapshots.isEmpty() ? Holder.NOBODY : Holder.OTHER, 0, 0, true, false, snapshots);
+  }
+}

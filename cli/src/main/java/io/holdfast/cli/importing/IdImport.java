@@ -1,0 +1,337 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.cli.copy.EventDigest;
+import io.holdfast.cli.importing.Choices.Mode;
+import io.holdfast.cli.importing.Copy.Holder;
+import io.holdfast.cli.importing.Finding.Kind;
+import io.holdfast.cli.importing.IdResult.Side;
+import io.holdfast.cli.importing.SourceRows.UnreadableException;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.EventRow;
+import io.holdfast.internal.cassandra.SnapshotRow;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to import or compare an id. It compares the events that both sides have. Then it
+ * writes new events, new snapshots and deletions, in this order, and reads back what it has
+ * written. It writes nothing after the first problem, but reads on to report all others.
+ *
+ * <p>If somebody else has used the id in the target, it is changed only if the source has all of
+ * the target's history, and more. Not thread-safe.
+ */
+final class IdImport {
+  private final SourceTables tables;
+  private final @Nullable Target target;
+  private final Choices choices;
+  private final Original original;
+  private final Copy copy;
+  private final String id;
+  private final long from;
+  private final Findings findings;
+  private final SourceEvents events;
+  private final @Nullable StreamWrites writes;
+  private final EventDigest wanted = new EventDigest();
+  private final EventDigest stored = new EventDigest();
+  private long snapshotsWritten;
+  private boolean continued;
+
+  /**
+   * @param target null for a dry run without a keyspace
+   * @param from the first sequence number to read in the source
+   */
+  private IdImport(
+      SourceTables tables,
+      @Nullable Target target,
+      Choices choices,
+      Original original,
+      Copy copy,
+      long from) {
+    this.tables = tables;
+    this.target = target;
+    this.choices = choices;
+    this.original = original;
+    this.copy = copy;
+    this.id = original.listed().id();
+    this.from = copy.holder() == Holder.OTHER ? Math.max(from, copy.deletedTo() + 1) : from;
+    this.findings = new Findings(id);
+    this.events = new SourceEvents(tables, original, from, copy.highest(), choices, findings);
+    this.writes =
+        target == null || choices.mode() != Mode.IMPORT
+            ? null
+            : new StreamWrites(target.node(), id, copy, original.deletedTo());
+  }
+
+  /**
+   * An import compares only the last event that an earlier one has written. A second writer or a
+   * difference shows there, and then all events are compared.
+   *
+   * @throws StorageException if the attempt has failed; it can be repeated
+   */
+  static IdResult run(
+      SourceTables tables, @Nullable Target target, Choices choices, Original original, Copy copy) {
+    if (Math.max(original.deletedTo(), original.latestSnapshot()) > Limits.MAX_SEQUENCE_NR) {
+      return IdResult.failed(
+          original.listed().id(),
+          Kind.TOO_LARGE,
+          "its deleted_to or a snapshot is above the highest sequence number, %,d; correct that row"
+              .formatted(Limits.MAX_SEQUENCE_NR));
+    }
+    long first = original.deletedTo() + 1;
+    if (choices.mode() == Mode.IMPORT && copy.holder() == Holder.IMPORT && copy.highest() > first) {
+      IdImport brief = new IdImport(tables, target, choices, original, copy, copy.highest());
+      if (brief.compareCommon() && !brief.findings.has(Kind.DUPLICATE)) {
+        return brief.goOn();
+      }
+    }
+    IdImport whole = new IdImport(tables, target, choices, original, copy, first);
+    return whole.compareCommon() ? whole.goOn() : whole.different();
+  }
+
+  private boolean compareCommon() {
+    for (EventRow event = events.nextUpTo(copy.highest());
+        event != null;
+        event = events.nextUpTo(copy.highest())) {
+      if (event.sequenceNr() >= from) {
+        wanted.add(event);
+      }
+    }
+    long to = copy.highest();
+    if (copy.holder() == Holder.OTHER && !events.hasNext()) {
+      to = Math.min(to, sourceHighest());
+      continued = to < copy.highest();
+    }
+    if (target != null) {
+      target.digest(id, Math.max(from, copy.deletedTo() + 1), to, stored);
+    }
+    return wanted.value().equals(stored.value());
+  }
+
+  /** Known when all events are read. */
+  private long sourceHighest() {
+    return Math.max(events.lastRow(), Math.max(original.deletedTo(), original.coveredTo()));
+  }
+
+  private IdResult different() {
+    if (tables.deletedTo(id) != original.deletedTo()) {
+      throw new StorageException("its events were deleted meanwhile: run again", Effect.NONE);
+    }
+    String counts =
+        "the events from %d on differ (%,d in the old tables, %,d in Holdfast)"
+            .formatted(from, wanted.value().events(), stored.value().events());
+    if (copy.holder() == Holder.OTHER) {
+      clash(counts);
+    } else {
+      findings.problem(
+          Kind.DIFFERENT,
+          counts
+              + "; imported events are never replaced: undo the change in the old tables, or import"
+              + " into a new keyspace");
+    }
+    return result();
+  }
+
+  private void clash(String detail) {
+    findings.problem(
+        Kind.CLASH,
+        "somebody else uses this id in Holdfast, and %s; if that is not the moved application, import into another keyspace"
+            .formatted(detail));
+  }
+
+  private IdResult goOn() {
+    if (copy.holder() == Holder.OTHER) {
+      if (!isSourceAhead()) {
+        return compareUsed();
+      } else if (isTargetAhead()) {
+        clash("each side has changes that the other lacks");
+        return result();
+      }
+      write(StreamWrites::own);
+    } else if (!copy.isLogged()) {
+      change("the feed lacks the last imported events", StreamWrites::own);
+    }
+    long highest = importEvents();
+    NavigableMap<Long, Long> snapshots = importSnapshots(highest);
+    if (original.deletedTo() > copy.deletedTo()) {
+      change("events up to %d are deleted".formatted(original.deletedTo()), StreamWrites::delete);
+    }
+    for (long sequenceNr : copy.snapshots().keySet()) {
+      if (!snapshots.containsKey(sequenceNr)) {
+        change(
+            "snapshot %d is deleted".formatted(sequenceNr), all -> all.deleteSnapshot(sequenceNr));
+      }
+    }
+    if (writes != null
+        && !findings.hasProblem()
+        && !snapshots.equals(copy.snapshots())
+        && !requireNonNull(target).snapshotTimes(id).equals(snapshots)) {
+      findings.problem(Kind.DIFFERENT, "Holdfast has other snapshots than were written: run again");
+    }
+    if (original.latestSnapshot() > highest) {
+      findings.problem(Kind.BEHIND, "the application has gone on during the run: run again");
+    }
+    return choices.mode() == Mode.DRY_RUN ? result() : compared();
+  }
+
+  private boolean isSourceAhead() {
+    long latest = copy.snapshots().isEmpty() ? -1 : copy.snapshots().lastKey();
+    return events.hasNext()
+        || sourceHighest() > copy.highest()
+        || original.deletedTo() > copy.deletedTo()
+        || original.latestSnapshot() > Math.max(latest, copy.deletedTo());
+  }
+
+  private boolean isTargetAhead() {
+    return continued
+        || copy.hasProperties()
+        || copy.deletedTo() > original.deletedTo()
+        || copy.snapshots().keySet().stream()
+            .anyMatch(nr -> copy.highest() == 0 && !original.snapshots().containsKey(nr));
+  }
+
+  /** The application may have deleted events, and replaced or deleted snapshots. */
+  private IdResult compareUsed() {
+    if (events.lastRow() > 0 && events.lastRow() <= copy.deletedTo()) {
+      findings.add(
+          Kind.CLASH,
+          choices.mode() != Mode.VERIFY,
+          null,
+          "Holdfast has deleted the events up to %d, so nothing shows whether they were those of the old tables"
+              .formatted(copy.deletedTo()));
+    }
+    original
+        .snapshots()
+        .forEach(
+            (sequenceNr, time) -> {
+              if (time.equals(copy.snapshots().get(sequenceNr))
+                  && readSnapshot(sequenceNr) != null) {
+                readBack(sequenceNr);
+              }
+            });
+    return compared();
+  }
+
+  /** Returns the highest sequence number that the target must have. */
+  private long importEvents() {
+    long common = wanted.value().events();
+    for (EventRow event = events.nextUpTo(Long.MAX_VALUE);
+        event != null;
+        event = events.nextUpTo(Long.MAX_VALUE)) {
+      EventRow next = event;
+      wanted.add(next);
+      write(all -> all.add(next));
+    }
+    long known = Math.max(copy.highest(), Math.max(events.lastRow(), original.deletedTo()));
+    long highest = Math.max(known, original.coveredTo());
+    events.checkGap(known + 1, highest);
+    if (highest > copy.highest()) {
+      change(
+          "%,d events are new, and the highest sequence number is %d instead of %d"
+              .formatted(wanted.value().events() - common, highest, copy.highest()),
+          all -> all.advanceTo(highest));
+    }
+    if (writes != null && writes.written() > 0 && !findings.hasProblem()) {
+      long first = Math.max(copy.highest(), writes.deletedTo()) + 1;
+      requireNonNull(target).digest(id, first, highest, stored);
+    }
+    return highest;
+  }
+
+  /** Returns the timestamps of the snapshots that the target must have. */
+  private NavigableMap<Long, Long> importSnapshots(long highest) {
+    NavigableMap<Long, Long> times = new TreeMap<>();
+    for (Map.Entry<Long, Long> key : original.snapshots().headMap(highest, true).entrySet()) {
+      long sequenceNr = key.getKey();
+      boolean isNew = !key.getValue().equals(copy.snapshots().get(sequenceNr));
+      times.put(sequenceNr, key.getValue());
+      if (!isNew && writes != null) {
+        continue;
+      }
+      SnapshotRow snapshot = readSnapshot(sequenceNr);
+      if (snapshot == null) {
+        times.remove(sequenceNr);
+      } else if (isNew) {
+        times.put(sequenceNr, snapshot.timestampMillis());
+        save(snapshot);
+      } else {
+        readBack(sequenceNr);
+      }
+    }
+    return times;
+  }
+
+  private void save(SnapshotRow snapshot) {
+    choices
+        .limits()
+        .problem(snapshot)
+        .ifPresent(problem -> findings.add(Kind.TOO_LARGE, true, snapshot.sequenceNr(), problem));
+    change(
+        "snapshot %d is new".formatted(snapshot.sequenceNr()),
+        all -> {
+          all.save(snapshot, choices.limits().chunkBytes());
+          snapshotsWritten++;
+          readBack(snapshot.sequenceNr());
+        });
+  }
+
+  /** Returns null if the snapshot is unreadable, or was deleted meanwhile. */
+  private @Nullable SnapshotRow readSnapshot(long sequenceNr) {
+    try {
+      SnapshotRow snapshot = tables.snapshot(id, sequenceNr);
+      if (snapshot != null) {
+        wanted.add(snapshot);
+      }
+      return snapshot;
+    } catch (UnreadableException e) {
+      findings.add(Kind.UNREADABLE, true, sequenceNr, "the snapshot: " + e.getMessage());
+      return null;
+    }
+  }
+
+  private void readBack(long sequenceNr) {
+    requireNonNull(target).snapshot(id, sequenceNr).ifPresent(stored::add);
+  }
+
+  /** An import makes the change, a verification reports it, and a dry run expects it. */
+  private void change(String news, Consumer<StreamWrites> change) {
+    if (choices.mode() == Mode.VERIFY) {
+      findings.problem(Kind.BEHIND, news + "; run the import again");
+    }
+    write(change);
+  }
+
+  private void write(Consumer<StreamWrites> change) {
+    if (writes != null && !findings.hasProblem()) {
+      change.accept(writes);
+    }
+  }
+
+  private IdResult compared() {
+    if (!findings.hasProblem() && !wanted.value().equals(stored.value())) {
+      findings.problem(
+          Kind.DIFFERENT,
+          "the bytes of a snapshot or of a new event differ; check the keyspace with holdfast verify");
+    }
+    return result();
+  }
+
+  private IdResult result() {
+    return new IdResult(
+        id,
+        !findings.hasProblem() && wanted.value().equals(stored.value()),
+        continued && !findings.hasProblem(),
+        from,
+        Side.of(wanted),
+        Side.of(stored),
+        writes == null ? 0 : writes.written(),
+        snapshotsWritten,
+        findings.all());
+  }
+}

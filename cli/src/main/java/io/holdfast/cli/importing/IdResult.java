@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import io.holdfast.cli.copy.EventDigest;
+import java.util.List;
+
+/**
+ * The result for one persistence id, and a line of the report file.
+ *
+ * @param continued whether an application has written later events to Holdfast
+ * @param from the first sequence number whose event was compared
+ */
+record IdResult(
+    String persistenceId,
+    boolean equal,
+    boolean continued,
+    long from,
+    Side source,
+    Side target,
+    long eventsWritten,
+    long snapshotsWritten,
+    List<Finding> findings) {
+  /**
+   * The events and snapshots that were read on one side.
+   *
+   * @param sha256 the digest of all that belongs to them
+   */
+  record Side(long events, long snapshots, String sha256) {
+    static Side of(EventDigest digest) {
+      EventDigest.Value value = digest.value();
+      return new Side(value.events(), digest.snapshots(), value.sha256());
+    }
+  }
+
+  static IdResult failed(String id, Finding.Kind kind, String detail) {
+    return of(new Finding(id, kind, true, null, detail));
+  }
+
+  /** The result for an id of which nothing was compared. */
+  static IdResult of(Finding finding) {
+    Side nothing = Side.of(new EventDigest());
+    return new IdResult(
+        finding.persistenceId(),
+        !finding.problem(),
+        false,
+        0,
+        nothing,
+        nothing,
+        0,
+        0,
+        List.of(finding));
+  }
+}

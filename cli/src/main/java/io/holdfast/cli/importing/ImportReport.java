@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import io.holdfast.cli.importing.Choices.Mode;
+import java.io.PrintWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a run.
+ *
+ * @param complete whether the run has visited all ids
+ * @param idsContinued the ids to which an application has written later events in Holdfast
+ * @param events how many events were read in the source; likewise {@code snapshots}
+ * @param offset the place in the feed after all imported events; only after an import
+ */
+record ImportReport(
+    Mode mode,
+    String source,
+    boolean complete,
+    long ids,
+    long idsWithProblems,
+    long idsContinued,
+    long events,
+    long snapshots,
+    long eventsWritten,
+    long snapshotsWritten,
+    @Nullable String offset,
+    List<Finding> findings,
+    long findingsLeftOut) {
+  void print(PrintWriter out) {
+    findings.forEach(finding -> out.println(finding.line()));
+    if (findingsLeftOut > 0) {
+      out.printf("%,d more findings are not shown; --report lists them.%n", findingsLeftOut);
+    }
+    out.printf(
+        "Read %,d ids, %,d events and %,d snapshots of %s.%n", ids, events, snapshots, source);
+    if (mode == Mode.IMPORT) {
+      out.printf(
+          "Wrote %,d events and %,d snapshots. --verify also compares those of earlier runs.%n",
+          eventsWritten, snapshotsWritten);
+    }
+    if (idsContinued > 0) {
+      out.printf("Ids that the application has continued in Holdfast: %,d%n", idsContinued);
+    }
+    if (!complete) {
+      out.println("The run has ended early. An import goes on with the same command.");
+    } else if (idsWithProblems > 0) {
+      out.printf(
+          mode == Mode.DRY_RUN
+              ? "Ids that cannot be imported as they are: %,d%n"
+              : "Ids that are not equal, and must not be used in Holdfast yet: %,d%n",
+          idsWithProblems);
+    } else {
+      out.println(mode == Mode.DRY_RUN ? "Nothing stands in the way." : "All ids are equal.");
+    }
+    if (offset != null) {
+      out.println("Offset after the imported events: " + offset);
+    }
+  }
+}

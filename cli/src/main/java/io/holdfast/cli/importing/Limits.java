@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import io.holdfast.internal.cassandra.EventRow;
+import io.holdfast.internal.cassandra.SnapshotRow;
+import io.holdfast.internal.serialization.SerializedObject;
+import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.settings.BatchSettings;
+import io.holdfast.internal.settings.Section;
+import java.util.List;
+import java.util.Optional;
+
+/** The limits of the target's nodes. The import stores nothing that they would refuse. */
+record Limits(Section store, int eventBytes, int snapshotBytes, int chunkBytes) {
+  /** Write times are computed from sequence numbers, and must not overflow. */
+  static final long MAX_SEQUENCE_NR = 100_000_000_000_000L;
+
+  /** The most missing sequence numbers after an event. Each takes a row. */
+  static final long MAX_GAP = 10_000_000;
+
+  private static final int ROW_OVERHEAD = 128;
+
+  static Limits of(Section store) {
+    Section snapshots = store.section("snapshot-store");
+    return new Limits(
+        store,
+        BatchSettings.maxBatchBytes(store.section("journal")),
+        snapshots.bytes("max-bytes", 1 << 10, 1 << 30),
+        snapshots.bytes("chunk-size", 1 << 10, 8 << 20));
+  }
+
+  /** The approximate size of an event's row. */
+  static long sizeOf(EventRow event) {
+    SerializedObject metadata = event.metadata();
+    return ROW_OVERHEAD
+        + event.sizeInBytes()
+        + loggedBytes(event)
+        + (metadata == null ? 0 : metadata.bytes().size());
+  }
+
+  private static long loggedBytes(EventRow event) {
+    return Utf8.sizeOf(List.of(event.persistenceId(), event.type())) + Utf8.sizeOf(event.tags());
+  }
+
+  Optional<String> problem(EventRow event) {
+    if (sizeOf(event) > eventBytes) {
+      return tooLarge("event", sizeOf(event), eventBytes, "journal.max-batch-bytes");
+    }
+    return loggedBytes(event) > BatchSettings.MAX_LOGGED_BYTES
+        ? Optional.of(
+            "the event's id, manifest and tags have %,d bytes, above the limit of %,d; remove tags from its row"
+                .formatted(loggedBytes(event), BatchSettings.MAX_LOGGED_BYTES))
+        : Optional.empty();
+  }
+
+  Optional<String> problem(SnapshotRow snapshot) {
+    int bytes = snapshot.snapshot().bytes().size();
+    return bytes > snapshotBytes
+        ? tooLarge("snapshot", bytes, snapshotBytes, "snapshot-store.max-bytes")
+        : Optional.empty();
+  }
+
+  private Optional<String> tooLarge(String what, long bytes, int limit, String setting) {
+    return Optional.of(
+        "the %s has %,d bytes, above the limit of %,d; raise %s in --config and in the application"
+            .formatted(what, bytes, limit, store.pathOf(setting)));
+  }
+}

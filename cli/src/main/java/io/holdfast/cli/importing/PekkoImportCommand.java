@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import io.holdfast.cli.common.AtLeastOne;
+import io.holdfast.cli.common.Confirmation;
+import io.holdfast.cli.common.GracefulEnd;
+import io.holdfast.cli.common.HoldfastCommand;
+import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.common.Pace;
+import io.holdfast.cli.common.PassRunner;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.importing.Choices.Duplicates;
+import io.holdfast.cli.importing.Choices.Gaps;
+import io.holdfast.cli.importing.Choices.Mode;
+import io.holdfast.internal.cassandra.KeyspaceReader;
+import io.holdfast.internal.settings.Section;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Imports the tables of pekko-persistence-cassandra. */
+@Command(
+    name = "pekko-cassandra",
+    description =
+        "Imports the events and snapshots of pekko-persistence-cassandra 1.x or"
+            + " akka-persistence-cassandra 1.x, and compares what it has written. The same command"
+            + " imports what has changed since. It never writes to the old tables.")
+final class PekkoImportCommand extends HoldfastCommand {
+  @Mixin private SourceOptions source = new SourceOptions();
+
+  @Option(
+      names = "--dry-run",
+      description = "Writes nothing. Reads everything, and lists what would stand in the way.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--verify",
+      description = "Writes nothing. Compares all events and snapshots of both sides.")
+  private boolean verify;
+
+  @Option(
+      names = "--duplicates",
+      paramLabel = "refuse|discard",
+      description =
+          "If two writers wrote to an id at once: refuse the id (default), or discard the older"
+              + " writer's events, as Pekko's replay filter does.")
+  private Duplicates duplicates = Duplicates.REFUSE;
+
+  @Option(
+      names = "--gaps",
+      paramLabel = "refuse|keep",
+      description =
+          "If events are missing and no snapshot covers them: refuse the id (default), or import"
+              + " it with the gap.")
+  private Gaps gaps = Gaps.REFUSE;
+
+  @Option(
+      names = "--delete-removed",
+      description =
+          "Deletes the imported events and snapshots of ids that the old tables have lost.")
+  private boolean deleteRemoved;
+
+  @Option(
+      names = "--report",
+      paramLabel = "FILE",
+      description = "Writes a line of JSON for each id, with counts and digests of both sides.")
+  private @Nullable Path reportFile;
+
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      converter = AtLeastOne.class,
+      description = "How many ranges or ids are read at a time (default: ${DEFAULT-VALUE}).")
+  private int parallel = 16;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "ROWS",
+      converter = AtLeastOne.class,
+      description = "The most rows read from each side in a second (default: ${DEFAULT-VALUE}).")
+  private int rate = Reads.USUAL_RATE;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Override
+  public Integer call() {
+    if (dryRun && verify) {
+      throw new IllegalArgumentException("Give --dry-run or --verify, not both.");
+    }
+    Mode mode = dryRun ? Mode.DRY_RUN : verify ? Mode.VERIFY : Mode.IMPORT;
+    Limits limits = Limits.of(Section.ofStore(connection().config(), connection().store()));
+    Choices choices = new Choices(mode, duplicates, gaps, deleteRemoved, limits);
+    Pace pace = new Pace(rate);
+    try (SourceSession session = source.connect(connection(), pace)) {
+      SourceTables tables = source.tables(session);
+      try (KeyspaceReader keyspace = openTarget(mode, tables.name());
+          Target target =
+              keyspace == null ? null : Target.start(new Reads(keyspace, rate), tables.name());
+          Results results = new Results(mode, tables.name(), reportFile)) {
+        ImportRun run = new ImportRun(tables, target, choices, results);
+        return GracefulEnd.run(pace::stop, () -> run(run, pace, results));
+      }
+    }
+  }
+
+  /** Returns null for a dry run without a keyspace. */
+  private @Nullable KeyspaceReader openTarget(Mode mode, String from) {
+    TargetKeyspace keyspace = TargetKeyspace.inspect(connection());
+    if (mode == Mode.IMPORT) {
+      confirmation.require(
+          "The events and snapshots of %s are imported into keyspace '%s'%s."
+              .formatted(
+                  from,
+                  keyspace.name(),
+                  keyspace.isSetUp()
+                      ? ""
+                      : ", which is set up with the settings of --config, or else the defaults"),
+          this::tell);
+      if (!keyspace.isSetUp()) {
+        LocalNode.setUp(connection().config(), connection().store());
+      }
+    } else if (!keyspace.isSetUp()) {
+      if (mode == Mode.DRY_RUN) {
+        tell(
+            "Keyspace '%s' is not set up yet. The import will do that.".formatted(keyspace.name()));
+        return null;
+      }
+      throw new IllegalArgumentException(
+          "Keyspace '%s' has no data of Holdfast. Name another one with --keyspace, or import first."
+              .formatted(keyspace.name()));
+    }
+    return connection().open();
+  }
+
+  /** Prints the results so far even if the run has ended early. */
+  private int run(ImportRun run, Pace pace, Results results) {
+    try {
+      run.run(new PassRunner(pace, parallel, this::tell));
+    } finally {
+      ImportReport report = results.report();
+      print(report, report::print);
+    }
+    return results.exitCode();
+  }
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.common.Json;
+import io.holdfast.cli.importing.Choices.Mode;
+import io.holdfast.feed.FeedOffset;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Adds up the results of all ids, and writes each to the report file. Thread-safe. */
+final class Results implements AutoCloseable {
+  private final Mode mode;
+  private final String source;
+  private final @Nullable BufferedWriter file;
+  private final List<Finding> problems = new ArrayList<>();
+  private final List<Finding> notes = new ArrayList<>();
+  private long findingsLeftOut;
+  private long ids;
+  private long idsWithProblems;
+  private long idsContinued;
+  private long events;
+  private long snapshots;
+  private long eventsWritten;
+  private long snapshotsWritten;
+  private boolean anyFailed;
+  private boolean complete;
+  private @Nullable String offset;
+
+  Results(Mode mode, String source, @Nullable Path file) {
+    this.mode = mode;
+    this.source = source;
+    try {
+      this.file = file == null ? null : Files.newBufferedWriter(file);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("The report cannot be written: " + e, e);
+    }
+  }
+
+  synchronized void add(IdResult result) {
+    ids++;
+    idsWithProblems += result.findings().stream().anyMatch(Finding::problem) ? 1 : 0;
+    idsContinued += result.continued() ? 1 : 0;
+    events += result.source().events();
+    snapshots += result.source().snapshots();
+    eventsWritten += result.eventsWritten();
+    snapshotsWritten += result.snapshotsWritten();
+    for (Finding finding : result.findings()) {
+      anyFailed |= finding.kind() == Finding.Kind.FAILED;
+      List<Finding> kept = finding.problem() ? problems : notes;
+      if (kept.size() < Findings.MAX) {
+        kept.add(finding);
+      } else {
+        findingsLeftOut++;
+      }
+    }
+    write(out -> out.append(Json.MAPPER.writeValueAsString(result)).append('\n'));
+  }
+
+  /**
+   * Records that all ids were visited.
+   *
+   * @param feedEnd is dropped if the application has written to imported ids: it is after these
+   *     events
+   */
+  synchronized void complete(Optional<FeedOffset> feedEnd) {
+    complete = true;
+    offset = idsContinued > 0 ? null : feedEnd.map(FeedOffset::toString).orElse(null);
+  }
+
+  synchronized ImportReport report() {
+    write(BufferedWriter::flush);
+    return new ImportReport(
+        mode,
+        source,
+        complete,
+        ids,
+        idsWithProblems,
+        idsContinued,
+        events,
+        snapshots,
+        eventsWritten,
+        snapshotsWritten,
+        offset,
+        Stream.concat(notes.stream(), problems.stream())
+            .sorted(Comparator.comparing(Finding::problem).thenComparing(Finding::persistenceId))
+            .toList(),
+        findingsLeftOut);
+  }
+
+  synchronized int exitCode() {
+    return anyFailed ? ExitCode.FAILED : idsWithProblems > 0 ? ExitCode.NEGATIVE : ExitCode.FINE;
+  }
+
+  private interface Output {
+    void to(BufferedWriter file) throws IOException;
+  }
+
+  private void write(Output output) {
+    try {
+      if (file != null) {
+        output.to(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("The report cannot be written: " + e, e);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    write(BufferedWriter::close);
+  }
+}

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.cli.importing.Choices.Duplicates;
+import io.holdfast.cli.importing.Choices.Gaps;
+import io.holdfast.cli.importing.Finding.Kind;
+import io.holdfast.cli.importing.SourceRows.UnreadableException;
+import io.holdfast.cli.importing.SourceSession.Rows;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.EventRow;
+import java.time.Instant;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the events of one id as a recovery of the old journal finds them, and reports duplicates,
+ * gaps and rows that cannot be imported. Each is reported before any later event is returned. Not
+ * thread-safe.
+ */
+final class SourceEvents {
+  private final SourceTables tables;
+  private final Original original;
+  private final Choices choices;
+  private final Findings findings;
+  private final String id;
+  private final long from;
+  private final long imported;
+  private final Deque<Long> partitions;
+  private final ReplayFilter filter = new ReplayFilter(this::discarded);
+
+  private @Nullable Rows rows;
+  private @Nullable EventRow next;
+  private boolean ended;
+
+  /** The highest sequence number of all rows so far, and of those of earlier partitions. */
+  private long lastRow;
+
+  private long lastOfEarlierPartitions;
+
+  /**
+   * @param from the first sequence number to read
+   * @param imported the target's highest sequence number. Up to there, all choices are made
+   */
+  SourceEvents(
+      SourceTables tables,
+      Original original,
+      long from,
+      long imported,
+      Choices choices,
+      Findings findings) {
+    this.tables = tables;
+    this.original = original;
+    this.choices = choices;
+    this.findings = findings;
+    this.id = original.listed().id();
+    this.from = from;
+    this.imported = imported;
+    this.partitions = tables.partitions(original.listed(), from, from > original.deletedTo() + 1);
+  }
+
+  /** The highest sequence number of the rows that were read, discarded or not; 0 for none. */
+  long lastRow() {
+    return lastRow;
+  }
+
+  boolean hasNext() {
+    return peek() != null;
+  }
+
+  /** The next event, unless it is above a sequence number. */
+  @Nullable EventRow nextUpTo(long sequenceNr) {
+    EventRow event = peek();
+    if (event == null || event.sequenceNr() > sequenceNr) {
+      return null;
+    }
+    next = null;
+    return event;
+  }
+
+  private @Nullable EventRow peek() {
+    while (next == null) {
+      next = filter.poll(ended);
+      if (ended) {
+        break;
+      } else if (next == null) {
+        readRow();
+      }
+    }
+    return next;
+  }
+
+  private void readRow() {
+    Row row = rows == null ? null : rows.next();
+    if (row == null) {
+      lastOfEarlierPartitions = lastRow;
+      ended = partitions.isEmpty();
+      rows = ended ? null : tables.events(id, partitions.remove(), from);
+      return;
+    }
+    long sequenceNr = tables.eventRows().sequenceNr(row);
+    long before = Math.max(lastRow, from - 1);
+    if (sequenceNr > before) {
+      checkGap(Math.max(before, imported) + 1, sequenceNr - 1);
+      if (lastRow > 0 && original.hasSnapshot(lastRow, sequenceNr - 1)) {
+        filter.forgetWriters();
+      }
+      lastRow = sequenceNr;
+    }
+    try {
+      EventRow event = tables.eventRows().event(id, row);
+      if (sequenceNr <= lastOfEarlierPartitions) {
+        // The old journal reads a partition only from the end of the one before.
+        discarded(event);
+        return;
+      }
+      if (sequenceNr > imported) {
+        choices
+            .limits()
+            .problem(event)
+            .ifPresent(problem -> findings.add(Kind.TOO_LARGE, true, sequenceNr, problem));
+      }
+      filter.add(event);
+    } catch (UnreadableException e) {
+      findings.add(Kind.UNREADABLE, true, sequenceNr, "the event: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Reports sequence numbers without rows, if there are any. Both limits are inclusive.
+   *
+   * @throws StorageException if the application has deleted them since the import of the id began
+   */
+  void checkGap(long first, long last) {
+    if (first > last) {
+      return;
+    }
+    if (tables.deletedTo(id) > original.deletedTo()) {
+      throw new StorageException("its events were deleted meanwhile: run again", Effect.NONE);
+    }
+    String missing = "events %d to %d are missing".formatted(first, last);
+    boolean followsEvents = first > original.deletedTo() + 1;
+    if (last > Limits.MAX_SEQUENCE_NR || (followsEvents && last - first >= Limits.MAX_GAP)) {
+      findings.add(
+          Kind.TOO_LARGE,
+          true,
+          first,
+          "%s, above the limit of %,d; if a snapshot has the state, delete the earlier events"
+              .formatted(missing, followsEvents ? Limits.MAX_GAP : Limits.MAX_SEQUENCE_NR));
+    } else if (last <= original.coveredTo()) {
+      findings.add(Kind.GAP, false, first, missing + "; a snapshot has the state after them");
+    } else if (choices.gaps() == Gaps.KEEP) {
+      findings.add(Kind.GAP, false, first, missing + "; the actor recovers without them");
+    } else {
+      findings.add(Kind.GAP, true, first, missing + "; restore them, or give --gaps keep");
+    }
+  }
+
+  private void discarded(EventRow event) {
+    boolean refused = choices.duplicates() == Duplicates.REFUSE && event.sequenceNr() > imported;
+    findings.add(
+        Kind.DUPLICATE,
+        refused,
+        event.sequenceNr(),
+        "two writers wrote at once; %s the event of writer %s from %s"
+            .formatted(
+                refused
+                    ? "delete the wrong rows, or give --duplicates discard to leave out"
+                    : "left out is",
+                event.writerUuid(),
+                Instant.ofEpochMilli(event.timestampMillis())));
+  }
+}

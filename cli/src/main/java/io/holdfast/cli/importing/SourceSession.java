@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import com.datastax.oss.driver.api.core.CqlIdentifier;
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.ResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
+import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
+import io.holdfast.cli.common.Pace;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.ToolSession;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends queries to the source, at a limited rate, and retries them. Thread-safe. Methods block, and
+ * fail with a {@link StorageException}.
+ */
+final class SourceSession implements AutoCloseable {
+  private static final int ATTEMPTS = 5;
+  private static final int FIRST_PAGE_ROWS = 32;
+  private static final int MAX_PAGE_ROWS = 1_000;
+  private static final int PAGE_BYTES = 512 << 10;
+
+  /** The factor by which a page grows at most, and shrinks after a failure. */
+  private static final int STEP = 8;
+
+  private final ToolSession connection;
+  private final CqlSession session;
+  private final DefaultConsistencyLevel consistency;
+  private final Pace pace;
+
+  SourceSession(ToolSession connection, DefaultConsistencyLevel consistency, Pace pace) {
+    this.connection = connection;
+    this.session = connection.session();
+    this.consistency = consistency;
+    this.pace = pace;
+  }
+
+  boolean hasTable(CqlIdentifier keyspace, CqlIdentifier table) {
+    return connection.columns(keyspace.asInternal()).containsKey(table.asInternal());
+  }
+
+  /**
+   * @throws IllegalArgumentException if Cassandra refuses the query
+   */
+  PreparedStatement prepare(String query) {
+    try {
+      return session.prepare(
+          SimpleStatement.newInstance(query)
+              .setExecutionProfileName(connection.profile())
+              .setConsistencyLevel(consistency)
+              .setIdempotent(true));
+    } catch (InvalidQueryException e) {
+      throw new IllegalArgumentException(
+          "This is no table of pekko-persistence-cassandra 1.x: %s (%s)"
+              .formatted(e.getMessage(), query),
+          e);
+    } catch (DriverException e) {
+      throw failure(e);
+    }
+  }
+
+  Rows read(PreparedStatement query, Object... values) {
+    return new Rows(query.bind(values));
+  }
+
+  private static StorageException failure(DriverException e) {
+    return new StorageException("the old tables cannot be read: " + e.getMessage(), Effect.NONE, e);
+  }
+
+  /** The rows of a query. Pages are sized by the bytes of the rows so far. Not thread-safe. */
+  final class Rows {
+    private @Nullable BoundStatement query;
+    private Iterator<Row> page = Collections.emptyIterator();
+    private int pageRows = FIRST_PAGE_ROWS;
+
+    private Rows(BoundStatement query) {
+      this.query = query;
+    }
+
+    /** The next row; null at the end. */
+    @Nullable Row next() {
+      while (!page.hasNext()) {
+        if (query == null) {
+          return null;
+        }
+        fetch(query);
+      }
+      return page.next();
+    }
+
+    void forEach(Consumer<Row> action) {
+      for (Row row = next(); row != null; row = next()) {
+        action.accept(row);
+      }
+    }
+
+    private void fetch(BoundStatement statement) {
+      ResultSet answer = execute(statement);
+      ByteBuffer following = answer.getExecutionInfo().getPagingState();
+      List<Row> rows = new ArrayList<>();
+      for (int left = answer.getAvailableWithoutFetching(); left > 0; left--) {
+        rows.add(answer.one());
+      }
+      int rowBytes = answer.getExecutionInfo().getResponseSizeInBytes() / Math.max(1, rows.size());
+      int fitting = PAGE_BYTES / Math.max(1, rowBytes);
+      pageRows = Math.max(1, Math.min(fitting, Math.min(MAX_PAGE_ROWS, pageRows * STEP)));
+      query = following == null ? null : statement.setPagingState(following);
+      page = rows.iterator();
+      pace.count(Math.max(1, rows.size()));
+    }
+
+    /** A page may fail for its bytes or its tombstones, so each retry asks for fewer rows. */
+    private ResultSet execute(BoundStatement statement) {
+      for (int attempt = 1; ; attempt++) {
+        try {
+          return session.execute(statement.setPageSize(pageRows));
+        } catch (DriverException e) {
+          if (attempt == ATTEMPTS || e instanceof QueryValidationException) {
+            throw failure(e);
+          }
+          pageRows = Math.max(1, pageRows / STEP);
+          pace.pause(Duration.ofMillis(250L << attempt));
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+}

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.cli.common.Answers;
+import io.holdfast.cli.common.WritingNode;
+import io.holdfast.cli.copy.Batches;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.EventRow;
+import io.holdfast.internal.cassandra.SnapshotCriteria;
+import io.holdfast.internal.cassandra.SnapshotRow;
+import io.holdfast.internal.fence.Batch;
+import io.holdfast.internal.fence.RecoveredStream;
+import io.holdfast.internal.fence.Writer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Changes one id in the target. The first change takes its stream over. Not thread-safe. */
+final class StreamWrites {
+  private static final int MAX_EVENTS = 1_000;
+  private static final int MAX_BYTES = 256 << 10;
+
+  /** The most missing sequence numbers that are filled with one wait for an answer. */
+  private static final int MAX_FILLERS = 1_000;
+
+  private final WritingNode node;
+  private final Writer<EventRow> writer;
+  private final String id;
+  private final boolean isNew;
+  private final long deleteTo;
+  private final List<EventRow> waiting = new ArrayList<>();
+  private long waitingBytes;
+  private boolean owned;
+  private long highest;
+  private long deletedTo;
+  private long written;
+
+  /**
+   * @param deleteTo the events up to here are deleted in the source
+   */
+  StreamWrites(WritingNode node, String id, Copy found, long deleteTo) {
+    this.node = node;
+    this.writer = node.writer();
+    this.id = id;
+    this.isNew = found.holder() == Copy.Holder.NOBODY;
+    this.deleteTo = deleteTo;
+    this.highest = found.highest();
+    this.deletedTo = found.deletedTo();
+  }
+
+  /** The number of events that were written. */
+  long written() {
+    return written;
+  }
+
+  long deletedTo() {
+    return deletedTo;
+  }
+
+  /** Takes the stream over, which also logs its last batch. */
+  void own() {
+    if (owned) {
+      return;
+    }
+    RecoveredStream stream = Answers.get(isNew ? writer.recoverNew(id) : writer.recover(id));
+    if (stream.highestSequenceNr() != highest || stream.deletedTo() != deletedTo) {
+      throw new StorageException("somebody else writes to it in Holdfast", Effect.NONE);
+    }
+    owned = true;
+  }
+
+  void add(EventRow event) {
+    long bytes = Limits.sizeOf(event);
+    if (waiting.size() == MAX_EVENTS
+        || waitingBytes + bytes > MAX_BYTES
+        || event.sequenceNr() != highest + waiting.size() + 1) {
+      advanceTo(event.sequenceNr() - 1);
+    }
+    waiting.add(event);
+    waitingBytes += bytes;
+  }
+
+  /**
+   * Writes the waiting events, and uses up the sequence numbers after them. An actor then never
+   * gets a number that a snapshot or a deletion hides.
+   */
+  void advanceTo(long sequenceNr) {
+    if (!waiting.isEmpty()) {
+      write(Batches.of(waiting, highest, WritingNode.maxBatchSize(node.reads().keyspace())));
+      written += waiting.size();
+      waiting.clear();
+      waitingBytes = 0;
+    }
+    if (sequenceNr > highest && highest <= Math.max(deleteTo, deletedTo)) {
+      delete();
+      skipTo(sequenceNr);
+    }
+    while (sequenceNr > highest) {
+      node.reads().count(1);
+      write(List.of(Batch.ofFillers(id, highest + 1, Math.min(sequenceNr, highest + MAX_FILLERS))));
+    }
+  }
+
+  private void skipTo(long sequenceNr) {
+    own();
+    Answers.get(writer.skipTo(id, sequenceNr));
+    highest = sequenceNr;
+    deletedTo = sequenceNr;
+  }
+
+  private void write(List<Batch<EventRow>> batches) {
+    own();
+    Answers.get(writer.write(id, completedFuture(batches)));
+    highest = batches.get(batches.size() - 1).lastSequenceNr();
+  }
+
+  /** Deletes the events that the source has deleted. */
+  void delete() {
+    long to = Math.min(deleteTo, highest);
+    if (to > deletedTo) {
+      own();
+      Answers.get(writer.deleteTo(id, to));
+      deletedTo = to;
+    }
+  }
+
+  void save(SnapshotRow snapshot, int chunkBytes) {
+    if (highest == 0) {
+      skipTo(0); // Only a stream has an owner, which shows that the snapshot is imported.
+    }
+    Answers.get(node.snapshots().save(snapshot, chunkBytes));
+  }
+
+  void deleteSnapshot(long sequenceNr) {
+    Answers.get(node.snapshots().delete(id, SnapshotCriteria.between(sequenceNr, sequenceNr)));
+  }
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.holdfast.cli.common.Answers;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.common.WritingNode;
+import io.holdfast.cli.copy.EventDigest;
+import io.holdfast.cli.copy.EventReads;
+import io.holdfast.cli.importing.Copy.Holder;
+import io.holdfast.cli.importing.IdListing.Fact;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.EventRow;
+import io.holdfast.internal.cassandra.KeyspaceReader;
+import io.holdfast.internal.cassandra.SnapshotCriteria;
+import io.holdfast.internal.cassandra.SnapshotRow;
+import io.holdfast.internal.cassandra.TokenRange;
+import io.holdfast.internal.cassandra.WriterRow;
+import io.holdfast.internal.fence.SettledStream;
+import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.fence.Tail;
+import io.holdfast.internal.fence.Writer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * The keyspace of Holdfast during a run. Thread-safe.
+ *
+ * <p>The ids of all writers that import one source end with the same mark. So the owner of a stream
+ * shows whether anybody else has used the stream since it was imported.
+ */
+final class Target implements AutoCloseable {
+  /** The node of a time UUID. */
+  private static final long MARK_BITS = (1L << 48) - 1;
+
+  /** Others retire a writer only after days of silence. */
+  private static final Duration OWN_END = Duration.ofHours(1);
+
+  private final WritingNode node;
+  private final Reads reads;
+  private final EventReads events;
+  private final long mark;
+
+  /** The imports that have ended in good order. All that they have stored is settled and logged. */
+  private final Set<UUID> finished;
+
+  private Target(WritingNode node, long mark, Set<UUID> finished) {
+    this.node = node;
+    this.reads = node.reads();
+    this.events = new EventReads(node.storage(), reads);
+    this.mark = mark;
+    this.finished = finished;
+  }
+
+  static Target start(Reads reads, String source) {
+    long mark =
+        UUID.nameUUIDFromBytes(source.getBytes(UTF_8)).getLeastSignificantBits() & MARK_BITS;
+    Set<UUID> finished =
+        reads.get(KeyspaceReader::readWriterRows).stream()
+            .filter(Target::hasEndedItself)
+            .map(writer -> writer.entry().id())
+            .collect(Collectors.toSet());
+    UUID fresh = CassandraStorage.newWriterId();
+    UUID writer =
+        new UUID(
+            fresh.getMostSignificantBits(), (fresh.getLeastSignificantBits() & ~MARK_BITS) | mark);
+    return new Target(WritingNode.start(reads, writer), mark, finished);
+  }
+
+  private static boolean hasEndedItself(WriterRow writer) {
+    Instant ended = writer.endedAt();
+    return ended != null && ended.isBefore(writer.entry().lastHeartbeat().plus(OWN_END));
+  }
+
+  WritingNode node() {
+    return node;
+  }
+
+  private boolean isImported(StreamOwnership stream) {
+    return stream.owners().stream()
+        .allMatch(owner -> (owner.writer().getLeastSignificantBits() & MARK_BITS) == mark);
+  }
+
+  void list(TokenRange range, IdListing listing) {
+    reads.forEachPage(
+        reads.keyspace().scanStreams(range),
+        page ->
+            page.stream()
+                .filter(stream -> stream.owner().filter(this::isImported).isPresent())
+                .forEach(stream -> listing.add(stream.persistenceId(), Fact.IMPORTED, 0)));
+    reads.forEachPage(
+        reads.keyspace().scanLatestSnapshots(range),
+        page -> page.forEach(one -> listing.add(one.persistenceId(), Fact.TARGET_SNAPSHOT, 0)));
+  }
+
+  /** Reads the owner after the snapshots: if it is an import, no application has saved them. */
+  Copy read(ListedId listed, boolean isRetry) {
+    String id = listed.id();
+    NavigableMap<Long, Long> snapshots =
+        isRetry || listed.has(Fact.TARGET_SNAPSHOT) ? snapshotTimes(id) : new TreeMap<>();
+    StreamOwnership row = reads.owner(id).orElse(null);
+    if (row == null) {
+      return Copy.withoutStream(snapshots);
+    }
+    boolean imported = isImported(row);
+    if (imported && row.owners().size() == 1 && finished.contains(row.owner())) {
+      Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
+      long highest = Math.max(tail.sequenceNr(), Math.max(row.head(), row.deletedTo()));
+      return new Copy(Holder.IMPORT, row.deletedTo(), highest, true, false, snapshots);
+    }
+    SettledStream settled = node.node().settled(id);
+    return new Copy(
+        imported ? Holder.IMPORT : Holder.OTHER,
+        settled.deletedTo(),
+        settled.sequenceNr(),
+        !imported || (settled.complete() && node.isLogged(id, settled)),
+        settled.properties() != null,
+        snapshots);
+  }
+
+  NavigableMap<Long, Long> snapshotTimes(String id) {
+    return reads.get(keyspace -> keyspace.readSnapshotTimes(id));
+  }
+
+  /** Adds the events between two sequence numbers, both inclusive, to a digest. */
+  void digest(String id, long from, long to, EventDigest digest) {
+    events.forEachPage(id, from, to, page -> page.forEach(digest::add));
+  }
+
+  Optional<SnapshotRow> snapshot(String id, long sequenceNr) {
+    reads.count(1);
+    return Answers.get(
+        node.snapshots()
+            .load(
+                id,
+                SnapshotCriteria.between(sequenceNr, sequenceNr),
+                CompletableFuture::completedFuture));
+  }
+
+  /**
+   * Ends the writer's log. It stays open if a stream cannot be settled, so that the next run
+   * examines this writer's streams as it does after a kill.
+   */
+  void end() {
+    Writer<EventRow> writer = node.writer();
+    writer.doubts().forEach(doubt -> Answers.get(writer.recover(doubt.persistenceId())));
+    Answers.get(writer.end());
+  }
+
+  /** The end of the feed; empty if the keyspace has no feed. */
+  Optional<FeedOffset> feedEnd() {
+    return reads.keyspace().hasFeed()
+        ? Optional.of(Answers.get(node.node().feed().find(FeedOffset.now())))
+        : Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    node.writer().close();
+    node.node().close();
+  }
+}

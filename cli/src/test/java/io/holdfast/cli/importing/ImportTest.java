@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import static io.holdfast.cli.importing.OldTables.findings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.Tool;
+import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.copy.EventReads;
+import io.holdfast.cli.importing.IdListing.Fact;
+import io.holdfast.internal.cassandra.EventRow;
+import io.holdfast.internal.cassandra.KeyspaceReader;
+import io.holdfast.internal.serialization.SerializedObject;
+import io.holdfast.test.Patience;
+import io.holdfast.testkit.CassandraExtension;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Imports unusual tables while they change. */
+class ImportTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  private static final String ODD = "Konto|ü '%s\"\n😀|";
+
+  @Test
+  void importsInPasses(@TempDir Path folder) throws Exception {
+    Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+    OldTables old = new OldTables(CASSANDRA.session(), CASSANDRA.newKeyspaceName());
+    old.events(ODD, 0, 1, 4, "a");
+    old.events(ODD, 2, 5, 40, "b");
+    old.change(ODD, "tag2 = 'old', meta = 0x01, meta_ser_id = 7, meta_ser_manifest = 'm'");
+    old.events("pruned", 9_000, 4_999_999_990L, 5_000_000_005L, "a");
+    old.deleteTo("pruned", 5_000_000_000L);
+    old.deleteTo("deleted", 700_000);
+    old.snapshot("only-snapshots", 0, 1);
+    old.snapshot("only-snapshots", 900, 2);
+    old.events("above", 0, 1, 3, "a");
+    old.snapshot("above", 250, 3);
+    old.events("removed", 0, 1, 2, "a");
+    old.events("gap", 0, 1, 2, "a");
+    old.events("gap", 0, 5, 6, "a");
+    old.events("split", 0, 1, 5, "a");
+    old.events("split", 0, 3, 4, "b");
+    old.events("envelope", 0, 1, 1, "a");
+    old.change("envelope", "message = 0x01");
+    CASSANDRA.session().execute(old.batch("large", 0, 1, 1, "a", 5_000));
+    String config =
+        Files.writeString(folder.resolve("a.conf"), "holdfast.journal.max-batch-bytes = 4 KiB")
+            .toString();
+
+    Tool.Result first = tool.run(old.command("--json", "--config", config));
+    assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.NEGATIVE);
+    assertThat(findings(first.json()))
+        .containsExactlyInAnyOrder(
+            "note gap above 4",
+            "note gap only-snapshots 1",
+            "gap gap 3",
+            "duplicate split 3",
+            "duplicate split 4",
+            "duplicate split 5",
+            "unreadable envelope 1",
+            "too-large large 1");
+    assertThat(first.json().get("eventsWritten").asInt()).isEqualTo(40 + 5 + 3 + 2);
+
+    old.events(ODD, 2, 41, 42, "c");
+    old.events("pruned", 9_002, 5_000_000_021L, 5_000_000_022L, "a");
+    old.deleteTo("pruned", 5_000_000_020L);
+    old.events("above", 1, 251, 251, "b");
+    old.snapshot("above", 250, 4);
+    old.run("DELETE FROM %s.states WHERE persistence_id = 'only-snapshots' AND sequence_nr = 0");
+    old.run("DELETE FROM %s.journal WHERE persistence_id = 'removed' AND partition_nr = 0");
+    old.change("envelope", "message = null");
+    Tool.Result second =
+        tool.run(
+            old.command("--json", "--duplicates", "discard", "--gaps", "keep", "--delete-removed"));
+    assertThat(second.code()).as(second.out() + second.err()).isEqualTo(ExitCode.FINE);
+    assertThat(second.json().get("eventsWritten").asInt()).isEqualTo(2 + 2 + 1 + 4 + 4 + 1 + 1);
+    assertThat(second.json().get("events").asInt()).as("and one of ODD").isEqualTo(15 + 1);
+
+    try (KeyspaceReader keyspace = tool.open();
+        LocalNode node = LocalNode.start(keyspace)) {
+      assertThat(Stream.of("pruned", "deleted", "only-snapshots", "above", "removed", "split"))
+          .map(node::settled)
+          .map(stream -> stream.deletedTo() + "-" + stream.sequenceNr())
+          .containsExactly(
+              "5000000020-5000000022", "700000-700000", "900-900", "0-251", "2-2", "0-5");
+      assertThat(Patience.get(keyspace.readSnapshotTimes("above"))).isEqualTo(Map.of(250L, 4L));
+      assertThat(Patience.get(keyspace.readSnapshotTimes("only-snapshots"))).containsOnlyKeys(900L);
+      assertThat(events(node, "split", 5))
+          .map(EventRow::writerUuid)
+          .containsExactly("a", "a", "b", "b");
+      byte[] payload = new byte[8];
+      new Random(1).nextBytes(payload);
+      assertThat(events(node, ODD, 42))
+          .hasSize(42)
+          .startsWith(
+              new EventRow(
+                  ODD,
+                  1,
+                  OldTables.TIME,
+                  "a",
+                  "v1",
+                  Set.of("all", "old"),
+                  new EventRow.ActorEvent(
+                      new SerializedObject(OldTables.STRINGS, "", ByteString.fromArray(payload))),
+                  new SerializedObject(7, "m", ByteString.fromInts(1))));
+    }
+
+    old.change("gap", "event = 0x00");
+    old.events("split", 0, 6, 6, "a");
+    old.events(ODD, 2, 43, 43, "c");
+    old.run(
+        "UPDATE %s.states SET snapshot_data = 0x62 WHERE persistence_id = 'above' AND sequence_nr = 250");
+    old.run("DELETE FROM %s.states WHERE persistence_id = 'only-snapshots'");
+    Path report = folder.resolve("ids.jsonl");
+    Tool.Result verified = tool.run(old.command("--verify", "--report", report.toString()));
+    assertThat(verified.code()).as(verified.err()).isEqualTo(ExitCode.NEGATIVE);
+    assertThat(verified.out())
+        .contains(
+            "different: gap: the events from 1 on differ",
+            "different: above: the bytes of a snapshot",
+            "\nduplicate: split at 6",
+            "removed: only-snapshots",
+            "\\u000a😀|: 1 events are new",
+            "must not be used in Holdfast yet: 5");
+    List<String> equal = new ArrayList<>();
+    for (String line : Files.readAllLines(report)) {
+      JsonNode id = new ObjectMapper().readTree(line);
+      if (id.get("equal").asBoolean()) {
+        assertThat(id.get("source")).isEqualTo(id.get("target"));
+        equal.add(id.get("persistenceId").asText() + " " + id.at("/target/events"));
+      }
+    }
+    assertThat(equal).containsExactlyInAnyOrder("pruned 2", "deleted 0", "envelope 1", "large 1");
+  }
+
+  private static List<EventRow> events(LocalNode node, String id, long to) {
+    List<EventRow> rows = new ArrayList<>();
+    new EventReads(node.storage(), node.reads()).forEachPage(id, 1, to, rows::addAll);
+    return rows;
+  }
+
+  @Test
+  void keepsLongListsInFiles() {
+    try (IdListing listing = new IdListing()) {
+      LongStream.range(0, 1_000).forEach(nr -> listing.add(ODD, Fact.PARTITION, nr));
+      listing.add(ODD, Fact.SNAPSHOT, 7);
+      assertThat(listing.buckets()).hasSize(1);
+      ListedId id = listing.read(listing.buckets()[0]).iterator().next();
+      assertThat(id.id()).isEqualTo(ODD);
+      assertThat(id.partitions()).hasSize(1_000);
+      assertThat(id.latestSnapshot()).isEqualTo(7);
+    }
+  }
+}

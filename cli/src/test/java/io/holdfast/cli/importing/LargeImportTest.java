@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.HoldfastMain;
+import io.holdfast.cli.Tool;
+import io.holdfast.cli.common.LocalNode;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.cassandra.KeyspaceReader;
+import io.holdfast.query.HoldfastReadJournal;
+import io.holdfast.test.Patience;
+import io.holdfast.testkit.CassandraExtension;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Imports many events in a process with 128 MB of heap, and prints the times. The properties {@code
+ * import.ids} and {@code import.events} set the number of ids, and of events of each.
+ */
+@Tag("exhaustive")
+class LargeImportTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+  private final OldTables old = new OldTables(CASSANDRA.session(), CASSANDRA.newKeyspaceName());
+
+  @Test
+  void importsAMillionEvents(@TempDir Path folder) throws Exception {
+    int ids = Integer.getInteger("import.ids", 10_000);
+    int events = Integer.getInteger("import.events", 100);
+    fill(ids, 1, events);
+    assertThat(timed("import", folder).get("eventsWritten").asInt()).isEqualTo(ids * events);
+    fill(ids / 10, events + 1, events + 1);
+    JsonNode last = timed("last pass", folder);
+    assertThat(last.get("eventsWritten").asInt()).isEqualTo(ids / 10);
+    assertThat(last.get("events").asInt()).isEqualTo(ids + ids / 10);
+    assertThat(timed("verification", folder, "--verify").get("events").asInt())
+        .isEqualTo(ids * events + ids / 10);
+  }
+
+  @Test
+  void goesOnAfterCtrlCAndAfterAKill(@TempDir Path folder) throws Exception {
+    fill(40, 1, 1_500);
+    Path out = folder.resolve("out");
+    for (Consumer<Process> end :
+        List.<Consumer<Process>>of(Process::destroy, Process::destroyForcibly)) {
+      long before = importedIds();
+      Process process = start(out, "--rate", "5000", "--parallel", "4");
+      try {
+        await().until(() -> importedIds() > before + 5);
+      } finally {
+        end.accept(process);
+      }
+      assertThat(Patience.get(process.onExit()).exitValue()).isNotZero();
+    }
+    JsonNode rest = tool.run(old.command("--json")).json();
+    assertThat(rest.get("eventsWritten").asInt()).isBetween(1, 59_999);
+    assertThat(tool.run(old.command("--verify")).out())
+        .contains("60,000 events", "All ids are equal");
+    try (KeyspaceReader keyspace = tool.open();
+        LocalNode node = LocalNode.start(keyspace)) {
+      assertThat(feed(node, FeedOffset.beginning())).hasSize(60_000);
+      assertThat(feed(node, FeedOffset.parse(rest.get("offset").asText()))).isEmpty();
+    }
+  }
+
+  private static Set<String> feed(LocalNode node, FeedOffset from) throws Exception {
+    Set<String> events = new HashSet<>();
+    Patience.get(
+        PersistenceQuery.get(node.system())
+            .getReadJournalFor(HoldfastReadJournal.class, HoldfastReadJournal.IDENTIFIER)
+            .currentEventsByTag("all", from)
+            .runForeach(
+                one -> events.add(one.persistenceId() + " " + one.sequenceNr()), node.system()));
+    return events;
+  }
+
+  private long importedIds() {
+    try {
+      return CASSANDRA
+          .session()
+          .execute("SELECT * FROM " + tool.keyspace() + ".streams")
+          .all()
+          .size();
+    } catch (InvalidQueryException notYet) {
+      return 0;
+    }
+  }
+
+  private void fill(int ids, int first, int last) throws Exception {
+    Deque<CompletionStage<?>> open = new ArrayDeque<>();
+    for (int id = 0; id < ids; id++) {
+      for (int from = first; from <= last; from += 100) {
+        open.add(
+            CASSANDRA
+                .session()
+                .executeAsync(
+                    old.batch("Order|" + id, 0, from, Math.min(last, from + 99), "a", 200)));
+        if (open.size() > 8) {
+          Patience.get(open.remove());
+        }
+      }
+    }
+    for (CompletionStage<?> write : open) {
+      Patience.get(write);
+    }
+  }
+
+  private JsonNode timed(String title, Path folder, String... options) throws Exception {
+    Path out = folder.resolve("out");
+    long began = System.nanoTime();
+    Process process = start(out, options);
+    try {
+      assertThat(Patience.get(process.onExit()).exitValue()).as(Files.readString(out)).isZero();
+    } finally {
+      process.destroyForcibly();
+    }
+    System.out.printf("%s: %.1f s%n", title, (System.nanoTime() - began) / 1e9);
+    return new ObjectMapper().readTree(out.toFile());
+  }
+
+  private Process start(Path out, String... options) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-Xmx128m", "-cp", System.getProperty("java.class.path")));
+    command.add(HoldfastMain.class.getName());
+    command.addAll(List.of(old.command(options)));
+    command.addAll(List.of("--json", "--keyspace", tool.keyspace(), "--contact-points"));
+    command.add(tool.cassandra().getHostString() + ":" + tool.cassandra().getPort());
+    return new ProcessBuilder(command)
+        .redirectOutput(out.toFile())
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
+  }
+}
