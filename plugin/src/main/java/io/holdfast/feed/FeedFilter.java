@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * FeedFilter.all().entityType("Order").eventType("OrderPlaced", "OrderPaid").slices(0, 511)
  * }</pre>
  *
- * <p>A reader reads all logs, but the events of a batch are read from their stream only if the
- * batch may contain an event that matches. Immutable.
+ * <p>A reader reads all logs, but the events of a batch are decoded or read from their stream only
+ * if the batch may contain an event that matches. Immutable.
  */
 public final class FeedFilter {
   /**

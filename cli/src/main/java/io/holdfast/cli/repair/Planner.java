@@ -84,8 +84,10 @@ final class Planner {
     this.writers = Owner.Writers.read(reads);
     boolean damagedLogs = false;
     for (Finding finding : report.findings()) {
-      // The ids of durable states are independent of those of streams.
-      if (finding.kind().isDamage() && finding.kind() != FindingKind.CHANGED_STATE) {
+      // The ids of durable states are independent of those of streams. Copies are only a cache.
+      if (finding.kind().isDamage()
+          && finding.kind() != FindingKind.CHANGED_STATE
+          && finding.kind() != FindingKind.STALE_COPIES) {
         damage
             .computeIfAbsent(finding.subject(), subject -> EnumSet.noneOf(FindingKind.class))
             .add(finding.kind());
@@ -112,11 +114,13 @@ final class Planner {
     List<Finding> silent = new ArrayList<>();
     List<Finding> list = new ArrayList<>();
     List<Finding> gaps = new ArrayList<>();
+    List<Finding> stale = new ArrayList<>();
     for (Finding finding : report.findings()) {
       switch (finding.kind()) {
         case UNDELETED_EVENTS, UNCLEARED_EVENTS, UNADOPTED_BATCH ->
             leftovers.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
         case MISSING_WRITER, UNLISTED_WRITER -> list.add(finding);
+        case STALE_COPIES -> stale.add(finding);
         case SILENT_WRITER -> silent.add(finding);
         case ORPHANED_CHUNKS -> mends.add(new DeleteChunks(List.of(finding)));
         case SNAPSHOT_BEYOND_STREAM, MISSING_CHUNKS, CHANGED_SNAPSHOT ->
@@ -128,6 +132,9 @@ final class Planner {
         case MISSING_LOG_ROWS -> (restored ? gaps : left).add(finding);
         default -> left.add(finding);
       }
+    }
+    if (!stale.isEmpty()) {
+      mends.add(new RemoveCopies(stale));
     }
     unusable.forEach(this::deleteSnapshots);
     leftovers.forEach(this::takeOver);

@@ -60,7 +60,7 @@ public final class RepairCommand extends KeyspaceCommand {
     Plan plan = new Planner(reads, found, stopped || restored, restored).plan();
     Report left = found.with(plan.left());
     try (ChangeRecord changes = new ChangeRecord(keyspace.keyspace(), apply ? record : null)) {
-      Repair repair = new Repair(reads, plan.mends(), changes);
+      Repair repair = new Repair(reads, plan.mends(), changes, restored);
       if (!apply || plan.mends().isEmpty()) {
         return print(new RepairReport(repair.results(), left));
       }

@@ -169,6 +169,9 @@ final class EventPasses {
               page -> {
                 for (StoredStream stream : page) {
                   streams[0] += stream.owner().isPresent() ? 1 : 0;
+                  if (stream.owner().filter(owner -> owner.deletedTo() > 0).isPresent()) {
+                    knowledge.stored().add(KeyFilter.deletion(stream.persistenceId()));
+                  }
                   if (stream.owner().filter(owner -> owner.head() > owner.deletedTo()).isPresent()
                       && !knowledge.stored().mayHave(KeyFilter.stream(stream.persistenceId()))) {
                     suspects.add(stream.persistenceId());

@@ -150,6 +150,13 @@ public enum FindingKind {
           + " would miss events. This is so after a restore of an older backup.",
       "Pause the subscription, empty what its handler fills, reset it to the beginning, and resume"
           + " it: holdfast subscriptions --help."),
+  STALE_COPIES(
+      Level.DAMAGE,
+      Subject.STREAM,
+      "event",
+      "The stream has deleted events, but 'event_copies' still has these events, so the feed may deliver"
+          + " deleted ones. The table was restored from a backup, or the stream was damaged when it was deleted.",
+      "Run `holdfast repair`, which removes the copies."),
   UNDELETED_EVENTS(
       Level.LEFTOVER,
       Subject.STREAM,

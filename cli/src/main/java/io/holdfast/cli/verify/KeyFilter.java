@@ -50,6 +50,11 @@ final class KeyFilter {
     return mix(stream(subject) + 1);
   }
 
+  /** The key of a stream that has deleted events. */
+  static long deletion(String persistenceId) {
+    return mix(stream(persistenceId) + 2);
+  }
+
   /** The key of a snapshot. */
   static long snapshot(UUID id) {
     return mix(mix(id.getMostSignificantBits()) + id.getLeastSignificantBits());

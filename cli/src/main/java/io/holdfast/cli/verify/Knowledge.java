@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.LongAdder;
  * @param laterPositions for each writer, the highest position of its log that its events name, if
  *     that is after the log's end
  * @param logged the batches that are in logs
- * @param stored the batches that have all their rows, the streams that have events, the snapshots
- *     that have chunks, and the subjects that have a key or were erased
+ * @param stored the batches that have all their rows, the streams that have events or deletions,
+ *     the snapshots that have chunks, and the subjects that have a key or were erased
  * @param unlogged batches that seemed to be in no log
  * @param lost batches that a log has, and that have no rows
  * @param unknownWriters writers of events that were not on the list of writers

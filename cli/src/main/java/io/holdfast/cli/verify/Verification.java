@@ -114,6 +114,7 @@ public final class Verification {
         events.events(),
         events.streams(),
         logs.compare(),
+        new CopyPass(reads, knowledge).copies(),
         new SnapshotPass(reads, knowledge.findings()).snapshots(),
         checksums.snapshots(),
         checksums.streamSnapshots(),

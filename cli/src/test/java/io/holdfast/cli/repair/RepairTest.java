@@ -92,6 +92,22 @@ class RepairTest {
     return new Damages(CASSANDRA.session(), reader);
   }
 
+  /** A deletion finds copies by the rows of their events. */
+  @Test
+  @Order(0)
+  void removesTheCopiesOfEventsThatWereLostBeforeTheirDeletion() throws Exception {
+    node.append("Stale", 1);
+    node.append("Stale", 1);
+    CASSANDRA
+        .session()
+        .execute(
+            "DELETE FROM %s.events WHERE persistence_id = 'Stale' AND partition_nr = 0 AND seq_nr = 1"
+                .formatted(tool.keyspace()));
+    get(node.store().truncateStream("Stale", 2));
+    assertThat(mended(run("repair", "--apply", "--yes", "--json"))).containsExactly("stale-copies");
+    node.assertWhole(List.of("Stale"));
+  }
+
   @Test
   @Order(1)
   void leavesStreamsToOwnersThatRun() {
@@ -217,7 +233,8 @@ class RepairTest {
           new Repair(
               reads,
               List.of(new DeleteChunks(List.of(finding))),
-              new ChangeRecord(tool.keyspace(), null));
+              new ChangeRecord(tool.keyspace(), null),
+              false);
       reads.stop();
       assertThatThrownBy(() -> repair.run(1, line -> {})).isInstanceOf(CancellationException.class);
       assertThat(repair.results())

@@ -230,6 +230,11 @@ public final class Damages {
     deleteHalf(halfDeleted, 4);
     plant(FindingKind.UNDELETED_EVENTS, halfDeleted, 2, 4, "");
 
+    String copied = stream(FindingKind.STALE_COPIES);
+    deleteHalf(copied, 3);
+    plant(FindingKind.UNDELETED_EVENTS, copied, 1, 3, "");
+    plant(FindingKind.STALE_COPIES, copied, 1, 5, "");
+
     String halfClaimed = stream(FindingKind.UNCLEARED_EVENTS);
     claimHalf(halfClaimed);
     plant(FindingKind.UNCLEARED_EVENTS, halfClaimed, 5);

@@ -135,6 +135,11 @@ class VerificationTest {
             .store()
             .saveSnapshot(
                 new StreamSnapshot<>(decided, "total", 1, 1, 4, new Application.Total(4))));
+    get(
+        first
+            .store()
+            .setStreamMetadata(
+                Damages.stream(FindingKind.STALE_COPIES), StreamMetadata.none().withMaxCount(100)));
     // These are claimed then, since a deletion is recorded.
     for (FindingKind kind :
         List.of(

@@ -208,7 +208,9 @@ class RejectedEventsTest {
   @Tag("slow")
   void replaysWhatStandsBeforeAnEventThatCannotBeRead(String event) {
     String keyspace = CASSANDRA.newKeyspaceName();
-    try (JournalSystem journal = JournalSystem.start(CASSANDRA, keyspace, SETTINGS + FEED)) {
+    try (JournalSystem journal =
+        JournalSystem.start(
+            CASSANDRA, keyspace, SETTINGS + FEED + "\nholdfast.feed.copies = off")) {
       journal.store("a", 1, "1", "2", "3");
       journal.store("a", 4, "4", event, "6");
       if (!event.equals(TestEvent.UNLINKED)) {

@@ -48,6 +48,7 @@ class DamagedEventsTest {
       """
       holdfast.cassandra.partition-size = 4
       holdfast.journal.max-batch-size = 4
+      holdfast.feed.copies = off
       """;
   private static final String ID = "damaged";
   private static final Pattern DELETION = Pattern.compile("DELETE FROM .* seq_nr >= [0-9]+");

@@ -90,6 +90,7 @@ final class CassandraConnection {
   private volatile @Nullable Runnable release;
 
   private volatile boolean closed;
+  private volatile boolean makesCopies;
 
   /** See {@link #get}. */
   CassandraConnection(ActorSystem system, CassandraSettings settings, ReadBudget reads) {
@@ -124,6 +125,15 @@ final class CassandraConnection {
 
   CassandraSettings settings() {
     return settings;
+  }
+
+  /** Whether this node copies small batches; false until it is connected. */
+  boolean makesCopies() {
+    return makesCopies;
+  }
+
+  Measurements measurements() {
+    return measurements;
   }
 
   WriteSignals writeSignals() {
@@ -381,12 +391,16 @@ final class CassandraConnection {
     GroupedWrites writes = new GroupedWrites(requests, settings);
     SnapshotsTable snapshots = new SnapshotsTable(requests, statements);
     SnapshotChunksTable chunks = new SnapshotChunksTable(requests, statements);
+    EventCopiesTable copies = new EventCopiesTable(requests, statements, settings);
+    makesCopies = settings.copies() && Schema.hasCopies(stored);
     return new Tables(
         new EventsTable(requests, statements, settings, writes, reads),
         new StreamsTable(requests, statements, settings, writes, Schema.isClaiming(stored)),
         new RevocationsTable(requests, statements),
         new TransactionsTable(requests, statements, Schema.hasTransactions(stored)),
         new CommitLogTable(requests, statements),
+        copies,
+        new CopyRemoval(requests, statements, new Partitions(settings.partitionSize()), copies),
         new UnloggedBatchesTable(requests, statements),
         new WritersTable(requests, statements, address()),
         new SnapshotWrites(snapshots, chunks, reads),

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
  * @param store the path of the store's sections
  * @param replication the options of the keyspace's replication, as CQL takes them
  * @param feed the journal's setting {@code feed}
+ * @param copies the setting {@code feed.copies}
  * @param pageSize the most rows in a page of events
  * @param maxRequestPartitions the most partitions that one request writes to
  * @param maxRequestBytes the most bytes that a request to several partitions writes
@@ -34,6 +35,7 @@ record CassandraSettings(
     Map<String, String> replication,
     Consistency consistency,
     boolean feed,
+    boolean copies,
     boolean createSchema,
     boolean requireCommitLogSync,
     int partitionSize,
@@ -67,6 +69,7 @@ record CassandraSettings(
         replication(section, store),
         consistency(section),
         journal.flag("feed"),
+        all.section("feed").flag("copies"),
         section.flag("schema.create"),
         section.flag("require-commitlog-sync"),
         section.integer("partition-size", 1, 10_000_000),

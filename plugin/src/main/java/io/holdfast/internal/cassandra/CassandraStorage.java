@@ -7,6 +7,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.commitlog.BatchCopy;
+import io.holdfast.internal.commitlog.CopyPlace;
 import io.holdfast.internal.commitlog.LogBegin;
 import io.holdfast.internal.commitlog.LogEntry;
 import io.holdfast.internal.commitlog.LogRow;
@@ -20,10 +22,13 @@ import io.holdfast.internal.fence.Owner;
 import io.holdfast.internal.fence.Revocation;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
+import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.settings.Section;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -173,13 +178,23 @@ public class CassandraStorage implements FenceStorage<EventRow> {
    * @return to be run when the rows are no longer used; empty if there is no room now
    */
   public Optional<Runnable> tryHold(List<EventRow> rows) {
+    return tryHold(EventPages.heldBytes(rows));
+  }
+
+  /** Like {@link #tryHold(List)}, for a number of bytes. */
+  public Optional<Runnable> tryHold(long bytes) {
     ReadBudget.Share share =
         connection.reads().open(ReadBudget.Holder.CONSUMER, null, "use events that were read");
-    if (!share.tryKeep(EventPages.heldBytes(rows))) {
+    if (!share.tryKeep(bytes)) {
       share.close();
       return Optional.empty();
     }
     return Optional.of(share::close);
+  }
+
+  /** The most bytes that reads of this actor system hold. */
+  public long maxReadBytes() {
+    return connection.reads().maxBytes();
   }
 
   /** The bytes that reads of this actor system hold now. */
@@ -365,6 +380,52 @@ public class CassandraStorage implements FenceStorage<EventRow> {
         .thenAccept(stored -> connection.logSignals().written(writer, row));
   }
 
+  @Override
+  public @Nullable ByteBuffer copyOf(Batch<EventRow> batch, LogEntry entry) {
+    return connection.makesCopies() ? CopyFormat.encode(batch, entry) : null;
+  }
+
+  @Override
+  public void insertCopies(List<BatchCopy> copies) {
+    connection
+        .tables()
+        .thenAccept(
+            tables ->
+                tables
+                    .copies()
+                    .insert(
+                        copies, lost -> connection.measurements().add(Quantity.COPIES_LOST, lost)));
+  }
+
+  /** Whether this node's readers use copies of batches. */
+  public boolean readsCopies() {
+    return connection.settings().copies();
+  }
+
+  /** The copies at those of the places that have any. */
+  public CompletionStage<Map<CopyPlace, StoredCopies>> readCopies(Collection<CopyPlace> places) {
+    return connected(tables -> tables.copies().read(places));
+  }
+
+  @Override
+  public CompletionStage<Void> removeCopies(String persistenceId, long highestSequenceNr) {
+    return connected(tables -> tables.copyRemoval().remove(persistenceId, highestSequenceNr));
+  }
+
+  /**
+   * Removes single copies.
+   *
+   * @param batches each with the place of its copy
+   */
+  public CompletionStage<Void> removeCopies(List<LogEntry> batches) {
+    return connected(tables -> tables.copies().remove(batches));
+  }
+
+  /** Removes all copies. Only for a time in which no node runs, and all of Cassandra does. */
+  public CompletionStage<Void> removeAllCopies() {
+    return connected(tables -> tables.copies().truncate());
+  }
+
   /**
    * Replaces a row of a dead writer's log by one with more {@linkplain LogRow#voided voided}
    * entries. Only for a time in which no node runs: a reader may have taken these entries.
@@ -435,7 +496,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<Void> deleteLog(UUID writer, long to) {
-    return connected(tables -> tables.commitLog().delete(writer, to));
+    return connected(tables -> tables.commitLog().delete(writer, to, tables.copies()));
   }
 
   @Override

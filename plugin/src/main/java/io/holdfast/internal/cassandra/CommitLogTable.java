@@ -154,7 +154,7 @@ final class CommitLogTable {
             .setUuid("writer_id", writer)
             .setLong("bucket", row.position() / BUCKET_SIZE)
             .setLong("position", row.position())
-            .setByteBuffer("batch_entries", LogEntries.encode(row.entries()))
+            .setByteBuffer("batch_entries", LogEntries.encode(row.entries(), row.position()))
             .setLong("settled_to", row.settledTo())
             .set("voided", row.voided(), voidedType)
             .set("after", row.after(), afterType)
@@ -185,12 +185,12 @@ final class CommitLogTable {
         .readPage(select, "read the log of writer %s", writer)
         .thenCompose(
             page -> {
-              LogPage first = page(page.currentPage(), page.hasMorePages(), from, rows);
+              LogPage first = page(writer, page.currentPage(), page.hasMorePages(), from, rows);
               // After a gap at the start, the read would end without the rows that explain it.
               return first.rows().isEmpty() && page.hasMorePages()
                   ? requests
                       .readRest(page, () -> "read the log of writer " + writer)
-                      .thenApply(rest -> page(rest, false, from, rows).storedTo())
+                      .thenApply(rest -> page(writer, rest, false, from, rows).storedTo())
                       .thenApply(to -> new LogPage(List.of(), true, Math.max(to, first.storedTo())))
                   : completedFuture(first);
             });
@@ -243,14 +243,14 @@ final class CommitLogTable {
   }
 
   /** The rows of the first page, up to the first gap or the first incomplete row. */
-  private LogPage page(Iterable<Row> page, boolean hasMore, long from, int maxRows) {
+  private LogPage page(UUID writer, Iterable<Row> page, boolean hasMore, long from, int maxRows) {
     List<LogRow> rows = new ArrayList<>();
     int largest = 0;
     long storedTo = 0;
     for (Row row : page) {
       largest = Math.max(largest, sizeOf(row, ENTRIES) + sizeOf(row, ADOPTED));
       if (row.getLong(POSITION) == from + rows.size() && isWhole(row)) {
-        rows.add(row(row));
+        rows.add(row(writer, row));
       } else if (isWhole(row)) {
         storedTo = Math.max(storedTo, row.getLong(SETTLED_TO));
       }
@@ -282,7 +282,10 @@ final class CommitLogTable {
             position,
             writer)
         .thenApply(
-            page -> Optional.ofNullable(page.one()).filter(CommitLogTable::isWhole).map(this::row));
+            page ->
+                Optional.ofNullable(page.one())
+                    .filter(CommitLogTable::isWhole)
+                    .map(row -> row(writer, row)));
   }
 
   /**
@@ -305,9 +308,9 @@ final class CommitLogTable {
 
   /**
    * Deletes the rows below a position, one partition after the other, the lowest first. So if the
-   * last one is gone, all are.
+   * last one is gone, all are. The copies at these positions go before them.
    */
-  CompletionStage<Void> delete(UUID writer, long to) {
+  CompletionStage<Void> delete(UUID writer, long to, EventCopiesTable copies) {
     if (to <= LogRow.FIRST_POSITION) {
       return completedFuture(null);
     }
@@ -318,17 +321,22 @@ final class CommitLogTable {
                     ? completedFuture(null)
                     : firstBucket(writer, 0, (to - 1) / BUCKET_SIZE)
                         // The deletion of the bucket before may have reached too few replicas.
-                        .thenCompose(bucket -> delete(writer, Math.max(0, bucket - 1), to)));
+                        .thenCompose(
+                            bucket -> delete(writer, Math.max(0, bucket - 1), to, copies)));
   }
 
-  private CompletionStage<Void> delete(UUID writer, long bucket, long to) {
+  private CompletionStage<Void> delete(UUID writer, long bucket, long to, EventCopiesTable copies) {
     long end = Math.min(to, (bucket + 1) * BUCKET_SIZE);
-    return requests
-        .send(
-            statements.get(DELETE).bind(writer, bucket, end),
-            "delete rows of the log of writer %s",
-            writer)
-        .thenCompose(deleted -> end == to ? completedFuture(null) : delete(writer, bucket + 1, to));
+    return copies
+        .delete(writer, bucket * BUCKET_SIZE, end)
+        .thenCompose(
+            deleted ->
+                requests.send(
+                    statements.get(DELETE).bind(writer, bucket, end),
+                    "delete rows of the log of writer %s",
+                    writer))
+        .thenCompose(
+            deleted -> end == to ? completedFuture(null) : delete(writer, bucket + 1, to, copies));
   }
 
   /**
@@ -414,20 +422,23 @@ final class CommitLogTable {
         && !(row.isNull(ADOPTED) && row.isNull(FORMER_ADOPTED));
   }
 
-  private LogRow row(Row row) {
+  private LogRow row(UUID writer, Row row) {
     return new LogRow(
         row.getLong(POSITION),
-        entries(row, ENTRIES, FORMER_ENTRIES),
+        entries(writer, row, ENTRIES, FORMER_ENTRIES),
         row.getLong(SETTLED_TO),
         requireNonNull(row.get(VOIDED, voidedType), "voided"),
         requireNonNull(row.get(AFTER, afterType), "after"),
-        entries(row, ADOPTED, FORMER_ADOPTED),
+        entries(writer, row, ADOPTED, FORMER_ADOPTED),
         row.getLong(DELETABLE_TO),
         requireNonNull(row.getInstant(LOGGED_AT), "logged_at"));
   }
 
   /** Rows of earlier builds have the same bytes in a column of another type. */
-  private static List<LogEntry> entries(Row row, int column, int formerColumn) {
-    return LogEntries.decode(row.getBytesUnsafe(row.isNull(column) ? formerColumn : column));
+  private static List<LogEntry> entries(UUID writer, Row row, int column, int formerColumn) {
+    return LogEntries.decode(
+        row.getBytesUnsafe(row.isNull(column) ? formerColumn : column),
+        writer,
+        row.getLong(POSITION));
   }
 }

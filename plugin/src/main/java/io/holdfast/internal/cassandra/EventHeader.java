@@ -177,7 +177,7 @@ record EventHeader(
   }
 
   /** The checksum of the bytes from an index up to the buffer's position. */
-  private static int checksumFrom(int start, ByteBuffer bytes) {
+  static int checksumFrom(int start, ByteBuffer bytes) {
     CRC32C crc = new CRC32C();
     crc.update(bytes.slice(start, bytes.position() - start));
     return (int) crc.getValue();
@@ -204,13 +204,13 @@ record EventHeader(
     return MAX_LENGTH_BYTES + 3 * text.length();
   }
 
-  private static void put(ByteBuffer bytes, String text) {
+  static void put(ByteBuffer bytes, String text) {
     byte[] encoded = text.getBytes(UTF_8);
     putLength(bytes, encoded.length);
     bytes.put(encoded);
   }
 
-  private static void putLength(ByteBuffer bytes, int length) {
+  static void putLength(ByteBuffer bytes, int length) {
     int rest = length;
     while (rest >= 0x80) {
       bytes.put((byte) (rest | 0x80));
@@ -281,7 +281,7 @@ record EventHeader(
     return checksums;
   }
 
-  private static Set<String> tags(ByteBuffer bytes) {
+  static Set<String> tags(ByteBuffer bytes) {
     int size = length(bytes);
     if (size == 0) {
       return Set.of();
@@ -297,19 +297,19 @@ record EventHeader(
     return bytes.get() == 0 ? null : new Serializer(bytes.getInt(), text(bytes));
   }
 
-  private static @Nullable SerializedObject metadata(ByteBuffer bytes) {
+  static @Nullable SerializedObject metadata(ByteBuffer bytes) {
     return bytes.get() == 0
         ? null
         : new SerializedObject(
             bytes.getInt(), text(bytes), ByteString.fromArrayUnsafe(array(bytes)));
   }
 
-  private static String text(ByteBuffer bytes) {
+  static String text(ByteBuffer bytes) {
     byte[] encoded = array(bytes);
     return encoded.length == 0 ? "" : new String(encoded, UTF_8);
   }
 
-  private static byte[] array(ByteBuffer bytes) {
+  static byte[] array(ByteBuffer bytes) {
     int length = length(bytes);
     if (length < 0 || length > bytes.remaining()) {
       throw new BufferUnderflowException();
@@ -319,7 +319,7 @@ record EventHeader(
     return array;
   }
 
-  private static int length(ByteBuffer bytes) {
+  static int length(ByteBuffer bytes) {
     int length = 0;
     for (int shift = 0; ; shift += 7) {
       byte digit = bytes.get();

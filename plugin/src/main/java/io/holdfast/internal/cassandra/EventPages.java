@@ -265,7 +265,12 @@ public final class EventPages implements AutoCloseable {
 
   /** The bytes that rows count as after they were read. */
   static long heldBytes(List<EventRow> rows) {
-    return rows.stream().mapToLong(row -> COPIES * ((long) row.sizeInBytes() + ROW_OVERHEAD)).sum();
+    return heldBytes(rows.size(), rows.stream().mapToLong(EventRow::sizeInBytes).sum());
+  }
+
+  /** The bytes that this many rows count as, if they have this size together. */
+  public static long heldBytes(long rows, long bytes) {
+    return COPIES * (bytes + rows * ROW_OVERHEAD);
   }
 
   /** The bytes that a row counts as before it is read. */

@@ -100,7 +100,7 @@ final class EventsTable {
       DEFINITION.statement(SELECT_ROWS + " AND seq_nr >= ? AND seq_nr <= ?");
   private static final TableStatement SELECT_BACKWARDS =
       DEFINITION.statement(SELECT_ROWS + " AND seq_nr >= ? AND seq_nr <= ? ORDER BY seq_nr DESC");
-  private static final TableStatement SELECT_OUTLINES =
+  static final TableStatement SELECT_OUTLINES =
       DEFINITION.statement(
           "SELECT "
               + EventOutlines.COLUMNS

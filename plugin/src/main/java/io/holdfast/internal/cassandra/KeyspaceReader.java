@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.typesafe.config.Config;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.commitlog.LogBegin;
+import io.holdfast.internal.commitlog.LogEntry;
 import io.holdfast.internal.commitlog.LogRow;
 import io.holdfast.internal.commitlog.RegisteredWriter;
 import io.holdfast.internal.commitlog.StoredBatch;
@@ -25,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads the tables of a store for the command-line tool. It needs no actor system, and changes
@@ -42,6 +44,7 @@ public final class KeyspaceReader implements AutoCloseable {
   private final StreamsTable streams;
   private final TransactionsTable transactions;
   private final CommitLogTable commitLog;
+  private final EventCopiesTable copies;
   private final SnapshotsTable snapshots;
   private final SnapshotLoads snapshotLoads;
   private final StreamSnapshotsTable streamSnapshots;
@@ -67,6 +70,7 @@ public final class KeyspaceReader implements AutoCloseable {
     this.streams = new StreamsTable(requests, statements, settings, none, false);
     this.transactions = new TransactionsTable(requests, statements, false);
     this.commitLog = new CommitLogTable(requests, statements);
+    this.copies = new EventCopiesTable(requests, statements, settings);
     this.snapshots = new SnapshotsTable(requests, statements);
     this.snapshotLoads =
         new SnapshotLoads(snapshots, new SnapshotChunksTable(requests, statements), reads);
@@ -239,6 +243,28 @@ public final class KeyspaceReader implements AutoCloseable {
         StoredStream::of,
         range.after(),
         range.upTo());
+  }
+
+  /** For each row of {@code event_copies} in a range, see {@link StoredCopies#batches}. */
+  public TableScan<List<LogEntry>> scanCopies(TokenRange range) {
+    return scan(
+        EventCopiesTable.SCAN,
+        new FirstPage(),
+        "scan the copies of events",
+        row -> copies.copies(row).batches(),
+        range.after(),
+        range.upTo());
+  }
+
+  /**
+   * Whether a batch has an intact copy.
+   *
+   * @param batch with the place of its copy
+   */
+  public CompletionStage<Boolean> hasCopy(LogEntry batch) {
+    return copies
+        .read(Stream.ofNullable(batch.copy()).toList())
+        .thenApply(found -> found.values().stream().anyMatch(place -> place.events(batch) != null));
   }
 
   /** All snapshots of the persistent actors in a range. */

@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.internal.commitlog.CopyPlace;
 import io.holdfast.internal.commitlog.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,7 @@ final class LogEntries {
   private LogEntries() {}
 
   static ByteBuffer encode(List<LogEntry> entries) {
-    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + sizeOf(entries));
+    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + sizeOf(entries) + entries.size());
     bytes.putInt(entries.size());
     for (LogEntry entry : entries) {
       int start = begin(bytes);
@@ -39,6 +41,38 @@ final class LogEntries {
       end(bytes, start);
     }
     return bytes.flip();
+  }
+
+  /**
+   * Encodes the entries of the row at a position. If any has a copy, a byte for each entry follows:
+   * 1 + the distance from the copy's position to the row's, or 0 if readers shall not look for one.
+   */
+  static ByteBuffer encode(List<LogEntry> entries, long position) {
+    ByteBuffer bytes = encode(entries);
+    if (entries.stream().allMatch(entry -> entry.copy() == null)) {
+      return bytes;
+    }
+    bytes.position(bytes.limit()).limit(bytes.capacity());
+    for (LogEntry entry : entries) {
+      CopyPlace copy = entry.copy();
+      long distance = copy == null ? 0 : 1 + position - copy.position();
+      bytes.put((byte) (distance > 0xff ? 0 : distance));
+    }
+    return bytes.flip();
+  }
+
+  /** Reads what {@link #encode(List, long)} wrote. */
+  static List<LogEntry> decode(@Nullable ByteBuffer column, UUID writer, long position) {
+    List<LogEntry> entries = decode(column);
+    if (column != null && column.remaining() >= entries.size()) {
+      for (int i = 0; i < entries.size(); i++) {
+        int distance = column.get() & 0xff;
+        if (distance > 0) {
+          entries.set(i, entries.get(i).copiedAt(new CopyPlace(writer, 1 + position - distance)));
+        }
+      }
+    }
+    return entries;
   }
 
   /** An upper limit for the number of bytes: no character takes more than three. */
@@ -86,7 +120,7 @@ final class LogEntries {
     end(bytes, start);
   }
 
-  /** Reads everything that is left in the buffer. */
+  /** Reads the list, and moves the buffer behind it. */
   static List<LogEntry> decode(@Nullable ByteBuffer column) {
     if (column == null) {
       return List.of();

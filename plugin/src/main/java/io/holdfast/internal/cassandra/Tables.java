@@ -13,6 +13,8 @@ record Tables(
     RevocationsTable revocations,
     TransactionsTable transactions,
     CommitLogTable commitLog,
+    EventCopiesTable copies,
+    CopyRemoval copyRemoval,
     UnloggedBatchesTable unloggedBatches,
     WritersTable writers,
     SnapshotWrites snapshotWrites,

@@ -50,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  * stay the last one of its stream for any time. So it is recorded as unlogged before the rows say
  * that its place may be deleted.
  *
+ * <p>When a row is settled, the {@linkplain BatchCopy copies} of its acknowledged batches are sent
+ * together, just before the row that lets readers take them.
+ *
  * <p>A claim leaves its results here. The next row, whichever stream it is for, says how far
  * readers must have come in other logs before they read on in this one. Batches that may be in no
  * log are adopted, in a row without entries. Thread-safe.
@@ -74,6 +77,7 @@ public final class CommitLog {
     final List<LogEntry> entries;
     final int bytes;
     final CompletableFuture<Void> answer = new CompletableFuture<>();
+    @Nullable BatchCopy copy;
     @Nullable OpenRow row;
     boolean fencePassed;
     boolean decided;
@@ -223,10 +227,21 @@ public final class CommitLog {
    * @return completes when the batch is acknowledged; fails with effect {@code UNKNOWN}
    */
   public CompletionStage<Void> append(LogEntry entry, CompletionStage<Void> fenced) {
+    return append(entry, null, fenced);
+  }
+
+  /**
+   * Like {@link #append(LogEntry, CompletionStage)}.
+   *
+   * @param copy is stored if the batch is acknowledged; {@code null} for none
+   */
+  public CompletionStage<Void> append(
+      LogEntry entry, @Nullable BatchCopy copy, CompletionStage<Void> fenced) {
     if (!enabled) {
       return fenced;
     }
-    Pending batch = new Pending(List.of(entry));
+    Pending batch = new Pending(List.of(copy == null ? entry : copy.entry()));
+    batch.copy = copy;
     synchronized (this) {
       if (ending != null || abandoned) {
         return failedFuture(ended());
@@ -560,6 +575,7 @@ public final class CommitLog {
       for (Pending batch : batches) {
         if (!batch.decided) {
           batch.decided = true;
+          batch.copy = null;
           failed.add(batch);
           entries.remove(batch);
           adoptions.remove(batch);
@@ -601,9 +617,15 @@ public final class CommitLog {
 
   /** Settles the rows in which every batch is decided, and continues with the next ones. */
   private void settle() {
+    List<BatchCopy> copies = new ArrayList<>();
     synchronized (this) {
       while (!open.isEmpty() && open.element().isDecided()) {
         OpenRow row = open.remove();
+        for (Pending batch : row.waiting) {
+          if (batch.copy != null) {
+            copies.add(batch.copy);
+          }
+        }
         if (!row.row.entries().isEmpty()) {
           settledTo = row.row.position() + 1;
         }
@@ -611,6 +633,9 @@ public final class CommitLog {
           voided.put(row.row.position(), Set.copyOf(row.voided));
         }
       }
+    }
+    if (!copies.isEmpty()) {
+      storage.insertCopies(copies);
     }
     send();
     awaitMarker();

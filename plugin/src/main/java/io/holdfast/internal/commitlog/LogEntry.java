@@ -2,6 +2,7 @@
 package io.holdfast.internal.commitlog;
 
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The log's entry for one batch: the position of its rows, and the properties by which readers
@@ -14,6 +15,8 @@ import java.util.Set;
  * @param epoch the epoch of its rows
  * @param eventTypes the types of its events
  * @param tags the tags of its events
+ * @param copy where the batch's {@linkplain BatchCopy copy} is, unless it is not stored yet, lost
+ *     or removed; {@code null} if it has none
  */
 public record LogEntry(
     String persistenceId,
@@ -21,13 +24,31 @@ public record LogEntry(
     long lastSequenceNr,
     long epoch,
     Set<String> eventTypes,
-    Set<String> tags) {
+    Set<String> tags,
+    @Nullable CopyPlace copy) {
   /** Three numbers, and the lengths of all parts. */
   private static final int FIXED_BYTES = 3 * Long.BYTES + 9 * Integer.BYTES;
 
   public LogEntry {
     eventTypes = Set.copyOf(eventTypes);
     tags = Set.copyOf(tags);
+  }
+
+  /** The entry of a batch without a copy. */
+  public LogEntry(
+      String persistenceId,
+      long firstSequenceNr,
+      long lastSequenceNr,
+      long epoch,
+      Set<String> eventTypes,
+      Set<String> tags) {
+    this(persistenceId, firstSequenceNr, lastSequenceNr, epoch, eventTypes, tags, null);
+  }
+
+  /** The same entry, for a batch that gets a copy. */
+  public LogEntry copiedAt(CopyPlace place) {
+    return new LogEntry(
+        persistenceId, firstSequenceNr, lastSequenceNr, epoch, eventTypes, tags, place);
   }
 
   /**
@@ -51,7 +72,7 @@ public record LogEntry(
    * The approximate number of bytes that the entry takes in a row of the log. The real number is up
    * to three times as high if the texts are not ASCII.
    */
-  int sizeInBytes() {
+  public int sizeInBytes() {
     int size = FIXED_BYTES + persistenceId.length();
     for (String type : eventTypes) {
       size += Integer.BYTES + type.length();

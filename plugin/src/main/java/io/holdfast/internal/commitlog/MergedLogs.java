@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -30,9 +31,26 @@ public final class MergedLogs {
   /**
    * A row that was taken.
    *
-   * @param entries the row's valid entries, by their index in the row
+   * @param voided the indexes of the row's void entries
    */
-  public record Taken(UUID writer, LogRow row, Map<Integer, LogEntry> entries) {}
+  public record Taken(UUID writer, LogRow row, Set<Integer> voided) {
+    /** Passes the row's valid entries, with their indexes in the row. */
+    public void forEach(ObjIntConsumer<LogEntry> action) {
+      List<LogEntry> told = row.entries().isEmpty() ? row.adopted() : row.entries();
+      for (int i = 0; i < told.size(); i++) {
+        if (voided.isEmpty() || !voided.contains(i)) {
+          action.accept(told.get(i), i);
+        }
+      }
+    }
+
+    /** The row's valid entries, by their index in the row. */
+    public Map<Integer, LogEntry> entries() {
+      Map<Integer, LogEntry> valid = new TreeMap<>();
+      forEach((entry, index) -> valid.put(index, entry));
+      return valid;
+    }
+  }
 
   /** The rows that were read of one log and not taken yet. */
   private static final class Log {
@@ -157,14 +175,7 @@ public final class MergedLogs {
     log.position++;
     Set<Integer> voided = requireNonNull(log.voided.getOrDefault(row.position(), Set.of()));
     log.voided.remove(row.position());
-    List<LogEntry> told = row.entries().isEmpty() ? row.adopted() : row.entries();
-    Map<Integer, LogEntry> valid = new TreeMap<>();
-    for (int i = 0; i < told.size(); i++) {
-      if (!voided.contains(i)) {
-        valid.put(i, told.get(i));
-      }
-    }
-    return new Taken(writer, row, valid);
+    return new Taken(writer, row, voided);
   }
 
   /**

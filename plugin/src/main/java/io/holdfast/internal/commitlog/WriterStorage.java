@@ -48,6 +48,9 @@ public interface WriterStorage {
   /** Writes a row. Writing the same row again is harmless. */
   CompletionStage<Void> insertLogRow(UUID writer, LogRow row);
 
+  /** Begins to store copies of acknowledged batches. Nobody waits for that, and it may fail. */
+  default void insertCopies(List<BatchCopy> copies) {}
+
   /**
    * Records that a batch may be stored although its writer's log does not have it as an
    * acknowledged one. This is never forgotten. For a {@linkplain LogEntry#ofState write of a

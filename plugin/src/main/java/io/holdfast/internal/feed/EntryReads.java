@@ -4,6 +4,7 @@ package io.holdfast.internal.feed;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.EventPages;
@@ -20,11 +21,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the events that the rows of the log refer to. Consecutive batches of one stream are read
- * with one request. Readers in this actor system that want the same batch at the same time share
- * one read. This is usual while no reader is behind. Thread-safe.
+ * Reads the events that the rows of the log refer to, from their copies or else from their streams.
+ * Consecutive batches of one stream are read with one request. Readers in this actor system that
+ * want the same batch at the same time share one read. This is usual while no reader is behind.
+ * Thread-safe.
  */
 final class EntryReads {
   /**
@@ -32,8 +35,9 @@ final class EntryReads {
    *
    * @param filter selects the reader's events
    * @param use how the reader waits for room
+   * @param began when the reader began
    */
-  record Mode(FeedFilter filter, EventPages.Use use) {}
+  record Mode(FeedFilter filter, EventPages.Use use, Moment began) {}
 
   /**
    * The events that were read of a window.
@@ -60,11 +64,15 @@ final class EntryReads {
     final List<WantedRow> rows;
     final List<StreamRange> ranges = new ArrayList<>();
 
-    /** For each part, in order, the index of its range. */
+    /** The events of the entries that need no read of their streams. */
+    final Map<LogEntry, List<EventRow>> copied;
+
+    /** For each other part, in order, the index of its range. */
     final List<Integer> rangesOfParts = new ArrayList<>();
 
-    Window(List<WantedRow> rows) {
+    Window(List<WantedRow> rows, Map<LogEntry, List<EventRow>> copied) {
       this.rows = rows;
+      this.copied = copied;
       Map<String, Integer> lastRanges = new HashMap<>();
       for (WantedRow row : rows) {
         row.parts().forEach(part -> add(part, lastRanges));
@@ -73,6 +81,9 @@ final class EntryReads {
 
     private void add(EntryPart part, Map<String, Integer> lastRanges) {
       LogEntry entry = part.entry();
+      if (copyOf(entry) != null) {
+        return;
+      }
       String id = entry.persistenceId();
       Integer index = lastRanges.get(id);
       if (index != null && ranges.get(index).to() + 1 == part.fromSequenceNr()) {
@@ -83,6 +94,10 @@ final class EntryReads {
         ranges.add(new StreamRange(id, part.fromSequenceNr(), entry.lastSequenceNr()));
       }
       rangesOfParts.add(index);
+    }
+
+    private @Nullable List<EventRow> copyOf(LogEntry entry) {
+      return entry.copy() == null ? null : copied.get(entry);
     }
 
     /** The entry, if the window is exactly one whole batch. */
@@ -101,11 +116,13 @@ final class EntryReads {
       for (int i = 0; i < rows.size(); i++) {
         WantedRow row = rows.get(i);
         for (EntryPart part : row.parts()) {
-          int range = rangesOfParts.get(next++);
           long last = part.entry().lastSequenceNr();
-          long readTo = range < read.size() ? Math.min(last, read.get(range).readTo()) : 0;
+          List<EventRow> copy = copyOf(part.entry());
+          Part source =
+              copy == null ? range(read, rangesOfParts.get(next++)) : new Part(copy, last);
+          long readTo = Math.min(last, source.readTo());
           if (readTo >= part.fromSequenceNr()) {
-            for (EventRow event : rows(read.get(range), part.fromSequenceNr(), readTo)) {
+            for (EventRow event : rows(source, part.fromSequenceNr(), readTo)) {
               if (filter.includes(event.persistenceId(), event.type(), event.tags())) {
                 events.add(new FeedRow(event, row.offsetAfter(part, event.sequenceNr())));
               }
@@ -120,6 +137,10 @@ final class EntryReads {
         }
       }
       return new Page(events, List.of(), eventBytes);
+    }
+
+    private static Part range(List<Part> read, int index) {
+      return index < read.size() ? read.get(index) : new Part(List.of(), 0);
     }
 
     private static List<EventRow> rows(Part read, long from, long to) {
@@ -230,6 +251,7 @@ final class EntryReads {
   }
 
   private final CassandraStorage storage;
+  private final CopyReads copies;
   private final int parallelism;
 
   /**
@@ -238,27 +260,88 @@ final class EntryReads {
    */
   private final Map<SharedReadKey, SharedRead> underWay = new ConcurrentHashMap<>();
 
-  EntryReads(CassandraStorage storage, int parallelism) {
+  EntryReads(CassandraStorage storage, CopyReads copies, int parallelism) {
+    this.copies = copies;
     this.storage = storage;
     this.parallelism = parallelism;
   }
 
+  /** See {@link CopyReads#copiesAtOnce}. */
+  long copiesAtOnce() {
+    return copies.copiesAtOnce();
+  }
+
+  /** The number of copies that a read of the row brings in. */
+  int copiesOf(WantedRow row) {
+    return copies.isWorthIt(row) ? row.copies() : 0;
+  }
+
   /** Reads as much of a window as there is room for, and at least a part of it. */
   Read read(List<WantedRow> rows, Mode mode, long eventBytes) {
-    Window window = new Window(rows);
-    Held held = new Held();
-    Optional<LogEntry> only = window.only();
-    return new Read(
-        held,
-        only.isPresent()
-            ? join(held, new SharedReadKey(only.get(), mode.use()), window, mode, eventBytes)
-            : alone(held, window, mode, true, eventBytes));
+    return read(rows, mode, true, eventBytes);
   }
 
   /** Reads only if there is room now. */
   Read tryRead(List<WantedRow> rows, Mode mode, long eventBytes) {
+    return read(rows, mode, false, eventBytes);
+  }
+
+  private Read read(List<WantedRow> rows, Mode mode, boolean waits, long eventBytes) {
     Held held = new Held();
-    return new Read(held, alone(held, new Window(rows), mode, false, eventBytes));
+    if (rows.stream().noneMatch(copies::isWorthIt)) {
+      return new Read(held, fromStreams(held, rows, mode, waits, eventBytes));
+    }
+    return new Read(
+        held,
+        copies
+            .read(rows, mode.began())
+            .thenCompose(copied -> withCopies(held, rows, copied, mode))
+            .thenCompose(
+                page -> {
+                  if (page.isPresent()) {
+                    return completedFuture(page);
+                  }
+                  // A reader that waits for room holds nothing.
+                  held.release();
+                  return fromStreams(held, rows, mode, waits, eventBytes);
+                }));
+  }
+
+  /** Never waits for room. Empty if there is no copy, or no room for the window's first events. */
+  private CompletionStage<Optional<Page>> withCopies(
+      Held held, List<WantedRow> rows, Map<LogEntry, List<EventRow>> copied, Mode mode) {
+    List<EventRow> events = new ArrayList<>();
+    copied.values().forEach(events::addAll);
+    long bytes = events.stream().mapToLong(EventRow::sizeInBytes).sum();
+    Optional<Runnable> room =
+        events.isEmpty()
+            ? Optional.empty()
+            : storage.tryHold(EventPages.heldBytes(events.size(), bytes));
+    if (room.isEmpty()) {
+      return completedFuture(Optional.empty());
+    }
+    held.add(room.get());
+    Window window = new Window(rows, copied);
+    Found onlyCopies = new Found(List.of(), 1 + bytes / events.size());
+    if (window.ranges.isEmpty()) {
+      return completedFuture(Optional.of(window.page(onlyCopies, mode.filter())));
+    }
+    boolean beginsWithCopy = window.copyOf(rows.get(0).parts().get(0).entry()) != null;
+    return alone(held, window, mode, false, onlyCopies.eventBytes())
+        .thenApply(
+            page ->
+                page.isEmpty() && beginsWithCopy
+                    ? Optional.of(window.page(onlyCopies, mode.filter()))
+                    : page);
+  }
+
+  private CompletionStage<Optional<Page>> fromStreams(
+      Held held, List<WantedRow> rows, Mode mode, boolean waits, long eventBytes) {
+    Window window = new Window(rows, Map.of());
+    Optional<LogEntry> only = waits ? window.only() : Optional.empty();
+    return only.isPresent()
+        ? join(held, new SharedReadKey(only.get(), mode.use()), window, mode, eventBytes)
+        : alone(held, window, mode, waits, eventBytes);
   }
 
   private CompletionStage<Optional<Page>> alone(

@@ -80,7 +80,7 @@ public final class Feed {
     this.states =
         new StateReads(
             system, storage, new DurableStateStorage(system, store), logs, settings, clocks);
-    this.reads = new EntryReads(storage, settings.maxParallelReads());
+    this.reads = new EntryReads(storage, logs.copies(), settings.maxParallelReads());
     this.measurements = Measurements.get(system);
     this.isWritten = sections.flag("journal.feed");
     this.isWrittenPath = sections.pathOf("journal.feed");
@@ -212,7 +212,7 @@ public final class Feed {
     boolean ends = range.end().isPresent();
     EntryReads.Mode mode =
         new EntryReads.Mode(
-            filter, ends ? EventPages.Use.byConsumer() : EventPages.Use.bySubscriber());
+            filter, ends ? EventPages.Use.byConsumer() : EventPages.Use.bySubscriber(), clocks.now());
     return rows(filter, range, seen)
         .via(new FeedPages(reads, mode, settings.maxEventsAhead(), measurements));
   }

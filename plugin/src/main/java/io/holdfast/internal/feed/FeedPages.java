@@ -63,6 +63,7 @@ final class FeedPages extends GraphStage<FlowShape<WantedRow, FeedRow>> {
     /** The rows whose events are still to be read. */
     private List<WantedRow> wanted = new ArrayList<>();
 
+    /** The sum of their {@linkplain #size sizes}. */
     private long wantedEvents;
 
     /** Holds the bytes of the page that is being read or was read ahead. */
@@ -107,7 +108,7 @@ final class FeedPages extends GraphStage<FlowShape<WantedRow, FeedRow>> {
             public void onPush() {
               WantedRow row = grab(in);
               wanted.add(row);
-              wantedEvents += row.events();
+              wantedEvents += size(row);
               goOn();
             }
 
@@ -209,13 +210,17 @@ final class FeedPages extends GraphStage<FlowShape<WantedRow, FeedRow>> {
       long limit = Math.min(maxEvents, EventRanges.eventsAtOnce(eventBytes));
       int count = 1;
       long events = wanted.get(0).events();
-      while (count < wanted.size() && events + wanted.get(count).events() <= limit) {
+      long copies = reads.copiesOf(wanted.get(0));
+      for (; count < wanted.size(); count++) {
         events += wanted.get(count).events();
-        count++;
+        copies += reads.copiesOf(wanted.get(count));
+        if (events > limit || copies > reads.copiesAtOnce()) {
+          break;
+        }
       }
       List<WantedRow> rows = List.copyOf(wanted.subList(0, count));
       wanted = new ArrayList<>(wanted.subList(count, wanted.size()));
-      wantedEvents -= events;
+      wantedEvents -= size(rows);
       return rows;
     }
 
@@ -262,13 +267,25 @@ final class FeedPages extends GraphStage<FlowShape<WantedRow, FeedRow>> {
       return rows.stream().mapToLong(WantedRow::events).sum();
     }
 
+    /**
+     * How far a row takes the reader ahead. Copies that it does not want count, too, so that
+     * readers with different filters stay close enough to share pages.
+     */
+    private static long size(WantedRow row) {
+      return Math.max(row.events(), row.copies());
+    }
+
+    private static long size(List<WantedRow> rows) {
+      return rows.stream().mapToLong(Logic::size).sum();
+    }
+
     /** Puts rows back in front of those that have arrived since. */
     private void readAgain(List<WantedRow> rows) {
       if (!rows.isEmpty()) {
         List<WantedRow> all = new ArrayList<>(rows);
         all.addAll(wanted);
         wanted = all;
-        wantedEvents += events(rows);
+        wantedEvents += size(rows);
       }
     }
 

@@ -149,6 +149,7 @@ final class LogReader extends GraphStage<SourceShape<WantedRow>> {
     private long nextEnded = RegisteredWriter.FIRST_NUMBER;
 
     private KnownWriters writers = logs.writers();
+    private final Moment began = clocks.now();
     private boolean begun;
 
     private final AsyncCallback<Runnable> callback = createAsyncCallback(Runnable::run);
@@ -379,8 +380,18 @@ final class LogReader extends GraphStage<SourceShape<WantedRow>> {
         UsedPart event = new UsedPart(number, last.index(), last.entry().lastSequenceNr());
         FeedOffset after =
             FeedPosition.afterRow(range.storeId(), positions.current(), before.at(event));
-        push(out, new WantedRow(offsetsInRow(number, before), after, wanted));
+        push(out, new WantedRow(offsetsInRow(number, before), after, wanted, copies(taken, wanted)));
       }
+    }
+
+    private static int copies(Taken taken, List<EntryPart> wanted) {
+      int copies = 0;
+      if (wanted.stream().anyMatch(part -> part.entry().copy() != null)) {
+        for (LogEntry entry : taken.row().entries()) {
+          copies += entry.copy() == null ? 0 : 1;
+        }
+      }
+      return copies;
     }
 
     private WantedRow.Offsets offsetsInRow(long writer, LogPositions before) {
@@ -400,18 +411,16 @@ final class LogReader extends GraphStage<SourceShape<WantedRow>> {
     private List<EntryPart> wanted(Taken taken) {
       UsedPart used = positions.usedPart();
       List<EntryPart> wanted = new ArrayList<>();
-      taken
-          .entries()
-          .forEach(
-              (index, entry) -> {
-                long from = entry.firstSequenceNr();
-                if (used != null && index <= used.entry()) {
-                  from = index < used.entry() ? Long.MAX_VALUE : used.sequenceNr() + 1;
-                }
-                if (filter.wants(entry, from)) {
-                  wanted.add(new EntryPart(entry, index, from));
-                }
-              });
+      taken.forEach(
+          (entry, index) -> {
+            long from = entry.firstSequenceNr();
+            if (used != null && index <= used.entry()) {
+              from = index < used.entry() ? Long.MAX_VALUE : used.sequenceNr() + 1;
+            }
+            if (filter.wants(entry, from)) {
+              wanted.add(new EntryPart(entry, index, from));
+            }
+          });
       return wanted;
     }
 
@@ -451,7 +460,7 @@ final class LogReader extends GraphStage<SourceShape<WantedRow>> {
       }
       reading.add(id);
       then(
-          logs.read(id, next, isThere),
+          logs.readShared(id, next, isThere, began),
           rows -> {
             reading.remove(id);
             if (rows.isEmpty() && isThere) {

@@ -16,6 +16,7 @@ import io.holdfast.internal.commitlog.RegisteredWriter;
 import io.holdfast.internal.commitlog.WriterList;
 import io.holdfast.internal.feed.FeedPosition.LogPositions;
 import io.holdfast.internal.hints.HintReceiver;
+import io.holdfast.internal.metrics.Measurements;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While there are readers, the ends of the logs are read for all of them: when their writers
  * send hints, and at intervals. Rows that this actor system writes are known without a read. A
- * reader that is further behind reads for itself. So do all readers of logs that have ended.
+ * reader that is further behind reads for itself, and for others that come to the same rows soon.
+ * So do all readers of logs that have ended.
  */
 final class Logs {
   private static final Logger LOG = LoggerFactory.getLogger(Logs.class);
@@ -55,12 +57,17 @@ final class Logs {
   /** How often to check whether rows were deleted that readers still wait for. */
   private static final Duration DELETION_INTERVAL = Duration.ofMinutes(5);
 
+  /** The most memory for shared pages of the logs, and again for those of copies. */
+  private static final long MAX_SHARED_BYTES = 32 << 20;
+
   private final ActorSystem system;
   private final CassandraStorage storage;
   private final FeedSettings settings;
   private final Clocks clocks;
 
   private final WriterListReader writers;
+  private final SharedLogPages pages;
+  private final CopyReads copies;
 
   private final Map<UUID, LatestRows> latestRows = new HashMap<>();
 
@@ -87,7 +94,17 @@ final class Logs {
     this.writers =
         new WriterListReader(storage, this::ended, this::replaced, this::notifyListeners);
     this.settings = settings;
+    // These pages are kept in addition to the bytes that reads hold.
+    long sharedBytes = Math.min(MAX_SHARED_BYTES, storage.maxReadBytes() / 8);
+    this.pages = new SharedLogPages(clocks, sharedBytes);
+    this.copies =
+        new CopyReads(storage, clocks, Measurements.get(system), listeners::size, sharedBytes);
     storage.onLogRow(this::written);
+  }
+
+  /** Reads the copies of batches beside the logs. */
+  CopyReads copies() {
+    return copies;
   }
 
   /** Calls the listener whenever there may be more to read, until {@link #forget} is called. */
@@ -237,6 +254,15 @@ final class Logs {
   }
 
   /**
+   * Like {@link #read}, but uses rows that other readers have just read.
+   *
+   * @param since when the reader began
+   */
+  CompletionStage<List<LogRow>> readShared(UUID writer, long from, boolean isThere, Moment since) {
+    return pages.read(writer, from, since, () -> read(writer, from, isThere));
+  }
+
+  /**
    * A position below which all rows of a log were stored, although a read has missed one of them; 0
    * if that has not happened.
    */
@@ -374,6 +400,8 @@ final class Logs {
         // Without listeners, new rows are not followed. The known rows would soon not be the latest
         // ones.
         polling = false;
+        pages.clear();
+        copies.clear();
         latestRows.clear();
         return;
       }

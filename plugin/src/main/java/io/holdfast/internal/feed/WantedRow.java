@@ -11,8 +11,14 @@ import java.util.List;
  * @param offsets makes the offsets between the events
  * @param after the offset after all of them
  * @param parts at least one, in the order of the entries
+ * @param copies how many entries of the log row have copies, wanted or not; 0 if no part has one
  */
-record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts) {
+record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts, int copies) {
+  /** Events without copies. */
+  WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts) {
+    this(offsets, after, parts, 0);
+  }
+
   /** Makes the offsets between the events of a row. */
   interface Offsets {
     FeedOffset after(EntryPart part, long sequenceNr);
@@ -30,11 +36,11 @@ record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts) {
     int index = parts.indexOf(part);
     List<EntryPart> left = new ArrayList<>(parts.subList(index, parts.size()));
     left.set(0, new EntryPart(part.entry(), part.index(), sequenceNr));
-    return new WantedRow(offsets, after, left);
+    return new WantedRow(offsets, after, left, copies);
   }
 
   FeedOffset offsetAfter(EntryPart part, long sequenceNr) {
-    boolean isLast = part.equals(parts.get(parts.size() - 1));
+    boolean isLast = part.index() == parts.get(parts.size() - 1).index();
     return isLast && sequenceNr == part.entry().lastSequenceNr()
         ? after
         : offsets.after(part, sequenceNr);

@@ -7,12 +7,17 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.commitlog.BatchCopy;
 import io.holdfast.internal.commitlog.CommitLog;
+import io.holdfast.internal.commitlog.CopyPlace;
 import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.commitlog.StoredBatch;
+import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one batch to a stream that the writer owns. It stores the rows. Then it starts two
@@ -32,7 +37,8 @@ final class BatchWrite<R> {
     /**
      * @param fenced completes when the batch has passed the fence
      */
-    CompletionStage<Void> begin(LogEntry entry, CompletionStage<Void> fenced);
+    CompletionStage<Void> begin(
+        LogEntry entry, @Nullable BatchCopy copy, CompletionStage<Void> fenced);
   }
 
   /** The most sequence numbers that are filled before a batch. Each takes a row. */
@@ -77,13 +83,13 @@ final class BatchWrite<R> {
     return run(
         stream,
         part,
-        (entry, fenced) ->
+        (entry, copy, fenced) ->
             fenced
                 .thenCompose(passed -> decision.get())
                 .thenCompose(
                     decided ->
                         decided == Decision.COMMIT
-                            ? log.append(entry, completedFuture(null))
+                            ? log.append(entry, copy, completedFuture(null))
                             : failedFuture(
                                 new StorageException(
                                     "transaction %s was aborted, so its events of stream '%s' are not stored"
@@ -123,6 +129,17 @@ final class BatchWrite<R> {
                 .thenAccept(done -> stream.advance(mine, batch.lastSequenceNr())));
   }
 
+  private @Nullable BatchCopy copy(
+      CachedStream stream, Batch<R> batch, LogEntry entry, long position) {
+    ByteBuffer bytes =
+        stream.deletedTo > 0 || position == StoredBatch.UNLOGGED
+            ? null
+            : storage.copyOf(batch, entry);
+    return bytes == null
+        ? null
+        : new BatchCopy(entry.copiedAt(new CopyPlace(writer, position)), bytes);
+  }
+
   private static <T> CompletionStage<T> misplaced(CachedStream stream, Batch<?> batch, String why) {
     return failedFuture(
         new StorageException(
@@ -147,7 +164,11 @@ final class BatchWrite<R> {
               storage
                   .insert(batch, next, epoch, writer, position)
                   .thenCompose(
-                      stored -> acknowledgement.begin(entry, fence.pass(stream, epoch, issued))));
+                      stored ->
+                          acknowledgement.begin(
+                              entry,
+                              copy(stream, batch, entry, position),
+                              fence.pass(stream, epoch, issued))));
     }
     long lastFiller = hasEvents ? batch.firstSequenceNr() - 1 : batch.lastSequenceNr();
     long fillTo = Math.min(lastFiller, next + maxBatchSize - 1);

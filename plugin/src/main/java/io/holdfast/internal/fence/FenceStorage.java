@@ -2,12 +2,16 @@
 package io.holdfast.internal.fence;
 
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.commitlog.BatchCopy;
+import io.holdfast.internal.commitlog.LogEntry;
 import io.holdfast.internal.commitlog.LogStorage;
 import io.holdfast.internal.commitlog.StoredBatch;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +108,24 @@ public interface FenceStorage<R> extends LogStorage {
    */
   CompletionStage<Void> insert(
       Batch<R> batch, long batchFirst, long epoch, UUID writer, long logPosition);
+
+  /**
+   * The bytes of a batch's {@link BatchCopy}. Makes no request.
+   *
+   * @return {@code null} if the batch gets no copy
+   */
+  default @Nullable ByteBuffer copyOf(Batch<R> batch, LogEntry entry) {
+    return null;
+  }
+
+  /**
+   * Removes the copies of a stream's batches, also those that arrive later.
+   *
+   * @param highestSequenceNr the end of the stream; all events are settled, and none is deleted
+   */
+  default CompletionStage<Void> removeCopies(String persistenceId, long highestSequenceNr) {
+    return CompletableFuture.completedFuture(null);
+  }
 
   /** Fills the sequence numbers of rejected events, as a separate batch. */
   CompletionStage<Void> fill(

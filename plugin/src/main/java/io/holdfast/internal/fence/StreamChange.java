@@ -65,8 +65,26 @@ final class StreamChange {
     CompletionStage<CachedStream> recorded =
         to == stream.deletedTo && properties.isEmpty()
             ? confirmed(stream, since)
-            : record(stream, stream.highestSequenceNr, to, properties.orElse(stream.properties));
+            : removeCopies(stream, to)
+                .thenCompose(
+                    removed ->
+                        record(
+                            stream,
+                            stream.highestSequenceNr,
+                            to,
+                            properties.orElse(stream.properties)));
     return recorded.thenCompose(this::erased);
+  }
+
+  /**
+   * Readers of copies do not look at the stream's row, so the copies go before the first deletion
+   * is recorded. If that fails, the stream is unchanged.
+   */
+  private CompletionStage<Void> removeCopies(CachedStream stream, long deleteTo) {
+    return stream.deletedTo == 0 && deleteTo > 0
+        ? StorageException.withoutEffect(
+            storage.removeCopies(stream.persistenceId, stream.highestSequenceNr))
+        : completedFuture(null);
   }
 
   private CompletionStage<CachedStream> confirmed(CachedStream stream, Moment since) {

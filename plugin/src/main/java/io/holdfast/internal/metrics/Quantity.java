@@ -33,6 +33,26 @@ public enum Quantity {
       "batches",
       false,
       "Batches that came again after their stream had moved, and were left out"),
+  COPIES_READ(
+      "holdfast.feed.copies.read",
+      "batches",
+      false,
+      "Copies of batches that this node has read for its readers of the feed"),
+  COPIES_USED(
+      "holdfast.feed.copies.used",
+      "batches",
+      false,
+      "Batches that readers of the feed took from copies"),
+  COPIES_MISSED(
+      "holdfast.feed.copies.missed",
+      "batches",
+      false,
+      "Batches whose copies were missing, removed or damaged"),
+  COPIES_LOST(
+      "holdfast.feed.copies.lost",
+      "batches",
+      false,
+      "Copies of batches that this node could not store"),
   FEED_DELAY(
       "holdfast.feed.delay",
       "milliseconds",

@@ -41,6 +41,7 @@ class WriterChangeTest {
               : failedFuture(new StorageException("no answer", Effect.UNKNOWN));
       case "announce" -> failedFuture(new StorageException("no answer", Effect.UNKNOWN));
       case "readTail" -> completedFuture(Tail.NONE);
+      case "removeCopies" -> completedFuture(null);
       case "recordChange" -> completedFuture(true);
       case "deleteEvents" ->
           deletes
@@ -83,7 +84,12 @@ class WriterChangeTest {
     assertUnknown(writer(1).change("s", 5, Optional.of("{}")));
     assertThat(requests)
         .containsExactly(
-            "readOwnership", "readTail", "readOwnership", "recordChange", "deleteEvents");
+            "readOwnership",
+            "readTail",
+            "readOwnership",
+            "removeCopies",
+            "recordChange",
+            "deleteEvents");
   }
 
   @Test

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.repair;
+
+import io.holdfast.cli.common.WritingNode;
+import io.holdfast.cli.verify.Finding;
+import io.holdfast.internal.cassandra.TokenRange;
+import io.holdfast.internal.commitlog.LogEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Removes the copies of streams that have deleted events. Their rows may be gone, so it searches
+ * the whole table. This is safe at any time: readers take the streams instead.
+ */
+record RemoveCopies(List<Finding> findings) implements Mend {
+  @Override
+  public String change() {
+    return "remove the copies of events of %,d streams".formatted(streams().size());
+  }
+
+  private Set<String> streams() {
+    return findings.stream().map(Finding::subject).collect(Collectors.toSet());
+  }
+
+  @Override
+  public Optional<String> apply(WritingNode node) {
+    Set<String> streams = streams();
+    node.reads()
+        .forEachPage(
+            node.reads().keyspace().scanCopies(TokenRange.part(0, 1)),
+            page ->
+                remove(
+                    node,
+                    page.stream()
+                        .flatMap(List::stream)
+                        .filter(batch -> streams.contains(batch.persistenceId()))
+                        .toList()));
+    return Optional.empty();
+  }
+
+  private static void remove(WritingNode node, List<LogEntry> batches) {
+    node.change(() -> node.storage().removeCopies(batches));
+    for (LogEntry batch : batches) {
+      if (node.reads().get(keyspace -> keyspace.hasCopy(batch))) {
+        throw new HiddenChangeException(
+            "event %d of '%s' still has a copy"
+                .formatted(batch.firstSequenceNr(), batch.persistenceId()));
+      }
+    }
+  }
+}

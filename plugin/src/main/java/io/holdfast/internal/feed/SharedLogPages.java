@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.commitlog.LogRow;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Lets readers that are behind share the rows of the logs. Thread-safe. */
+final class SharedLogPages {
+  /** The approximate memory that a row or an entry takes, without its strings. */
+  private static final int OBJECT_BYTES = 250;
+
+  private record Key(UUID writer, long position) {}
+
+  private final Clocks clocks;
+
+  /** For each position, the rows of its page from there on. */
+  private final SharedPages<Key, List<LogRow>> pages;
+
+  SharedLogPages(Clocks clocks, long maxBytes) {
+    this.clocks = clocks;
+    this.pages =
+        new SharedPages<>(
+            clocks, maxBytes, rows -> rows.isEmpty() ? OBJECT_BYTES : bytes(rows.get(0)));
+  }
+
+  private static long bytes(LogRow row) {
+    return Stream.concat(row.entries().stream(), row.adopted().stream())
+            .mapToLong(entry -> OBJECT_BYTES + entry.sizeInBytes())
+            .sum()
+        + OBJECT_BYTES;
+  }
+
+  /**
+   * The rows of a log from a position on. Only rows are shared: each reader finds the end of a log,
+   * and failures, by its own read.
+   *
+   * @param since when the reader began
+   */
+  CompletionStage<List<LogRow>> read(
+      UUID writer, long from, Moment since, Supplier<CompletionStage<List<LogRow>>> ownRead) {
+    Key key = new Key(writer, from);
+    Moment began = clocks.now();
+    CompletableFuture<List<LogRow>> mine = new CompletableFuture<>();
+    SharedPages.Page<List<LogRow>> other;
+    synchronized (pages) {
+      other = pages.find(key, since);
+      if (other == null) {
+        pages.add(key, began, mine);
+      }
+    }
+    if (other != null) {
+      return other
+          .content()
+          .thenCompose(rows -> rows.isEmpty() ? ownRead.get() : completedFuture(rows));
+    }
+    return ownRead
+        .get()
+        .whenComplete(
+            (read, failure) -> {
+              List<LogRow> rows = failure == null ? read : List.of();
+              for (int i = 1; i < rows.size(); i++) {
+                pages.add(
+                    new Key(writer, from + i),
+                    began,
+                    completedFuture(rows.subList(i, rows.size())));
+              }
+              mine.complete(rows);
+            });
+  }
+
+  void clear() {
+    pages.clear();
+  }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pages that the readers of an actor system are reading or have just read, so that one read
+ * serves them all. The content of a page may be deleted at any time. So a reader gets only pages
+ * whose read began after the reader did, and at most {@link #MAX_AGE} ago.
+ *
+ * <p>Thread-safe. To find that a page is missing and add it in one step, hold this object's
+ * monitor.
+ */
+final class SharedPages<K, V> {
+  static final Duration MAX_AGE = Duration.ofSeconds(2);
+
+  /** A read that is in flight or has ended. It never fails. */
+  static final class Page<V> {
+    private final Moment began;
+    private final CompletionStage<V> content;
+    private long weight;
+
+    private Page(Moment began, CompletionStage<V> content) {
+      this.began = began;
+      this.content = content;
+    }
+
+    CompletionStage<V> content() {
+      return content;
+    }
+
+    boolean beganAfter(Moment moment) {
+      return began.nanoTime() - moment.nanoTime() > 0;
+    }
+  }
+
+  private final Clocks clocks;
+  private final long maxWeight;
+  private final ToLongFunction<V> weigher;
+
+  /** The oldest first. */
+  private final Map<K, Page<V>> pages = new LinkedHashMap<>();
+
+  private long weight;
+
+  SharedPages(Clocks clocks, long maxWeight, ToLongFunction<V> weigher) {
+    this.clocks = clocks;
+    this.maxWeight = maxWeight;
+    this.weigher = weigher;
+  }
+
+  /**
+   * @param since when the reader began, or a later moment
+   */
+  synchronized @Nullable Page<V> find(K key, Moment since) {
+    Page<V> page = pages.get(key);
+    return page != null && page.beganAfter(since) && !isOld(page) ? page : null;
+  }
+
+  /**
+   * Adds or replaces a page.
+   *
+   * @param began a moment before the request is sent
+   * @param content must not fail
+   */
+  synchronized Page<V> add(K key, Moment began, CompletionStage<V> content) {
+    Page<V> page = new Page<>(began, content);
+    Page<V> replaced = pages.remove(key);
+    weight -= replaced == null ? 0 : replaced.weight;
+    pages.put(key, page);
+    content.thenAccept(value -> arrived(key, page, weigher.applyAsLong(value)));
+    return page;
+  }
+
+  private synchronized void arrived(K key, Page<V> page, long pageWeight) {
+    if (pages.get(key) == page) {
+      page.weight = pageWeight;
+      weight += pageWeight;
+    }
+    for (Iterator<Page<V>> all = pages.values().iterator(); all.hasNext(); ) {
+      Page<V> oldest = all.next();
+      if (weight <= maxWeight && !isOld(oldest)) {
+        return;
+      }
+      weight -= oldest.weight;
+      all.remove();
+    }
+  }
+
+  synchronized void clear() {
+    pages.clear();
+    weight = 0;
+  }
+
+  private boolean isOld(Page<V> page) {
+    return clocks.hasPassed(MAX_AGE, page.began);
+  }
+}
