@@ -11,8 +11,9 @@ public final class Consumer {
    *
    * @param ordinal how many deliveries it had had then
    * @param after how many of them count; -1 if the place is not known
+   * @param at a time before it began
    */
-  record Start(long ordinal, long after) {}
+  record Start(long ordinal, long after, long at) {}
 
   private final String name;
   private final String kind;
@@ -54,14 +55,14 @@ public final class Consumer {
   }
 
   /** A place among deliveries that an earlier start has undone is a place that is not known. */
-  void start(long after) {
+  void start(long after, long at) {
     long counted = after;
     for (Start start : starts) {
       if (after > 0 && after > start.after() && after <= start.ordinal()) {
         counted = -1;
       }
     }
-    starts.add(new Start(deliveries, counted));
+    starts.add(new Start(deliveries, counted, at));
   }
 
   long nextOrdinal() {

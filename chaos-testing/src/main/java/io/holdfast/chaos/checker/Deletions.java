@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos.checker;
 
+import java.util.Optional;
 import io.holdfast.chaos.history.Expected;
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
@@ -69,6 +70,20 @@ final class Deletions {
       asked = delete.expected().version() + 1;
     }
     return op.result() instanceof Result.Info info ? Math.min(asked, info.firstVersion()) : asked;
+  }
+
+  /**
+   * A deletion of a version that was acknowledged before a time. None counts in a stream with a
+   * {@code maxCount}, whose first version may be ahead of storage.
+   */
+  Optional<Op> acknowledged(long version, long time) {
+    return steps.stream().anyMatch(step -> step.maxCount() > 0)
+        ? Optional.empty()
+        : steps.stream()
+            .filter(step -> version < step.below())
+            .map(Step::by)
+            .filter(op -> op.result() instanceof Result.Info && op.completedAt() < time)
+            .findFirst();
   }
 
   /** Says to the register of the first version until when it cannot have been more. */

@@ -10,7 +10,10 @@ import java.util.List;
  * them, and all of them in the end; what it was given already may come again. Where it goes on from
  * an earlier place, what it was given after that place does not count.
  *
- * <p>Not checked: what a consumer is given of events that were deleted before, and that a consumer
+ * <p>A reader of the feed is given no event that was deleted before its latest start. Other consumers
+ * start without a record.
+ *
+ * <p>Not checked: what a consumer is given of events that were deleted while it ran, and that a consumer
  * which begins at a place that is not known is given streams of which it is given nothing.
  */
 final class DeliveryCheck {
@@ -24,6 +27,7 @@ final class DeliveryCheck {
   private final List<Delivered> deliveries;
   private final Deque<Step> steps = new ArrayDeque<>();
   private long upTo = NOT_KNOWN;
+  private long startedAt;
   private boolean reported;
 
   DeliveryCheck(StreamModel model, Consumer consumer) {
@@ -39,6 +43,7 @@ final class DeliveryCheck {
         deliver(next++);
       }
       goOnAfter(start.after());
+      startedAt = start.at();
     }
     while (next < deliveries.size()) {
       deliver(next++);
@@ -62,6 +67,9 @@ final class DeliveryCheck {
   private void deliver(int index) {
     Delivered delivered = deliveries.get(index);
     long version = delivered.version();
+    if (consumer.kind().equals("feed") && !reported) {
+      model.deletions().acknowledged(version, startedAt).ifPresent(op -> reportDeleted(delivered, op));
+    }
     if (upTo == NOT_KNOWN || version > upTo) {
       long missing = upTo == NOT_KNOWN ? version : firstMissing(delivered.at());
       if (missing < version && !reported) {
@@ -88,6 +96,15 @@ final class DeliveryCheck {
         "%s, and was not given version %d before".formatted(delivered.text(), missing),
         delivered,
         late == null ? model.order().witness(missing) : late);
+  }
+
+  private void reportDeleted(Delivered delivered, Op deletion) {
+    reported = true;
+    model.findings.add(
+        ViolationKind.DELETED_BUT_READ,
+        "%s, which was deleted before it began".formatted(delivered.text()),
+        delivered,
+        deletion);
   }
 
   private void checkEnd() {

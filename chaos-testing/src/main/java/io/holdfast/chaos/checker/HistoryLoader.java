@@ -42,7 +42,7 @@ final class HistoryLoader {
       consumers
           .computeIfAbsent(
               start.consumer(), name -> new Consumer(name, start.kind(), start.prefix()))
-          .start(start.after());
+          .start(start.after(), start.at());
     } else if (record instanceof HistoryRecord.CaughtUp caughtUp) {
       consumer(caughtUp.consumer(), place).catchUp();
     } else if (record instanceof HistoryRecord.FaultBegin begin) {

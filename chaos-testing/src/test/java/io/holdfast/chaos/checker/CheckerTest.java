@@ -227,6 +227,20 @@ class CheckerTest {
   }
 
   @Test
+  void findsAnEventThatWasDeletedBeforeItsReaderOfTheFeedBegan() {
+    append(0, 10, 1, "a", "b", "c");
+    startFeed(15, 0);
+    call(20, 30, new Operation.Truncate(STREAM, 3), new Result.Info(3, 3, false, 0));
+    deliver(40, 1, "a");
+    lastRead(3, events(3, "c"));
+    isFine();
+
+    startFeed(50, 1);
+    deliver(60, 2, "b");
+    assertThat(check().violations()).extracting(Violation::kind).containsExactly(ViolationKind.DELETED_BUT_READ);
+  }
+
+  @Test
   void letsAReadMeetADeletionHalfWay() {
     append(0, 10, 1, "a", "b", "c");
     call(20, 90, new Operation.Truncate(STREAM, 3), new Result.Info(3, 3, false, 0));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
+import org.junit.jupiter.api.Tag;
 import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -95,6 +96,7 @@ class RepairTest {
   /** A deletion finds copies by the rows of their events. */
   @Test
   @Order(0)
+  @Tag("slow")
   void removesTheCopiesOfEventsThatWereLostBeforeTheirDeletion() throws Exception {
     node.append("Stale", 1);
     node.append("Stale", 1);

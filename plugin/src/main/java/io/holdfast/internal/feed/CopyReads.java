@@ -117,7 +117,7 @@ final class CopyReads {
   /** One reader's search for some batches. */
   private final class Lookup {
     final Moment asked;
-    final Map<LogEntry, List<EventRow>> found;
+    final IdentityHashMap<LogEntry, List<EventRow>> found;
 
     /** The room that a read takes while it is in flight. */
     private final long bytes;
