@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos.checker;
 
-import java.util.Optional;
 import io.holdfast.chaos.history.Expected;
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
@@ -9,6 +8,7 @@ import io.holdfast.chaos.history.Result;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The events of a stream that may have been deleted at a time. Deletions delete the first events,

@@ -10,11 +10,11 @@ import java.util.List;
  * them, and all of them in the end; what it was given already may come again. Where it goes on from
  * an earlier place, what it was given after that place does not count.
  *
- * <p>A reader of the feed is given no event that was deleted before its latest start. Other consumers
- * start without a record.
+ * <p>A reader of the feed is given no event that was deleted before its latest start. Other
+ * consumers start without a record.
  *
- * <p>Not checked: what a consumer is given of events that were deleted while it ran, and that a consumer
- * which begins at a place that is not known is given streams of which it is given nothing.
+ * <p>Not checked: what a consumer is given of events that were deleted while it ran, and that a
+ * consumer which begins at a place that is not known is given streams of which it is given nothing.
  */
 final class DeliveryCheck {
   /** It was given a version for the first time, after those up to another one. */
@@ -68,7 +68,10 @@ final class DeliveryCheck {
     Delivered delivered = deliveries.get(index);
     long version = delivered.version();
     if (consumer.kind().equals("feed") && !reported) {
-      model.deletions().acknowledged(version, startedAt).ifPresent(op -> reportDeleted(delivered, op));
+      model
+          .deletions()
+          .acknowledged(version, startedAt)
+          .ifPresent(op -> reportDeleted(delivered, op));
     }
     if (upTo == NOT_KNOWN || version > upTo) {
       long missing = upTo == NOT_KNOWN ? version : firstMissing(delivered.at());

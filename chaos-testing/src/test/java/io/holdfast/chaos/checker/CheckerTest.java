@@ -237,7 +237,9 @@ class CheckerTest {
 
     startFeed(50, 1);
     deliver(60, 2, "b");
-    assertThat(check().violations()).extracting(Violation::kind).containsExactly(ViolationKind.DELETED_BUT_READ);
+    assertThat(check().violations())
+        .extracting(Violation::kind)
+        .containsExactly(ViolationKind.DELETED_BUT_READ);
   }
 
   @Test

@@ -212,7 +212,9 @@ public final class Feed {
     boolean ends = range.end().isPresent();
     EntryReads.Mode mode =
         new EntryReads.Mode(
-            filter, ends ? EventPages.Use.byConsumer() : EventPages.Use.bySubscriber(), clocks.now());
+            filter,
+            ends ? EventPages.Use.byConsumer() : EventPages.Use.bySubscriber(),
+            clocks.now());
     return rows(filter, range, seen)
         .via(new FeedPages(reads, mode, settings.maxEventsAhead(), measurements));
   }

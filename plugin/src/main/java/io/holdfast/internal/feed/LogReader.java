@@ -380,7 +380,8 @@ final class LogReader extends GraphStage<SourceShape<WantedRow>> {
         UsedPart event = new UsedPart(number, last.index(), last.entry().lastSequenceNr());
         FeedOffset after =
             FeedPosition.afterRow(range.storeId(), positions.current(), before.at(event));
-        push(out, new WantedRow(offsetsInRow(number, before), after, wanted, copies(taken, wanted)));
+        push(
+            out, new WantedRow(offsetsInRow(number, before), after, wanted, copies(taken, wanted)));
       }
     }
 
