@@ -7,6 +7,8 @@
   </appender>
   <!-- No benchmark uses snapshots. -->
   <logger name="org.apache.pekko.persistence.Persistence" level="ERROR"/>
+  <!-- The benchmarks choose the mode of the commit log. -->
+  <logger name="io.holdfast.internal.cassandra.CommitLogSyncCheck" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

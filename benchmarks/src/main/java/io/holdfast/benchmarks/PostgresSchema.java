@@ -25,7 +25,11 @@ final class PostgresSchema implements JobStore.Database, AutoCloseable {
     connection = DriverManager.getConnection(url);
     try (InputStream script = requireNonNull(PostgresSchema.class.getResourceAsStream(TABLES))) {
       execute("CREATE SCHEMA %1$s; SET search_path = %1$s".formatted(name));
-      execute(new String(script.readAllBytes(), StandardCharsets.UTF_8).replace("public.", ""));
+      String statements = new String(script.readAllBytes(), StandardCharsets.UTF_8);
+      // One of them refuses to run in a request with others.
+      for (String statement : statements.replace("public.", "").split(";", -1)) {
+        execute(statement);
+      }
     }
   }
 
