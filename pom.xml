@@ -85,7 +85,6 @@
     <cloudevents.version>4.0.1</cloudevents.version>
     <protobuf.version>4.33.6</protobuf.version>
     <tink.version>1.24.0</tink.version>
-    <jmh.version>1.37</jmh.version>
     <spring-boot.version>3.5.7</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <spring.version>6.2.12</spring.version>
@@ -345,11 +344,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>me.tongfei</groupId>

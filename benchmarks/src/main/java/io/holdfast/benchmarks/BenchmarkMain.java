@@ -13,15 +13,15 @@ import picocli.CommandLine.Command;
     subcommands = {
       JobCommand.class,
       CompareCommand.class,
-      MicroCommand.class,
       PageCommand.class,
       FencingCommand.class,
       FeedCommand.class,
       DeletionsCommand.class,
-      GrowthCommand.class,
       AccordCommand.class,
       HttpCommand.class,
-      CassandraCommand.class
+      CassandraCommand.class,
+      RetiredCommands.Micro.class,
+      RetiredCommands.Growth.class
     })
 public final class BenchmarkMain {
   private BenchmarkMain() {}

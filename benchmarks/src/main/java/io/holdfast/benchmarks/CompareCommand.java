@@ -37,7 +37,7 @@ final class CompareCommand implements Callable<Integer> {
       paramLabel = "CASE",
       split = ",",
       description =
-          "What to measure: any of ${COMPLETION-CANDIDATES}. Those after memory are retired, and name their replacement (default: all others but take-over and those with 1000000).",
+          "What to measure: any of ${COMPLETION-CANDIDATES}. Those after memory are retired, and name their replacement (default: all others but those with 1000000).",
       completionCandidates = CaseNames.class)
   private List<String> cases = ComparedCase.defaultNames();
 

@@ -28,7 +28,6 @@ import io.holdfast.benchmarks.Load.Occupy;
 import io.holdfast.benchmarks.Load.Read;
 import io.holdfast.benchmarks.Load.Recover;
 import io.holdfast.benchmarks.Load.StoredStreams;
-import io.holdfast.benchmarks.Load.TakeOver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +60,7 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
           "zipf", "hot-stream",
           "api-zipf", "api-hot-stream",
           "versions", "activate-1",
+          "take-over", "activate-1",
           "activate-1000", "activate-1000000",
           "activate-100000", "activate-1000000");
 
@@ -138,7 +138,6 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
               "a stream of 1,000,000 events",
               new Activate(new StoredStreams(1, 1_000_000)),
               List.of(HOLDFAST_API)),
-          of("take-over", "streams of another writer", new TakeOver(), List.of(HOLDFAST_API)),
           of(
               "decide-100",
               "first command after 100 events",
@@ -188,13 +187,10 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
     return ALL.stream().map(ComparedCase::name).toList();
   }
 
-  /**
-   * The cases that are measured if none are named. The preparation of the others takes minutes, or
-   * leaves a second writer in the process.
-   */
+  /** The cases that are measured if none are named. The preparation of the others takes minutes. */
   static List<String> defaultNames() {
     return names().stream()
-        .filter(name -> !name.endsWith("-1000000") && !name.equals("take-over"))
+        .filter(name -> !name.endsWith("-1000000"))
         .toList();
   }
 

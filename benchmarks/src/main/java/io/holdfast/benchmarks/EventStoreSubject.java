@@ -35,9 +35,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
   /** The time after which the last of many streams has ended. */
   private static final long STOP_ALL_MILLIS = 3_000;
 
-  /** The time after which a writer has ended all work on its last append. */
-  private static final long QUIET_MILLIS = 50;
-
   private final StoreCluster cluster;
   private final EventStore store;
   private final EntityTypeKey<StreamCommand> streams;
@@ -45,17 +42,10 @@ final class EventStoreSubject implements Subject, Appends.Streams {
   private final Commands commands;
   private final Set<Load.StoredStreams> prepared = new HashSet<>();
   private final AtomicInteger deleted = new AtomicInteger();
-  private final Callable<StoreCluster> clusters;
-  private @Nullable StoreCluster rival;
-  private int takeOvers;
   private int occupations;
 
-  /**
-   * @param clusters starts a cluster on the subject's keyspace
-   */
-  private EventStoreSubject(Callable<StoreCluster> clusters) throws Exception {
-    this.clusters = clusters;
-    cluster = clusters.call();
+  private EventStoreSubject(StoreCluster cluster) {
+    this.cluster = cluster;
     store = cluster.store();
     streams =
         EntityTypeKey.create(
@@ -66,7 +56,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
 
   static EventStoreSubject start(Contact cassandra, String keyspace, int nodes) throws Exception {
     return new EventStoreSubject(
-        () ->
             StoreCluster.start(
                 cassandra,
                 keyspace,
@@ -94,8 +83,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
       }
     } else if (load instanceof Load.Handle handle) {
       store(handle.stored());
-    } else if (load instanceof Load.TakeOver && rival == null) {
-      rival = clusters.call();
     } else if (load instanceof Load.AppendToLimited limited) {
       store(limited.stored());
       StreamMetadata limit = StreamMetadata.none().withMaxCount(limited.stored().events());
@@ -128,10 +115,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
       return appends.measure(append, cluster.recorder(window));
     } else if (load instanceof Load.AppendToTwo pairs) {
       return Appends.measure(pairs, cluster.recorder(window), this::appendToBoth);
-    } else if (load instanceof Load.TakeOver) {
-      return takeOver(requireNonNull(rival, "the load is not prepared").store(), window);
-    } else if (load instanceof Load.UseHeap) {
-      return new Figures(Map.of(Figures.HEAP, UsedHeap.bytes() / 1e6));
     } else if (load instanceof Load.AppendToLimited limited) {
       return Figures.of(
           inTurn(
@@ -171,25 +154,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
       return occupy(occupy.streams());
     }
     throw Subject.cannot(this, load);
-  }
-
-  /** The other store is in another cluster, so it does not hand its streams over. */
-  private Figures takeOver(EventStore other, Duration window) throws Exception {
-    NewEvent<Object> event = newEvent(StreamEvent.written(1).get(0));
-    Measurement.Recorder recorder = cluster.recorder(window);
-    while (recorder.isOpen()) {
-      String stream = "taken-" + takeOvers++;
-      Blocking.await(other.append(new AppendEventInput<>(stream, event, ExpectedVersion.any())));
-      TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
-      long start = System.nanoTime();
-      long version = version(stream);
-      recorder.record(System.nanoTime() - start);
-      stop(stream);
-      if (version != 1) {
-        throw new IllegalStateException("%s has version %d, not 1".formatted(stream, version));
-      }
-    }
-    return Figures.ofLatencies(recorder.close());
   }
 
   private CompletionStage<?> append(String stream, int events) {
@@ -281,9 +245,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
 
   @Override
   public void close() {
-    if (rival != null) {
-      rival.close();
-    }
     cluster.close();
   }
 }

@@ -13,8 +13,6 @@ import java.util.stream.IntStream;
   @JsonSubTypes.Type(value = Load.AppendToTwo.class, name = "append-to-two"),
   @JsonSubTypes.Type(value = Load.AppendToLimited.class, name = "append-to-limited"),
   @JsonSubTypes.Type(value = Load.CreateAndDelete.class, name = "create-and-delete"),
-  @JsonSubTypes.Type(value = Load.TakeOver.class, name = "take-over"),
-  @JsonSubTypes.Type(value = Load.UseHeap.class, name = "use-heap"),
   @JsonSubTypes.Type(value = Load.Recover.class, name = "recover"),
   @JsonSubTypes.Type(value = Load.Read.class, name = "read"),
   @JsonSubTypes.Type(value = Load.Activate.class, name = "activate"),
@@ -124,9 +122,6 @@ sealed interface Load {
   /** Asks for the version of a stream that is not in memory, one at a time. */
   record Activate(StoredStreams stored) implements Load {}
 
-  /** Asks for the version of a stream that another writer has created, one at a time. */
-  record TakeOver() implements Load {}
-
   /**
    * Handles commands, one at a time, that change nothing. Nothing of the stream is in memory, as
    * after a restart, so each command begins with the latest snapshot of the state.
@@ -154,9 +149,6 @@ sealed interface Load {
       requirePositive("streams", streams);
     }
   }
-
-  /** Does nothing, and measures the memory of all live objects. */
-  record UseHeap() implements Load {}
 
   /**
    * Streams that are stored before the measurement.

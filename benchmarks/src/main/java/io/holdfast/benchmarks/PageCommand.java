@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import io.holdfast.benchmarks.report.Tables;
+
+import io.holdfast.benchmarks.report.GeneratedPart;
 import io.holdfast.benchmarks.report.Results;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "page",
     description =
-        "Writes drawings and tables of results into docs/benchmarks.md, or another page, and docs/images.",
+        "Replaces the tables of results in docs/benchmarks.md, or in another page.",
     mixinStandardHelpOptions = true)
 final class PageCommand implements Callable<Integer> {
   @Parameters(
@@ -32,8 +35,23 @@ final class PageCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    new ComparisonPage(Results.readJson(files)).write(page);
+    StringBuilder text = new StringBuilder();
+    Results.readJson(files)
+        .scenarios()
+        .forEach(
+            (name, variants) -> {
+              // Only tuning needs the CPU times of the whole job.
+              if (!name.contains(JobRound.CPU) && !ComparedCase.RETIRED.containsKey(name)) {
+                text.append("### " + title(name) + "\n\n" + Tables.markdown(variants) + "\n");
+              }
+            });
+    GeneratedPart.replace(page, text.toString());
     System.out.println("Written: " + page);
     return 0;
+  }
+
+  /** The name and the description of a case. Scenarios of other benchmarks describe themselves. */
+  private static String title(String scenario) {
+    return ComparedCase.find(scenario).map(found -> "`" + scenario + "`: " + found.description()).orElse(scenario);
   }
 }

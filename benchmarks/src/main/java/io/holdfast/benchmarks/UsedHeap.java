@@ -2,6 +2,7 @@
 package io.holdfast.benchmarks;
 
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 
 /** Measures the memory of this JVM's live objects. */
 final class UsedHeap {
@@ -14,6 +15,10 @@ final class UsedHeap {
   static long bytes() {
     System.gc();
     System.gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    // The present usage would include the buffers that threads have taken since.
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP)
+        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+        .sum();
   }
 }

@@ -8,61 +8,44 @@ import java.util.stream.Stream;
 /** The variants that can be compared. Each runs in its own process. */
 enum Variant {
   /** Typed persistent actors on Holdfast's journal. */
-  HOLDFAST("lib", "#0969da"),
+  HOLDFAST,
   /** The same of another build, which {@code --baseline} names. */
-  HOLDFAST_BASELINE("lib", "#54aeff"),
+  HOLDFAST_BASELINE,
   /** The same without the fence. */
-  HOLDFAST_NO_FENCE("lib", "#54aeff"),
+  HOLDFAST_NO_FENCE,
   /** The same with {@code holdfast.journal.feed = off}. */
-  HOLDFAST_NO_FEED("lib", "#54aeff"),
+  HOLDFAST_NO_FEED,
   /** The same with neither. */
-  HOLDFAST_NEITHER("lib", "#80ccff"),
+  HOLDFAST_NEITHER,
   /** Holdfast's event store: its Java API, over sharded streams on one node. */
-  HOLDFAST_API("lib", "#1b3a8a"),
+  HOLDFAST_API,
   /** The same of another build, which {@code --baseline} names. */
-  HOLDFAST_API_BASELINE("lib", "#4a5fc1"),
+  HOLDFAST_API_BASELINE,
   /** The same with streams that are sharded over three nodes. */
-  HOLDFAST_API_3("lib", "#4a5fc1"),
+  HOLDFAST_API_3,
   /**
    * {@link #HOLDFAST_API} with stronger guarantees: an append expects that no event matches a
    * query, and events for two streams are stored in both or in none.
    */
-  HOLDFAST_API_STRICT("lib", "#8250df"),
+  HOLDFAST_API_STRICT,
   /** Sharded entities that check expected versions, on Holdfast's journal. */
-  HOLDFAST_ENTITY("lib", "#218bff"),
+  HOLDFAST_ENTITY,
   /** Typed persistent actors on pekko-persistence-cassandra. */
-  PEER("peer-lib", "#d4720b"),
+  PEER,
   /** Sharded entities that check expected versions, on pekko-persistence-cassandra. */
-  PEER_ENTITY("peer-lib", "#e69a4b"),
+  PEER_ENTITY,
   /** Retired: Pekko's journal in memory. The name is still accepted. */
-  MEMORY("lib", "#8c959f"),
+  MEMORY,
   /** Retired: the bare driver. The name is still accepted. */
-  BARE("lib", "#2da44e");
+  BARE;
 
   private static final String FENCE_OFF =
       "holdfast.journal.class = io.holdfast.journal.UnfencedJournal\n";
   private static final String FEED_OFF = "holdfast.journal.feed = off\n";
 
-  private final String libraries;
-  private final String colour;
-
-  Variant(String libraries, String colour) {
-    this.libraries = libraries;
-    this.colour = colour;
-  }
-
-  /** The colour of the bars of the variant with this {@link #toString} name, or of other bars. */
-  static String colourOf(String name) {
-    return Stream.of(values())
-        .filter(variant -> variant.toString().equals(name))
-        .findFirst()
-        .orElse(HOLDFAST)
-        .colour;
-  }
-
   /** The folder with the libraries of its class path, beside this program's jar. */
   String libraries() {
-    return libraries;
+    return this == PEER || this == PEER_ENTITY ? "peer-lib" : "lib";
   }
 
   /** This variant, followed by that of another build if there can be one. */

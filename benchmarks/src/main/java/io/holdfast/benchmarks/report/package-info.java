@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The figures of a run, and their presentation as text, Markdown, JSON and drawings. */
+/** The figures of a run, and their presentation as text, Markdown and JSON. */
 @NullMarked
 package io.holdfast.benchmarks.report;
 
