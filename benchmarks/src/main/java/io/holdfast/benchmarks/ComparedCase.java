@@ -189,9 +189,7 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
 
   /** The cases that are measured if none are named. The preparation of the others takes minutes. */
   static List<String> defaultNames() {
-    return names().stream()
-        .filter(name -> !name.endsWith("-1000000"))
-        .toList();
+    return names().stream().filter(name -> !name.endsWith("-1000000")).toList();
   }
 
   /**

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import static java.util.Objects.requireNonNull;
-
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
-import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
@@ -17,16 +14,13 @@ import io.holdfast.serialization.JsonEventSerializer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import org.jspecify.annotations.Nullable;
 
 /** Holdfast's event store, used through its Java API over sharded streams. */
 final class EventStoreSubject implements Subject, Appends.Streams {
@@ -56,14 +50,14 @@ final class EventStoreSubject implements Subject, Appends.Streams {
 
   static EventStoreSubject start(Contact cassandra, String keyspace, int nodes) throws Exception {
     return new EventStoreSubject(
-            StoreCluster.start(
-                cassandra,
-                keyspace,
-                nodes,
-                JsonEventSerializer.builder()
-                    .register(StreamEvent.Written.class)
-                    .register("Count", Long.class)
-                    .build()));
+        StoreCluster.start(
+            cassandra,
+            keyspace,
+            nodes,
+            JsonEventSerializer.builder()
+                .register(StreamEvent.Written.class)
+                .register("Count", Long.class)
+                .build()));
   }
 
   StoreCluster cluster() {

@@ -2,6 +2,7 @@
 package io.holdfast.benchmarks;
 
 import io.holdfast.benchmarks.WorkloadConsumer.Delivered;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,13 +154,14 @@ final class JobRound {
     }
     System.err.printf(
         Locale.ROOT,
-        "  %-15s%-14s%5.1f s %,9.0f events/s; CPU µs/event: client %.0f, Cassandra %.0f%n",
+        "  %-15s%-14s%5.1f s %,9.0f events/s; CPU µs/event: client %.0f, Cassandra %.0f; JIT so far %d s%n",
         subject,
         job,
         seconds,
         workload.events() / seconds,
         client,
-        server);
+        server,
+        ManagementFactory.getCompilationMXBean().getTotalCompilationTime() / 1_000);
   }
 
   private void add(String table, String column, double value) {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import io.holdfast.benchmarks.report.Tables;
-
 import io.holdfast.benchmarks.report.GeneratedPart;
 import io.holdfast.benchmarks.report.Results;
+import io.holdfast.benchmarks.report.Tables;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,8 +14,7 @@ import picocli.CommandLine.Parameters;
 /** Writes results into the documentation. */
 @Command(
     name = "page",
-    description =
-        "Replaces the tables of results in docs/benchmarks.md, or in another page.",
+    description = "Replaces the tables of results in docs/benchmarks.md, or in another page.",
     mixinStandardHelpOptions = true)
 final class PageCommand implements Callable<Integer> {
   @Parameters(
@@ -52,6 +50,8 @@ final class PageCommand implements Callable<Integer> {
 
   /** The name and the description of a case. Scenarios of other benchmarks describe themselves. */
   private static String title(String scenario) {
-    return ComparedCase.find(scenario).map(found -> "`" + scenario + "`: " + found.description()).orElse(scenario);
+    return ComparedCase.find(scenario)
+        .map(found -> "`" + scenario + "`: " + found.description())
+        .orElse(scenario);
   }
 }

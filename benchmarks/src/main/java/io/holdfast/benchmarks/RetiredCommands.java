@@ -2,13 +2,15 @@
 package io.holdfast.benchmarks;
 
 import java.util.List;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Command;
-
 import picocli.CommandLine.Parameters;
 
-/** Released commands that measure nothing any more. They accept their options and name a replacement. */
+/**
+ * Released commands that measure nothing any more. They accept their options and name a
+ * replacement.
+ */
 final class RetiredCommands {
   private RetiredCommands() {}
 
@@ -40,7 +42,8 @@ final class RetiredCommands {
 
     @Override
     public void run() {
-      System.err.println("growth is retired; use ./benchmark job with --events or --cases rebuild-10x.");
+      System.err.println(
+          "growth is retired; use ./benchmark job with --events or --cases rebuild-10x.");
     }
   }
 }

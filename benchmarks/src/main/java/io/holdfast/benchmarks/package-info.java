@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The benchmarks of {@code ./benchmark}. A benchmark has no assertions. It measures its variants in
+ * The benchmarks of {@code ./benchmark}. A benchmark asserts no speed. It measures its variants in
  * interleaved rounds on one Cassandra, and reports medians as a table and as JSON.
  *
  * <p>{@link io.holdfast.benchmarks.BenchmarkMain} is the entry point, with a subcommand for each
