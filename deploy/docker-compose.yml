@@ -19,7 +19,7 @@ x-node: &node
   volumes: ["./compose/node.conf:/config/node.conf:ro"]
   restart: unless-stopped
   # More than the phases of a coordinated shutdown.
-  stop_grace_period: 75s
+  stop_grace_period: 90s
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]

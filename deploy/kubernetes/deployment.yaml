@@ -31,7 +31,7 @@ spec:
     spec:
       serviceAccountName: holdfast
       # Above the sum of the phases of a coordinated shutdown, and the pause before it.
-      terminationGracePeriodSeconds: 80
+      terminationGracePeriodSeconds: 95
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

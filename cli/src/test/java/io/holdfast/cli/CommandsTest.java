@@ -24,6 +24,7 @@ import io.holdfast.testkit.CassandraExtension;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -218,6 +219,14 @@ class CommandsTest {
         tool.run("subscriptions", "reset", "mail", "--to", "0123456789abcdef:2:1.5", "--yes");
     assertThat(foreign.code()).isEqualTo(ExitCode.WRONG_USE);
     assertThat(foreign.err()).contains("belongs to the store 0123456789abcdef");
+    for (int instances : List.of(4, 2)) {
+      tool.run("subscriptions", "rescale", "mail", "--instances", "" + instances, "--yes");
+      await().until(() -> states().equals(Collections.nCopies(instances, "RUNNING")));
+      write("Among|" + instances);
+      await().until(() -> sent.contains("Among|" + instances));
+    }
+    assertThat(tool.run("subscriptions", "rescale", "mail", "--instances", "3", "--yes").err())
+        .contains("divisor of 1024");
     assertThat(tool.run("subscriptions", "pause", "post", "--yes").err())
         .contains("There is no subscription 'post'", "[mail]");
   }

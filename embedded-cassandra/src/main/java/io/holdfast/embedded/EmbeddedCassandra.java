@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -227,6 +228,14 @@ public final class EmbeddedCassandra implements AutoCloseable {
       LiveNodes.remove(this);
       lifecycle.unlock();
     }
+  }
+
+  /**
+   * Lets all nodes of this JVM wait for a stage before they end with the JVM, for at most three
+   * minutes. Shutdown hooks run at the same time, and others may still need a node.
+   */
+  public static void keepAllUntil(CompletionStage<?> end) {
+    LiveNodes.keepUntil(end);
   }
 
   @Override

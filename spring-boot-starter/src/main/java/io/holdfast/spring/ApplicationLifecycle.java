@@ -21,6 +21,9 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  * Starts the subscriptions before the web server, and ends the actor system after it: the last
  * requests still need the event store. All other beans exist until the actor system has ended,
  * because handlers of events use them.
+ *
+ * <p>Spring and Pekko stop in turns: the web server, the subscriptions, Spring's executors, the
+ * streams. Pekko's shutdown begins with Spring's, so that no event is parked from then on.
  */
 final class ApplicationLifecycle implements SmartLifecycle {
   /** Below the phases of the web server and of Spring's executors, whose last tasks may append. */
@@ -35,7 +38,10 @@ final class ApplicationLifecycle implements SmartLifecycle {
 
   private final ActorSystem<?> system;
   private final DurableSubscriptions subscriptions;
-  private final CompletableFuture<Done> stopping = new CompletableFuture<>();
+  private final CompletableFuture<Done> requestsDone = new CompletableFuture<>();
+  private final CompletableFuture<Done> subscriptionsDone = new CompletableFuture<>();
+  private final CompletableFuture<Done> tasksDone = new CompletableFuture<>();
+  private volatile boolean closing;
   private volatile boolean running;
 
   ApplicationLifecycle(
@@ -50,7 +56,20 @@ final class ApplicationLifecycle implements SmartLifecycle {
     running = true;
     CoordinatedShutdown.get(system)
         .addTask(
-            CoordinatedShutdown.PhaseBeforeServiceUnbind(), "wait-for-spring", this::awaitSpring);
+            CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+            "wait-for-spring",
+            () -> awaitSpring(requestsDone));
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeClusterShutdown(),
+            "wait-for-spring",
+            () -> {
+              subscriptionsDone.complete(Done.getInstance());
+              return awaitSpring(tasksDone);
+            });
+    system
+        .getWhenTerminated()
+        .whenComplete((done, failure) -> subscriptionsDone.complete(Done.getInstance()));
     subscriptions.start();
     system
         .getWhenTerminated()
@@ -58,21 +77,36 @@ final class ApplicationLifecycle implements SmartLifecycle {
   }
 
   /**
-   * Lets Pekko's shutdown wait until Spring has stopped the web server. The end of the JVM begins
-   * both at the same time. Pekko must take part from the beginning: without its own hook, it would
-   * close the connections to the other nodes at once, and hand over no stream.
+   * Lets Pekko's shutdown wait for a step of Spring. The end of the JVM begins both at the same
+   * time. Pekko must take part from the beginning: without its own hook, it would close the
+   * connections to the other nodes at once, and hand over no stream.
    */
-  private CompletionStage<Done> awaitSpring() {
+  private CompletionStage<Done> awaitSpring(CompletionStage<Done> step) {
     boolean endsJvm =
         CoordinatedShutdown.get(system)
             .getShutdownReason()
             .equals(Optional.of(CoordinatedShutdown.jvmExitReason()));
-    return endsJvm ? stopping : CompletableFuture.completedFuture(Done.getInstance());
+    return endsJvm || closing ? step : CompletableFuture.completedFuture(Done.getInstance());
+  }
+
+  /** Begins Pekko's shutdown, which then waits for the web server. */
+  void beginShutdown() {
+    if (running) {
+      closing = true;
+      CoordinatedShutdown.get(system).run(CoordinatedShutdown.actorSystemTerminateReason());
+    }
+  }
+
+  /** Lets Pekko's shutdown go on. Completes when it has stopped the subscriptions. */
+  CompletionStage<Done> stopSubscriptions() {
+    beginShutdown();
+    requestsDone.complete(Done.getInstance());
+    return running ? subscriptionsDone : requestsDone;
   }
 
   /** An actor system cannot be started again, so only a new process helps. */
   private void reportUnexpectedEnd() {
-    if (running) {
+    if (running && !closing) {
       LOG.error(
           "The actor system has ended, but not the application: the cluster may have removed this"
               + " node. Every request to the event store fails until the application is restarted."
@@ -105,7 +139,8 @@ final class ApplicationLifecycle implements SmartLifecycle {
   @Override
   public void stop() {
     running = false;
-    stopping.complete(Done.getInstance());
+    requestsDone.complete(Done.getInstance());
+    tasksDone.complete(Done.getInstance());
     system.terminate();
   }
 

@@ -44,8 +44,9 @@ public interface EventSubscription extends FeedEventHandler {
   }
 
   /**
-   * How many instances share the work, a divisor of 1,024; by default one. The number cannot change
-   * after the first start.
+   * How many instances share the work, a divisor of 1,024; by default one. After the first start,
+   * only {@link io.holdfast.eventstore.subscription.DurableSubscription#rescale} changes the
+   * number.
    */
   default int instances() {
     return 1;

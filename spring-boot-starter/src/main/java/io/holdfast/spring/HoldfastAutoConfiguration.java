@@ -223,4 +223,16 @@ public final class HoldfastAutoConfiguration {
       ApplicationContext context, ActorSystem<?> system, DurableSubscriptions subscriptions) {
     return new ApplicationLifecycle(context, system, subscriptions);
   }
+
+  @Bean
+  SubscriptionsEnd holdfastSubscriptionsEnd(
+      ApplicationContext context, ApplicationLifecycle application) {
+    return new SubscriptionsEnd(context, application);
+  }
+
+  @Bean
+  @Conditional(OnTestCassandra.class)
+  static TestCassandraEnd holdfastTestCassandraEnd() {
+    return new TestCassandraEnd();
+  }
 }

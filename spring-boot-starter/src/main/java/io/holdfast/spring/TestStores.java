@@ -9,6 +9,7 @@ import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.springframework.util.ClassUtils;
 
 /** The stores of tests. No other class needs the test kit. */
@@ -42,5 +43,9 @@ final class TestStores {
   /** For the application's own tables there. */
   static CqlSession session() {
     return CassandraExtension.shared().session();
+  }
+
+  static void keepCassandraUntil(CompletionStage<?> end) {
+    CassandraExtension.shared().keepUntil(end);
   }
 }

@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -320,5 +321,38 @@ class HoldfastAutoConfigurationTest {
               .addApplicationListener(tasks);
         });
     assertThat(systemHadEnded).isCompletedWithValue(false);
+  }
+
+  /** The handler needs the executor a second time, when the application is closing already. */
+  @Test
+  void stopsSubscriptionsBeforeTheExecutorsThatTheyUse() {
+    ThreadPoolTaskExecutor tasks = new ThreadPoolTaskExecutor();
+    tasks.setWaitForTasksToCompleteOnShutdown(true);
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> closing = new CompletableFuture<>();
+    CompletableFuture<Void> handled = closing.thenRunAsync(() -> {}, tasks);
+    EventSubscription slow =
+        new EventSubscription() {
+          @Override
+          public String name() {
+            return "slow";
+          }
+
+          @Override
+          public CompletionStage<?> handle(FeedEvent event) {
+            begun.complete(null);
+            return handled;
+          }
+        };
+    application
+        .withBean(ThreadPoolTaskExecutor.class, () -> tasks)
+        .withBean(EventSubscription.class, () -> slow)
+        .run(
+            context -> {
+              context.getBean(EventStore.class).append(AppendEventInput.of("s", "Noted", Map.of()));
+              await().until(begun::isDone);
+              closing.completeOnTimeout(null, 500, TimeUnit.MILLISECONDS);
+            });
+    assertThat(handled).isCompletedWithValue(null);
   }
 }

@@ -4,10 +4,12 @@ package io.holdfast.testkit;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.EventStore;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -100,6 +102,14 @@ public final class CassandraExtension
    */
   public CqlSession session() {
     return SharedCassandra.INSTANCE.session();
+  }
+
+  /**
+   * Lets an embedded node wait for a stage when the JVM ends, for at most three minutes: for the
+   * end of an application that stops with the JVM, too. Does not start the node.
+   */
+  public void keepUntil(CompletionStage<?> end) {
+    EmbeddedCassandra.keepAllUntil(end);
   }
 
   @Override

@@ -9,6 +9,8 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.InstanceSlices;
+import io.holdfast.internal.feed.ParkedRows;
 import io.holdfast.internal.feed.SubscriptionStore;
 import io.holdfast.internal.feed.SubscriptionStore.Progress;
 import io.holdfast.internal.feed.SubscriptionStore.Subscription;
@@ -55,10 +57,10 @@ final class InstanceReports {
         .progress(name, instance)
         .thenCompose(
             reported -> {
-              FeedOffset offset = subscription.offsetAfter(reported);
+              FeedOffset offset = subscription.offsetOf(instance, reported);
               return count(slices, offset)
                   .thenCombine(
-                      store.countParked(name, instance),
+                      new ParkedRows(store, name, subscription).count(instance),
                       (counted, parked) ->
                           new InstanceReport(
                               name,
@@ -74,7 +76,9 @@ final class InstanceReports {
   }
 
   private CompletionStage<Counted> count(SliceRange slices, FeedOffset offset) {
-    return feed.readAll(FeedFilter.all().slices(slices.min(), slices.max()), offset)
+    return feed.readAll(
+            FeedFilter.all().slices(slices.min(), slices.max()),
+            InstanceSlices.within(offset, slices))
         .take(MAX_EVENTS)
         .map(item -> item.event().event().timestampMillis())
         .runWith(Sink.seq(), node.system())

@@ -79,7 +79,7 @@ final class ListCommand extends KeyspaceCommand {
     if (state == null) {
       return null;
     }
-    String reported = state.toLowerCase(Locale.ROOT);
+    String reported = state.toLowerCase(Locale.ROOT).replace('_', ' ');
     if (instance.paused() == state.equals(PAUSED)) {
       return reported;
     }

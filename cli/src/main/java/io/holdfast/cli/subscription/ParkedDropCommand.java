@@ -7,6 +7,7 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.cassandra.SubscriptionRow;
+import io.holdfast.internal.feed.ParkedRows;
 import io.holdfast.internal.feed.SubscriptionStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ final class ParkedDropCommand extends SubscriptionCommand {
     }
     SubscriptionStore store = node.subscriptions();
     List<ParkedEvent> chosen =
-        ParkedReport.read(store, name(), subscription.instances()).stream()
+        ParkedReport.read(store, name()).stream()
             .filter(event -> stream == null || stream.equals(event.streamId()))
             .filter(event -> version == null || version == event.version())
             .toList();
@@ -63,7 +64,8 @@ final class ParkedDropCommand extends SubscriptionCommand {
         "Subscription '%s' will never handle the parked events that are dropped: %,d, among them event %d of '%s'."
             .formatted(name(), chosen.size(), first.version(), first.streamId()),
         this::tell);
-    chosen.forEach(event -> Answers.get(store.removeParked(name(), event)));
+    ParkedRows rows = Answers.get(ParkedRows.of(store, name()));
+    chosen.forEach(event -> Answers.get(rows.remove(event)));
     print(
         new Dropped(name(), chosen.size()),
         out -> out.printf("Parked events dropped: %,d%n", chosen.size()));

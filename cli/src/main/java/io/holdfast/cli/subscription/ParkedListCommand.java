@@ -17,7 +17,7 @@ final class ParkedListCommand extends SubscriptionCommand {
   @Override
   int run(LocalNode node, SubscriptionRow subscription) {
     List<ParkedReport> events =
-        ParkedReport.read(node.subscriptions(), name(), subscription.instances()).stream()
+        ParkedReport.read(node.subscriptions(), name()).stream()
             .map(event -> ParkedReport.of(name(), event))
             .toList();
     Table table = Table.of("PARKED", "ATTEMPTS", "VERSION", "STREAM", "ERROR");

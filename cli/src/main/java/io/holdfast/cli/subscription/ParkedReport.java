@@ -3,9 +3,9 @@ package io.holdfast.cli.subscription;
 
 import io.holdfast.cli.common.Answers;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.feed.ParkedRows;
 import io.holdfast.internal.feed.SubscriptionStore;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A parked event, for people and other programs. */
@@ -29,11 +29,7 @@ record ParkedReport(
   }
 
   /** All events that a subscription has parked. */
-  static List<ParkedEvent> read(SubscriptionStore store, String subscription, int instances) {
-    List<ParkedEvent> parked = new ArrayList<>();
-    for (int instance = 0; instance < instances; instance++) {
-      parked.addAll(Answers.get(store.parked(subscription, instance)));
-    }
-    return parked;
+  static List<ParkedEvent> read(SubscriptionStore store, String subscription) {
+    return Answers.get(ParkedRows.of(store, subscription).thenCompose(ParkedRows::all));
   }
 }

@@ -33,7 +33,7 @@ final class ParkedShowCommand extends SubscriptionCommand {
   @Override
   int run(LocalNode node, SubscriptionRow subscription) {
     Optional<ParkedEvent> found =
-        ParkedReport.read(node.subscriptions(), name(), subscription.instances()).stream()
+        ParkedReport.read(node.subscriptions(), name()).stream()
             .filter(event -> event.streamId().equals(stream) && event.version() == version)
             .findFirst();
     if (found.isEmpty()) {

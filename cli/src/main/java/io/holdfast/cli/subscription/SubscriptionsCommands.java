@@ -6,8 +6,15 @@ import picocli.CommandLine.Command;
 /** The commands about durable subscriptions. */
 @Command(
     name = "subscriptions",
-    description = "Lists durable subscriptions, pauses them, and lets them begin anew.",
+    description =
+        "Lists durable subscriptions, pauses and rescales them, and lets them begin anew.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ListCommand.class, PauseCommand.class, ResumeCommand.class, ResetCommand.class})
+    subcommands = {
+      ListCommand.class,
+      PauseCommand.class,
+      ResumeCommand.class,
+      ResetCommand.class,
+      RescaleCommand.class
+    })
 public final class SubscriptionsCommands {}

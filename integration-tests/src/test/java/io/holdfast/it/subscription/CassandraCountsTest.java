@@ -28,10 +28,12 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
@@ -43,14 +45,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The example of {@code docs/subscriptions.md} that stores its offset in Cassandra. */
 class CassandraCountsTest {
   static class CassandraCounts implements TransactionalFeedHandler {
-    record Count(Optional<Integer> stored, long version, int events) {
-      /** Later events may have been counted before an event that was parked is replayed. */
-      Count after(long next, boolean replayed) {
-        return next > version || replayed
-            ? new Count(stored, Math.max(version, next), events + 1)
-            : this;
-      }
-    }
+    /**
+     * @param handled the versions and parts of the events that are counted
+     */
+    record Count(Optional<Integer> stored, Set<String> handled) {}
 
     private final CqlSession session;
 
@@ -63,6 +61,12 @@ class CassandraCountsTest {
       return DurableSubscription.named("cassandra-counts")
           .filter(FeedFilter.all().entityType("Order"))
           .startInTransactions(system, store, 100, counts);
+    }
+
+    /** The data is in the partition of its instance. */
+    @Override
+    public boolean allowsRescaling() {
+      return false;
     }
 
     @Override
@@ -84,7 +88,7 @@ class CassandraCountsTest {
           .executeAsync(
               read(
                   """
-                  SELECT stream, version, events FROM shop.order_counts
+                  SELECT stream, handled, events FROM shop.order_counts
                   WHERE instance = 0 AND stream IN ?""",
                   streams))
           .thenCompose(rows -> session.executeAsync(changes(batch, rows.currentPage())))
@@ -105,15 +109,16 @@ class CassandraCountsTest {
     private static BatchStatement changes(FeedBatch batch, Iterable<Row> rows) {
       Map<String, Count> counts = new HashMap<>();
       for (Row row : rows) {
-        int events = row.getInt("events");
-        counts.put(
-            row.getString("stream"),
-            new Count(Optional.of(events), row.getLong("version"), events));
+        Set<String> handled = new HashSet<>(row.getSet("handled", String.class));
+        counts.put(row.getString("stream"), new Count(Optional.of(row.getInt("events")), handled));
       }
       for (FeedEvent event : batch.events()) {
         StreamDomainEvent<?> order = event.event();
-        Count count = counts.getOrDefault(order.streamId(), new Count(Optional.empty(), 0, 0));
-        counts.put(order.streamId(), count.after(order.version(), batch.offset().isEmpty()));
+        counts
+            .computeIfAbsent(
+                order.streamId(), stream -> new Count(Optional.empty(), new HashSet<>()))
+            .handled()
+            .add(order.version() + "." + order.part());
       }
       BatchStatementBuilder changes = BatchStatement.builder(BatchType.LOGGED);
       counts.forEach(
@@ -121,10 +126,10 @@ class CassandraCountsTest {
               changes.addStatement(
                   SimpleStatement.newInstance(
                       """
-                      UPDATE shop.order_counts SET version = ?, events = ?
+                      UPDATE shop.order_counts SET handled = ?, events = ?
                       WHERE instance = 0 AND stream = ? IF events = ?""",
-                      count.version(),
-                      count.events(),
+                      count.handled(),
+                      count.handled().size(),
                       stream,
                       count.stored().orElse(null))));
       batch
@@ -216,6 +221,6 @@ class CassandraCountsTest {
     get(counts.handle(new FeedBatch(first.events(), Optional.of(same)))); // they come again
     assertThat(stored()).isEqualTo(Map.of("Order|1", 5, "Order|2", 1));
     get(counts.handle(new FeedBatch(first.events().subList(0, 1), Optional.empty()))); // replayed
-    assertThat(stored()).isEqualTo(Map.of("Order|1", 6, "Order|2", 1));
+    assertThat(stored()).isEqualTo(Map.of("Order|1", 5, "Order|2", 1));
   }
 }

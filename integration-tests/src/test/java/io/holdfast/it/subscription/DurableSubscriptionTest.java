@@ -56,9 +56,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.core.ConditionFactory;
@@ -71,7 +76,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Durable subscriptions on two nodes, and the example of {@code docs/subscriptions.md}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class DurableSubscriptionTest implements AwaitHandledContract {
+class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract {
   interface View {
     CompletionStage<Void> update(StreamDomainEvent<?> event);
 
@@ -192,6 +197,14 @@ class DurableSubscriptionTest implements AwaitHandledContract {
       DurableSubscriptionBuilder subscription, FeedEventHandler handler) {
     subscription.start(cluster.node(0).system(), cluster.store(0), handler);
     return get(subscription.start(cluster.node(1).system(), cluster.store(1), handler).started());
+  }
+
+  @Override
+  public List<DurableSubscription> startEverywhere(
+      BiFunction<ActorSystem<?>, EventStore, DurableSubscription> start) {
+    return Stream.of(cluster.node(0), cluster.node(1))
+        .map(node -> get(start.apply(node.system(), node.store()).started()))
+        .toList();
   }
 
   /** A category, and name of a subscription, that nothing else uses. */
@@ -343,6 +356,53 @@ class DurableSubscriptionTest implements AwaitHandledContract {
       assertThat(get(subscription.parked())).isEmpty();
     }
     assertThat(before.all()).containsExactlyElementsOf(events(stream, 1, 12));
+  }
+
+  /**
+   * The handler appends while its node stops. The next start names the number from before a
+   * rescaling.
+   */
+  @Test
+  @Tag("slow")
+  void finishesItsEventBeforeTheStreamsStop() {
+    String ownKeyspace = CASSANDRA.newKeyspaceName();
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> stopping = new CompletableFuture<>();
+    try (TestCluster first = cluster(ownKeyspace, 1, SETTINGS)) {
+      EventStore store = first.store(0);
+      ActorSystem<?> system = first.node(0).system();
+      CoordinatedShutdown.get(system)
+          .addTask(
+              CoordinatedShutdown.PhaseServiceRequestsDone(),
+              "notice",
+              () -> {
+                stopping.completeOnTimeout(null, 500, TimeUnit.MILLISECONDS);
+                return CompletableFuture.completedFuture(Done.getInstance());
+              });
+      DurableSubscription subscription =
+          of("count")
+              .start(
+                  system,
+                  store,
+                  event -> {
+                    begun.complete(null);
+                    return stopping.thenCompose(
+                        late ->
+                            store.append(
+                                AppendEventInput.of("mail-1", NewEvent.of(new Counted(1)))));
+                  });
+      get(subscription.rescale(2));
+      append(store, "count-1", 1);
+      get(begun);
+    }
+    try (TestCluster second = cluster(ownKeyspace, 1, SETTINGS)) {
+      Handled again = new Handled();
+      DurableSubscription subscription = on(second.node(0), of("count"), again);
+      get(subscription.awaitCaughtUp(Patience.LIMIT));
+      assertThat(get(second.store(0).getStreamVersion("mail-1"))).isEqualTo(1);
+      assertThat(again.all()).isEmpty();
+      assertThat(instances(subscription)).hasSize(2);
+    }
   }
 
   @Test

@@ -28,14 +28,19 @@ final class Handled implements DurableSubscriptionTest.View {
     poison.remove(event);
   }
 
-  @Override
-  public CompletionStage<Void> update(StreamDomainEvent<?> event) {
+  /** Fails if the event is refused. */
+  void check(StreamDomainEvent<?> event) {
     String name = name(event.streamId(), event.version());
     if (poison.contains(name)) {
       throw new IllegalStateException("no taste for " + name);
     }
+  }
+
+  @Override
+  public CompletionStage<Void> update(StreamDomainEvent<?> event) {
+    check(event);
     synchronized (this) {
-      events.add(name);
+      events.add(name(event.streamId(), event.version()));
     }
     return CompletableFuture.completedFuture(null);
   }

@@ -24,9 +24,11 @@ import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.ParkEventException;
+import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.tracing.TracingEventStore;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -41,11 +43,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -57,7 +62,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Durable subscriptions to the store in memory, for the tests of applications. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class InMemorySubscriptionTest implements AwaitHandledContract {
+class InMemorySubscriptionTest implements AwaitHandledContract, RescaleContract {
   interface Mail {
     CompletionStage<Void> send(StreamDomainEvent<?> event);
   }
@@ -103,6 +108,12 @@ class InMemorySubscriptionTest implements AwaitHandledContract {
     return get(subscription.start(system, store, handler).started());
   }
 
+  @Override
+  public List<DurableSubscription> startEverywhere(
+      BiFunction<ActorSystem<?>, EventStore, DurableSubscription> start) {
+    return List.of(get(start.apply(system, store).started()));
+  }
+
   @Test
   void refusesAFilterThatLeavesAnInstanceNothing() {
     DurableSubscriptionBuilder half =
@@ -114,7 +125,7 @@ class InMemorySubscriptionTest implements AwaitHandledContract {
   }
 
   /** Makes two events of each stored one. */
-  private static class Doubling implements EventSerializer {
+  static class Doubling implements EventSerializer {
     private final EventSerializer serializer = JsonEventSerializer.create();
     private final AtomicInteger read = new AtomicInteger();
 
@@ -185,6 +196,39 @@ class InMemorySubscriptionTest implements AwaitHandledContract {
             failure(subscription.awaitHandled("s", 1, Patience.LIMIT), NotHandledException.class)
                 .reason())
         .isEqualTo(NotHandledException.Reason.PARKED);
+  }
+
+  @Test
+  void replaysOnlyThePartsThatAreParked() {
+    EventStore own = InMemoryEventStore.builder().serializer(new Doubling()).start();
+    Set<String> refused = ConcurrentHashMap.newKeySet();
+    refused.addAll(List.of("1.0", "2.1", "3.0", "3.1"));
+    Queue<String> handled = new ConcurrentLinkedQueue<>();
+    for (int i = 0; i < 3; i++) {
+      get(own.append(AppendEventInput.of("s", "Counted", Map.of())));
+    }
+    DurableSubscription subscription =
+        DurableSubscription.named("some-parts")
+            .start(
+                system,
+                own,
+                event -> {
+                  String part = event.event().version() + "." + event.event().part();
+                  if (refused.contains(part)) {
+                    throw new ParkEventException(part);
+                  }
+                  return CompletableFuture.completedFuture(handled.add(part));
+                });
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
+    List<ParkedEvent> parked = get(subscription.parked());
+    assertThat(parked)
+        .extracting(event -> event.version() + "." + event.part().orElseThrow())
+        .containsExactly("1.0", "2.1", "3.0", "3.1");
+
+    refused.clear();
+    get(subscription.discardParked(parked.get(2)));
+    assertThat(get(subscription.replayParked(parked))).isEqualTo(new ReplayedEvents(3, 0, 0));
+    assertThat(handled).containsExactly("1.1", "2.0", "1.0", "2.1", "3.1");
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
@@ -30,6 +31,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -86,7 +89,9 @@ class TransactionalSubscriptionTest {
               replace(connection, batch.offset().get());
             }
             for (FeedEvent event : batch.events()) {
-              count(connection, event.event(), batch.offset().isEmpty());
+              if (isNew(connection, event.event())) {
+                count(connection, event.event());
+              }
             }
             return batch;
           });
@@ -109,26 +114,36 @@ class TransactionalSubscriptionTest {
       }
     }
 
-    /**
-     * @param replayed whether the event was parked. Later events may have been counted since
-     */
-    private static void count(Connection connection, StreamDomainEvent<?> event, boolean replayed)
+    /** Remembers an event. Of two transactions that do so at the same time, one fails. */
+    private static boolean isNew(Connection connection, StreamDomainEvent<?> event)
+        throws SQLException {
+      try (PreparedStatement merge =
+          connection.prepareStatement(
+              """
+              MERGE INTO handled AS h
+              USING (VALUES (CAST(? AS VARCHAR), CAST(? AS BIGINT), CAST(? AS INT)))
+                AS e (stream, version, part)
+              ON h.stream = e.stream AND h.version = e.version AND h.part = e.part
+              WHEN NOT MATCHED THEN INSERT VALUES (e.stream, e.version, e.part)
+              """)) {
+        merge.setString(1, event.streamId());
+        merge.setLong(2, event.version());
+        merge.setInt(3, event.part());
+        return merge.executeUpdate() == 1;
+      }
+    }
+
+    private static void count(Connection connection, StreamDomainEvent<?> event)
         throws SQLException {
       try (PreparedStatement merge =
           connection.prepareStatement(
               """
               MERGE INTO order_counts AS c
-              USING (VALUES (CAST(? AS VARCHAR), CAST(? AS BIGINT), CAST(? AS BOOLEAN)))
-                AS e (stream, version, replayed)
-              ON c.stream = e.stream
-              WHEN MATCHED AND (c.version < e.version OR e.replayed)
-                THEN UPDATE SET events = c.events + 1, version = GREATEST(c.version, e.version)
-              WHEN NOT MATCHED
-                THEN INSERT (stream, version, events) VALUES (e.stream, e.version, 1)
+              USING (VALUES (CAST(? AS VARCHAR))) AS e (stream) ON c.stream = e.stream
+              WHEN MATCHED THEN UPDATE SET events = c.events + 1
+              WHEN NOT MATCHED THEN INSERT VALUES (e.stream, 1)
               """)) {
         merge.setString(1, event.streamId());
-        merge.setLong(2, event.version());
-        merge.setBoolean(3, replayed);
         merge.executeUpdate();
       }
     }
@@ -176,13 +191,8 @@ class TransactionalSubscriptionTest {
 
   /** Creates the tables in a database of that name, in memory. */
   static OrderCounts newCounts(String database) throws SQLException {
-    execute(
-        database,
-        "CREATE TABLE offsets (instance INT PRIMARY KEY, feed_offset VARCHAR(10000) NOT NULL)");
-    execute(
-        database,
-        "CREATE TABLE order_counts (stream VARCHAR(500) PRIMARY KEY, version BIGINT NOT NULL,"
-            + " events INT NOT NULL)");
+    String tables = Page.ofDocs("subscriptions.md").blocks("sql").get(0).code();
+    execute(database, tables);
     return new OrderCounts(url(database), ForkJoinPool.commonPool());
   }
 
@@ -226,6 +236,25 @@ class TransactionalSubscriptionTest {
         .hasMessageContainingAll("order-counts", "change the offset");
   }
 
+  /** A node may die between the commit of a replayed event and its removal. */
+  @Test
+  void countsEachPartOnceHoweverOftenItComes() throws Exception {
+    OrderCounts counts = newCounts("parts");
+    EventStore store =
+        InMemoryEventStore.builder().serializer(new InMemorySubscriptionTest.Doubling()).start();
+    append(store, "Order|1", 2);
+    get(OrderCounts.start(system, store, counts).awaitCaughtUp(Patience.LIMIT));
+    assertThat(events("parts")).isEqualTo(Map.of("Order|1", 4));
+
+    List<FeedEvent> again =
+        get(
+            store
+                .readAll(FeedFilter.all(), FeedOffset.beginning())
+                .runWith(Sink.<FeedEvent>seq(), system));
+    get(counts.handle(new FeedBatch(again, Optional.empty())));
+    assertThat(events("parts")).isEqualTo(Map.of("Order|1", 4));
+  }
+
   /** The database is broken for one stream, and then repaired. */
   @Test
   void replaysParkedEvents() throws Exception {
@@ -261,6 +290,7 @@ class TransactionalSubscriptionTest {
     get(subscription.pause());
     await().until(() -> get(subscription.status()).instances().get(0).state() == State.PAUSED);
     execute("rebuilt", "DELETE FROM order_counts");
+    execute("rebuilt", "DELETE FROM handled");
     execute("rebuilt", "DELETE FROM offsets");
     execute("rebuilt", broken);
     get(subscription.resume());

@@ -63,9 +63,9 @@ public final class DurableSubscription {
    * instances are started if they do not run yet.
    *
    * @return this subscription. Fails with {@link RejectedException} if the subscription was started
-   *     earlier with another number of instances, if it should begin at an offset of another
-   *     store's feed, or if {@code holdfast.journal.feed} is off. If Cassandra does not answer, the
-   *     start is tried again without a time limit
+   *     earlier with another number of instances and never {@linkplain #rescale rescaled}, if it
+   *     should begin at an offset of another store's feed, or if {@code holdfast.journal.feed} is
+   *     off. If Cassandra does not answer, the start is tried again without a time limit
    */
   public CompletionStage<DurableSubscription> started() {
     return control.started(this);
@@ -150,15 +150,33 @@ public final class DurableSubscription {
 
   /**
    * Lets all instances begin again at another place, for example at the beginning to rebuild a read
-   * model. The handler must be prepared for this. A paused subscription stays paused, and parked
-   * events stay parked. Fails with {@link RejectedException} if a {@link TransactionalFeedHandler}
-   * stores the offset: change the offset there instead, while the subscription is paused.
+   * model. The handler must be prepared for this. A paused subscription stays paused. A parked
+   * event stays parked until its instance comes to it again. Fails with {@link RejectedException}
+   * while the number of instances changes, or if a {@link TransactionalFeedHandler} stores the
+   * offset: change the offset there instead, while the subscription is paused.
    */
   public CompletionStage<Void> reset(FeedOffset to) {
     return control.reset(requireNonNull(to, "to"));
   }
 
-  /** The parked events, ordered by instance, stream and version. */
+  /**
+   * Changes the number of instances. Each instance finishes its current event, and the new ones
+   * continue exactly there: no event is lost, each stream stays in order, and parked events stay
+   * parked. The change survives crashes. From then on the stored number counts, whichever number a
+   * node starts with.
+   *
+   * @param instances a divisor of 1,024
+   * @return completes when the old instances have ended. Fails with {@link RejectedException} while
+   *     a change to another number is under way, or if the filter or {@linkplain
+   *     TransactionalFeedHandler#allowsRescaling the handler} does not allow the number. Fails with
+   *     {@link UnknownOutcomeException} after a minute; the change goes on then
+   * @throws IllegalArgumentException if the number is no divisor of 1,024
+   */
+  public CompletionStage<Void> rescale(int instances) {
+    return control.rescale(DurableSubscriptionBuilder.checkedInstances(name(), instances));
+  }
+
+  /** The parked events, each once, ordered by instance, stream and version. */
   public CompletionStage<List<ParkedEvent>> parked() {
     return control.parked();
   }
@@ -169,6 +187,10 @@ public final class DurableSubscription {
    * continue with other events in the meantime. So the handler must accept an event although it has
    * handled later ones of the same stream. If this method fails, some of the events may have been
    * handled: call it again.
+   *
+   * <p>One replay runs at a time in the cluster; others wait for up to a minute. An event that its
+   * instance will get again, after a reset or a rebuild, is left to the instance and is not
+   * counted.
    */
   public CompletionStage<ReplayedEvents> replayParked() {
     return control.replayParked();
@@ -178,7 +200,8 @@ public final class DurableSubscription {
    * Passes some parked events to this node's handler again, in the order of the list. Otherwise
    * like {@link #replayParked()}.
    *
-   * @param events from {@link #parked}
+   * @param events from {@link #parked}. Those that are no longer parked are left out, and are not
+   *     counted
    */
   public CompletionStage<ReplayedEvents> replayParked(List<ParkedEvent> events) {
     return control.replayParked(List.copyOf(requireNonNull(events, "events")));

@@ -61,18 +61,22 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Sets how many instances share the work, each with its own range of slices. The default is one.
-   * The number cannot change after the subscription was first started.
+   * After the first start, only {@link DurableSubscription#rescale} changes the number.
    *
    * @param instances a divisor of 1,024; about two for each node
    */
   public DurableSubscriptionBuilder instances(int instances) {
+    this.instances = checkedInstances(name, instances);
+    return this;
+  }
+
+  static int checkedInstances(String name, int instances) {
     if (instances < 1 || FeedFilter.NUMBER_OF_SLICES % instances != 0) {
       throw new IllegalArgumentException(
           "subscription '%s' with %d instances: must be positive and a divisor of %d, the number of slices"
               .formatted(name, instances, FeedFilter.NUMBER_OF_SLICES));
     }
-    this.instances = instances;
-    return this;
+    return instances;
   }
 
   /**

@@ -38,4 +38,13 @@ public interface TransactionalFeedHandler {
    * @throws Exception has the same effect as a failed stage
    */
   CompletionStage<?> handle(FeedBatch batch) throws Exception;
+
+  /**
+   * Whether the number of instances may {@linkplain DurableSubscription#rescale change}. The
+   * subscription then replaces the offsets in transactions without events. Return false if the data
+   * is stored by the number of the instance.
+   */
+  default boolean allowsRescaling() {
+    return true;
+  }
 }

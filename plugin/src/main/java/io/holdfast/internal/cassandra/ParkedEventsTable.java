@@ -8,15 +8,13 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The table {@code parked_events}, with a partition for each instance of a subscription. Within a
- * generation, a removed event does not come back.
+ * The table {@code parked_events}, with a partition for each instance that a subscription had at
+ * its first start. A removed row does not come back.
  */
 final class ParkedEventsTable {
   static final TableDefinition DEFINITION =
@@ -56,8 +54,6 @@ final class ParkedEventsTable {
           "SELECT stream_id, version, generation, feed_offset, attempts, error, parked_at"
               + " FROM %s.parked_events WHERE name = ? AND instance = ? AND stream_id = ?"
               + " AND version >= ? AND version <= ?");
-  private static final TableStatement COUNT =
-      DEFINITION.statement("SELECT count(*) FROM %s.parked_events WHERE name = ? AND instance = ?");
 
   private final Requests requests;
   private final Statements statements;
@@ -108,11 +104,10 @@ final class ParkedEventsTable {
   }
 
   private static StorageException tooManyRemoved(String name, Throwable failure) {
-    return new StorageException(
+    return new TooManyTombstonesException(
         ("so many parked events of subscription '%s' were removed lately that Cassandra does not read the others (tombstone_failure_threshold)."
                 + " Set gc_grace_seconds of the table parked_events to 86400, and try again a day after they were removed")
             .formatted(name),
-        Effect.NONE,
         failure);
   }
 
@@ -132,8 +127,8 @@ final class ParkedEventsTable {
 
   /**
    * Whether the row is complete. A row that was stored at quorum is always read completely. For
-   * other rows, the query that counts rows selects no columns, and may leave replicas with a part
-   * of the row.
+   * other rows, earlier builds counted rows without selecting columns, which may have left replicas
+   * with a part of the row.
    */
   private static boolean isWhole(Row row) {
     return !row.isNull("feed_offset") && !row.isNull("error") && !row.isNull("parked_at");
@@ -149,20 +144,6 @@ final class ParkedEventsTable {
         row.getInt("attempts"),
         requireNonNull(row.getString("error"), "error"),
         requireNonNull(row.getInstant("parked_at"), "parked_at"));
-  }
-
-  /**
-   * The number of parked events; empty if Cassandra cannot count them, because too many were
-   * removed recently.
-   */
-  CompletionStage<OptionalLong> count(String name, int instance) {
-    return send("count the parked events of", name, COUNT, name, instance)
-        .thenApply(result -> OptionalLong.of(requireNonNull(result.one(), "count").getLong(0)))
-        .exceptionallyCompose(
-            failure ->
-                Failures.isTooManyTombstones(failure)
-                    ? completedFuture(OptionalLong.empty())
-                    : failedFuture(failure));
   }
 
   CompletionStage<Void> delete(String name, ParkedRow event) {

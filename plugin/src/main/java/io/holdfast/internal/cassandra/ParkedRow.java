@@ -7,7 +7,7 @@ import java.util.UUID;
 /**
  * An event that a durable subscription could not handle and has parked.
  *
- * @param generation the subscription's generation in which the event was parked
+ * @param generation distinguishes the rows of an event that was parked several times
  * @param offset the offset after the event, as text
  * @param attempts how often the event was passed to the handler
  * @param error the last failure

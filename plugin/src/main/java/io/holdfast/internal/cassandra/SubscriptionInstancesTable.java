@@ -7,6 +7,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.InstanceRow.Progress;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +47,14 @@ final class SubscriptionInstancesTable {
           "UPDATE %s.subscription_instances SET generation = ?, feed_offset = ?, state = ?,"
               + " attempts = ?, error = ?, reported_at = ? WHERE name = ? AND instance = ?"
               + " IF owner = ?");
+
+  private static final TableStatement LEASE =
+      DEFINITION.statement(
+          "UPDATE %s.subscription_instances USING TTL ? SET owner = ? WHERE name = ?"
+              + " AND instance = ? IF owner = ?");
+
+  /** The number of the row whose owner may replay parked events. */
+  private static final int REPLAYS = -1;
 
   private final Requests requests;
   private final Statements statements;
@@ -112,6 +122,22 @@ final class SubscriptionInstancesTable {
             instance,
             owner)
         .thenApply(AsyncResultSet::wasApplied);
+  }
+
+  /** Replaces the holder of the lease for replays. Returns whether {@code next} holds it now. */
+  CompletionStage<Boolean> lease(
+      String name, @Nullable UUID before, @Nullable UUID next, Duration time) {
+    return requests
+        .send(
+            statements.get(LEASE).bind((int) time.toSeconds(), next, name, REPLAYS, before),
+            "change the lease for replays of subscription '%s'",
+            name)
+        .thenApply(
+            result ->
+                result.wasApplied()
+                    || (result.getColumnDefinitions().contains("owner")
+                        && Objects.equals(
+                            next, requireNonNull(result.one(), "row").getUuid("owner"))));
   }
 
   private CompletionStage<AsyncResultSet> send(

@@ -2,13 +2,14 @@
 package io.holdfast.internal.cassandra;
 
 import io.holdfast.internal.cassandra.InstanceRow.Progress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The durable subscriptions in a store's keyspace. It connects like {@link CassandraStorage}, and
@@ -49,7 +50,10 @@ public final class SubscriptionStorage {
     return connection.tables().thenCompose(tables -> tables.subscriptions().readAll());
   }
 
-  /** Begins a new generation at an offset. Returns false if there is no such subscription. */
+  /**
+   * Begins a new generation at an offset. Returns false if there is no such subscription, or if its
+   * number of instances is changing.
+   */
   public CompletionStage<Boolean> reset(String name, String beginsAt) {
     return connection.tables().thenCompose(tables -> tables.subscriptions().reset(name, beginsAt));
   }
@@ -59,6 +63,37 @@ public final class SubscriptionStorage {
     return connection
         .tables()
         .thenCompose(tables -> tables.subscriptions().setPaused(name, paused));
+  }
+
+  /**
+   * Replaces the next number of instances, where 0 is none. Returns false if the row has changed.
+   */
+  public CompletionStage<Boolean> setNextInstances(
+      String name, UUID generation, int before, int next) {
+    return connection
+        .tables()
+        .thenCompose(
+            tables -> tables.subscriptions().setNextInstances(name, generation, before, next));
+  }
+
+  /** Begins a generation with another number of instances, unless the generation has ended. */
+  public CompletionStage<Void> rescale(
+      String name, UUID generation, int firstInstances, int instances, String beginsAt) {
+    return connection
+        .tables()
+        .thenCompose(
+            tables ->
+                tables
+                    .subscriptions()
+                    .rescale(name, generation, firstInstances, instances, beginsAt));
+  }
+
+  /** Replaces the holder of the lease for replays. Returns whether {@code next} holds it now. */
+  public CompletionStage<Boolean> lease(
+      String name, @Nullable UUID before, @Nullable UUID next, Duration time) {
+    return connection
+        .tables()
+        .thenCompose(tables -> tables.subscriptionInstances().lease(name, before, next, time));
   }
 
   /** The stored instance; empty if the instance never had an owner. */
@@ -91,7 +126,7 @@ public final class SubscriptionStorage {
             tables -> tables.subscriptionInstances().checkpoint(name, instance, owner, progress));
   }
 
-  /** Parks an event, unless it was removed in the same generation. */
+  /** Parks an event, unless that row was removed. */
   public CompletionStage<Void> park(String name, ParkedRow event) {
     return connection.tables().thenCompose(tables -> tables.parkedEvents().insert(name, event));
   }
@@ -108,14 +143,6 @@ public final class SubscriptionStorage {
         .tables()
         .thenCompose(
             tables -> tables.parkedEvents().read(name, instance, streamId, fromVersion, toVersion));
-  }
-
-  /**
-   * The number of parked events of an instance; empty if they cannot be counted, because too many
-   * were removed recently.
-   */
-  public CompletionStage<OptionalLong> countParked(String name, int instance) {
-    return connection.tables().thenCompose(tables -> tables.parkedEvents().count(name, instance));
   }
 
   /** Removes a parked event. */

@@ -31,8 +31,12 @@ final class SubscriptionsTable {
             instances int,
             generation timeuuid,
             begins_at text,
-            paused boolean)
-          WITH read_repair = 'BLOCKING'""");
+            paused boolean,
+            first_instances int,
+            next_instances int)
+          WITH read_repair = 'BLOCKING'""",
+          "first_instances int",
+          "next_instances int");
 
   private static final TableStatement INSERT =
       DEFINITION.statement(
@@ -40,14 +44,24 @@ final class SubscriptionsTable {
               + " VALUES (?, ?, ?, ?, false) IF NOT EXISTS");
   private static final TableStatement SELECT =
       DEFINITION.statement(
-          "SELECT instances, generation, begins_at, paused FROM %s.subscriptions WHERE name = ?");
+          "SELECT instances, generation, begins_at, paused, first_instances, next_instances"
+              + " FROM %s.subscriptions WHERE name = ?");
   private static final TableStatement SELECT_ALL =
       DEFINITION.statement(
-          "SELECT name, instances, generation, begins_at, paused FROM %s.subscriptions");
+          "SELECT name, instances, generation, begins_at, paused, first_instances, next_instances"
+              + " FROM %s.subscriptions");
   private static final TableStatement RESET =
       DEFINITION.statement(
           "UPDATE %s.subscriptions SET generation = ?, begins_at = ? WHERE name = ?"
-              + " IF generation = ?");
+              + " IF generation = ? AND next_instances = null");
+  private static final TableStatement SET_NEXT =
+      DEFINITION.statement(
+          "UPDATE %s.subscriptions SET next_instances = ? WHERE name = ?"
+              + " IF generation = ? AND next_instances = ?");
+  private static final TableStatement RESCALE =
+      DEFINITION.statement(
+          "UPDATE %s.subscriptions SET instances = ?, first_instances = ?, next_instances = null,"
+              + " generation = ?, begins_at = ? WHERE name = ? IF generation = ?");
   private static final TableStatement PAUSE =
       DEFINITION.statement(
           "UPDATE %s.subscriptions SET paused = ? WHERE name = ? IF generation != null");
@@ -95,10 +109,15 @@ final class SubscriptionsTable {
         row.getInt("instances"),
         requireNonNull(row.getUuid("generation"), "generation"),
         requireNonNull(row.getString("begins_at"), "begins_at"),
-        row.getBoolean("paused"));
+        row.getBoolean("paused"),
+        row.getInt("first_instances"),
+        row.getInt("next_instances"));
   }
 
-  /** Begins a new generation. Returns false if there is no such subscription. */
+  /**
+   * Begins a new generation. Returns false if there is no such subscription, or if its number of
+   * instances is changing.
+   */
   CompletionStage<Boolean> reset(String name, String beginsAt) {
     return reset(name, Uuids.timeBased(), beginsAt);
   }
@@ -107,7 +126,7 @@ final class SubscriptionsTable {
     return read(name)
         .thenCompose(
             before ->
-                before.isEmpty()
+                before.isEmpty() || before.get().nextInstances() != 0
                     ? completedFuture(false)
                     : confirmed(
                             () ->
@@ -129,6 +148,33 @@ final class SubscriptionsTable {
   private CompletionStage<Boolean> isAt(String name, UUID generation) {
     return read(name)
         .thenApply(now -> now.filter(row -> row.generation().equals(generation)).isPresent());
+  }
+
+  /**
+   * Replaces the next number of instances, where 0 is none. Returns false if the row has changed.
+   */
+  CompletionStage<Boolean> setNextInstances(String name, UUID generation, int before, int next) {
+    return applied(send("rescale", name, SET_NEXT, orNull(next), name, generation, orNull(before)));
+  }
+
+  private static @Nullable Integer orNull(int instances) {
+    return instances == 0 ? null : Integer.valueOf(instances);
+  }
+
+  /** Begins a generation with another number of instances, unless the generation has ended. */
+  CompletionStage<Void> rescale(
+      String name, UUID generation, int firstInstances, int instances, String beginsAt) {
+    return send(
+            "rescale",
+            name,
+            RESCALE,
+            instances,
+            firstInstances,
+            Uuids.timeBased(),
+            beginsAt,
+            name,
+            generation)
+        .thenApply(done -> null);
   }
 
   /** Pauses or resumes a subscription. Returns false if there is no such subscription. */

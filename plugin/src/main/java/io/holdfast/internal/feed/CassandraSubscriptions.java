@@ -11,12 +11,13 @@ import io.holdfast.internal.cassandra.InstanceRow;
 import io.holdfast.internal.cassandra.ParkedRow;
 import io.holdfast.internal.cassandra.SubscriptionRow;
 import io.holdfast.internal.cassandra.SubscriptionStorage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.jspecify.annotations.Nullable;
 
 /** The durable subscriptions in a store's keyspace. Thread-safe. */
 public final class CassandraSubscriptions implements SubscriptionStore {
@@ -53,7 +54,42 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   public CompletionStage<Void> reset(String name, FeedOffset to) {
     return feed.find(to)
         .thenCompose(begin -> storage.reset(name, begin.toString()))
-        .thenAccept(done -> requireRow(name, done));
+        .thenCompose(done -> done ? completedFuture(null) : resetAgain(name, to));
+  }
+
+  private CompletionStage<Void> resetAgain(String name, FeedOffset to) {
+    return storage
+        .read(name)
+        .thenCompose(
+            found -> {
+              requireRow(name, found.isPresent());
+              Subscription now = subscription(found.orElseThrow());
+              if (now.isRescaling()) {
+                throw now.stillRescaling();
+              }
+              return reset(name, to);
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next) {
+    return storage.setNextInstances(name, before.generation(), before.nextInstances(), next);
+  }
+
+  @Override
+  public CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning) {
+    return storage.rescale(
+        name,
+        before.generation(),
+        before.partitions(),
+        before.nextInstances(),
+        beginning.toString());
+  }
+
+  @Override
+  public CompletionStage<Boolean> lease(
+      String name, @Nullable UUID before, @Nullable UUID next, Duration time) {
+    return storage.lease(name, before, next, time);
   }
 
   @Override
@@ -80,6 +116,13 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Optional<Progress>> take(String name, int instance, UUID owner) {
     return storage.take(name, instance, owner).thenApply(CassandraSubscriptions::reported);
+  }
+
+  @Override
+  public CompletionStage<Boolean> isOwner(String name, int instance, UUID owner) {
+    return storage
+        .readInstance(name, instance)
+        .thenApply(found -> found.filter(row -> row.owner().equals(owner)).isPresent());
   }
 
   @Override
@@ -119,18 +162,18 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   }
 
   @Override
-  public CompletionStage<OptionalLong> countParked(String name, int instance) {
-    return storage.countParked(name, instance);
-  }
-
-  @Override
   public CompletionStage<Void> removeParked(String name, ParkedEvent event) {
     return storage.removeParked(name, row(event));
   }
 
   static Subscription subscription(SubscriptionRow row) {
     return new Subscription(
-        row.instances(), row.generation(), FeedOffset.parse(row.beginsAt()), row.paused());
+        row.instances(),
+        row.generation(),
+        FeedOffset.parse(row.beginsAt()),
+        row.paused(),
+        row.firstInstances(),
+        row.nextInstances());
   }
 
   static Optional<Progress> reported(InstanceRow row) {

@@ -166,25 +166,24 @@ public final class LogRetention {
                   int instance = i;
                   all =
                       all.thenCompose(read -> subscriptions.readInstance(name, instance))
-                          .thenAccept(row -> places.add(place(name, instance, subscription, row)));
+                          .thenAccept(
+                              row -> places.addAll(places(name, instance, subscription, row)));
                 }
               }
               return all.thenApply(read -> places);
             });
   }
 
-  private static Place place(
+  private static List<Place> places(
       String name, int instance, Subscription subscription, Optional<InstanceRow> row) {
     Optional<Progress> progress = row.flatMap(CassandraSubscriptions::reported);
-    return new Place(
-        name,
-        instance,
+    return InstanceSlices.offsets(subscription.offsetOf(instance, progress)).stream()
         // A handler that stores its own offset may name a place that is not resolved yet.
-        FeedPosition.of(subscription.offsetAfter(progress))
-            .logPositions()
-            .or(FeedPosition.BEGINNING::logPositions)
-            .orElseThrow(),
-        progress.map(Progress::at));
+        .map(offset -> offset.logPositions().or(FeedPosition.BEGINNING::logPositions))
+        .map(
+            positions ->
+                new Place(name, instance, positions.orElseThrow(), progress.map(Progress::at)))
+        .toList();
   }
 
   private CompletionStage<Void> delete(

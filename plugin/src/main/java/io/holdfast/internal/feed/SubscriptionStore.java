@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.SubscriptionStorage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -26,21 +28,50 @@ public interface SubscriptionStore {
   /**
    * The definition of a subscription.
    *
-   * @param instances the number of slice ranges that share its work; never changes
-   * @param generation a new id after each reset
+   * @param instances the number of slice ranges that share its work
+   * @param generation a new id after each reset, and with each new number of instances
    * @param beginning where the generation begins
    * @param paused whether its instances are to pause
+   * @param firstInstances the number at the first start; 0 if the number has never changed
+   * @param nextInstances the number that the instances are to change to; 0 if there is none
    */
-  record Subscription(int instances, UUID generation, FeedOffset beginning, boolean paused) {
+  record Subscription(
+      int instances,
+      UUID generation,
+      FeedOffset beginning,
+      boolean paused,
+      int firstInstances,
+      int nextInstances) {
+    public boolean isRescaling() {
+      return nextInstances != 0;
+    }
+
+    /** The number of partitions for parked events. It never changes, so that they need not move. */
+    public int partitions() {
+      return firstInstances == 0 ? instances : firstInstances;
+    }
+
+    /** Where an instance begins in this generation. */
+    public FeedOffset beginningOf(int instance) {
+      return InstanceSlices.within(beginning, InstanceSlices.slicesOf(instance, instances));
+    }
+
     /**
      * Where an instance continues: at its stored offset if that belongs to this generation,
      * otherwise at the beginning of the generation.
      */
-    public FeedOffset offsetAfter(Optional<Progress> stored) {
+    public FeedOffset offsetOf(int instance, Optional<Progress> stored) {
       return stored
           .filter(progress -> progress.generation().equals(generation))
           .map(Progress::offset)
-          .orElse(beginning);
+          .orElseGet(() -> beginningOf(instance));
+    }
+
+    /** The reason why neither a reset nor a further change of the number is possible now. */
+    public IllegalArgumentException stillRescaling() {
+      return new IllegalArgumentException(
+          "its number of instances is changing from %d to %d. Try again when that is done; it needs a node that runs the subscription"
+              .formatted(instances, nextInstances));
     }
   }
 
@@ -61,7 +92,10 @@ public interface SubscriptionStore {
       String state,
       int attempts,
       @Nullable String error,
-      Instant at) {}
+      Instant at) {
+    /** The state of an instance that has left its slices to those of the next generation. */
+    public static final String HANDED_OVER = "HANDED_OVER";
+  }
 
   /** An id for a new owner of an instance. */
   static UUID newOwner() {
@@ -86,11 +120,54 @@ public interface SubscriptionStore {
   /** The definition of a registered subscription. */
   CompletionStage<Subscription> read(String name);
 
-  /** Restarts a subscription from an offset, which is resolved now. */
+  /**
+   * Restarts a subscription from an offset, which is resolved now. Fails with {@link
+   * Subscription#stillRescaling}.
+   */
   CompletionStage<Void> reset(String name, FeedOffset to);
 
   /** Pauses a subscription or resumes it. */
   CompletionStage<Void> setPaused(String name, boolean paused);
+
+  /**
+   * Asks the instances to change their number, unless they have that number or are changing to it.
+   * Fails with {@link Subscription#stillRescaling}.
+   */
+  default CompletionStage<Void> requestInstances(String name, int instances) {
+    return read(name)
+        .thenCompose(
+            now -> {
+              if (instances == (now.isRescaling() ? now.nextInstances() : now.instances())) {
+                return completedFuture(null);
+              } else if (now.isRescaling()) {
+                throw now.stillRescaling();
+              }
+              return setNextInstances(name, now, instances)
+                  .thenCompose(
+                      done -> done ? completedFuture(null) : requestInstances(name, instances));
+            });
+  }
+
+  /**
+   * Replaces the next number of instances; 0 withdraws it.
+   *
+   * @return false if the generation or the next number differs from {@code before}
+   */
+  CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next);
+
+  /**
+   * Begins a generation with the next number of instances, unless that of {@code before} has ended.
+   */
+  CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning);
+
+  /**
+   * Replaces the holder of the lease for replays; null is nobody.
+   *
+   * @param time whole seconds, after which nobody holds it
+   * @return whether {@code next} holds it now
+   */
+  CompletionStage<Boolean> lease(
+      String name, @Nullable UUID before, @Nullable UUID next, Duration time);
 
   /** The progress of an instance; empty if it has no checkpoint. */
   CompletionStage<Optional<Progress>> progress(String name, int instance);
@@ -101,6 +178,9 @@ public interface SubscriptionStore {
    */
   CompletionStage<Optional<Progress>> take(String name, int instance, UUID owner);
 
+  /** Whether nobody has taken the instance from an owner. */
+  CompletionStage<Boolean> isOwner(String name, int instance, UUID owner);
+
   /**
    * Stores the progress of an instance. May be repeated after a failure.
    *
@@ -108,22 +188,19 @@ public interface SubscriptionStore {
    */
   CompletionStage<Boolean> checkpoint(String name, int instance, UUID owner, Progress progress);
 
-  /** Parks an event, unless it was removed in the same generation. May be repeated. */
+  /**
+   * Stores a row of {@link ParkedRows}, unless it was removed. Its instance is its partition. May
+   * be repeated.
+   */
   CompletionStage<Void> park(String name, ParkedEvent event);
 
-  /** All parked events of an instance, ordered by stream and version. */
-  CompletionStage<List<ParkedEvent>> parked(String name, int instance);
+  /** All rows of a partition, ordered by stream and version. */
+  CompletionStage<List<ParkedEvent>> parked(String name, int partition);
 
-  /** The parked events of one stream in a range of versions, both inclusive. */
+  /** The rows of one stream in a range of versions, both inclusive. */
   CompletionStage<List<ParkedEvent>> parked(
-      String name, int instance, String streamId, long fromVersion, long toVersion);
+      String name, int partition, String streamId, long fromVersion, long toVersion);
 
-  /**
-   * The number of parked events of an instance. Empty if it cannot be counted because too many were
-   * removed recently.
-   */
-  CompletionStage<OptionalLong> countParked(String name, int instance);
-
-  /** Removes a parked event. May be repeated. */
+  /** Removes a row. May be repeated. */
   CompletionStage<Void> removeParked(String name, ParkedEvent event);
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -22,7 +23,11 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  */
 final class CallerActor extends LoopActor implements WaitingCalls.Sender {
   /** Begins a call. */
-  record Begin(WaitingCalls.Call call) implements Message, NoSerializationVerificationNeeded {}
+  record Begin(AwaitedEvents events, Duration timeout, CompletableFuture<Void> result)
+      implements Message, NoSerializationVerificationNeeded {}
+
+  /** The subscription has another number of instances. */
+  record Rescaled(int instances) implements Message, NoSerializationVerificationNeeded {}
 
   private record Found(Receptionist.Listing listing) implements Message {}
 
@@ -36,7 +41,7 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
     }
   }
 
-  private final EventConsumer consumer;
+  private EventConsumer consumer;
   private final SubscriptionRegistry registry;
   private final WaitingCalls calls;
   private final ActorRef<Receptionist.Listing> listings;
@@ -56,21 +61,35 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
     this.listings = context.messageAdapter(Receptionist.Listing.class, Found::new);
   }
 
-  static Behavior<Message> create(EventConsumer consumer, SubscriptionRegistry registry) {
+  static Behavior<Message> create(LocalSubscription local) {
+    EventConsumer consumer = local.consumer(local.definition());
     return Behaviors.withTimers(
-        timers -> Behaviors.setup(context -> new CallerActor(context, timers, consumer, registry)));
+        timers ->
+            Behaviors.setup(
+                context -> new CallerActor(context, timers, consumer, local.registry())));
   }
 
   @Override
   public Receive<Message> createReceive() {
     return receiveCallbacks()
-        .onMessage(Begin.class, begin -> run(() -> calls.add(begin.call())))
+        .onMessage(Begin.class, begin -> run(() -> begin(begin)))
+        .onMessage(Rescaled.class, rescaled -> run(() -> rescaled(rescaled.instances())))
         .onMessage(
             HandledMessage.Answer.class,
             answer -> run(() -> calls.answered(answer.number(), answer.answer())))
         .onMessage(Found.class, found -> run(() -> found(found.listing())))
         .onSignal(PostStop.class, signal -> run(calls::end))
         .build();
+  }
+
+  private void begin(Begin call) {
+    int instance = consumer.instanceOf(call.events().streamId());
+    calls.add(new WaitingCalls.Call(instance, call.events(), call.timeout(), call.result()));
+  }
+
+  private void rescaled(int instances) {
+    consumer = consumer.among(instances);
+    calls.rescaled(consumer::instanceOf);
   }
 
   @Override

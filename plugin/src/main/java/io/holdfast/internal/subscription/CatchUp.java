@@ -8,22 +8,23 @@ import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
-import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.feed.SubscriptionStore;
 import io.holdfast.internal.feed.SubscriptionStore.Progress;
 import io.holdfast.internal.feed.SubscriptionStore.Subscription;
 import io.holdfast.internal.subscription.HandledAnswer.Behind;
+import io.holdfast.internal.subscription.OffsetText.RescaledException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -70,63 +71,73 @@ final class CatchUp {
     CatchUp call =
         new CatchUp(subscription, calls, timeout, Clocks.of(InstantSource.system(), executor));
     CompletableFuture<Void> caughtUp =
-        started
-            .thenCompose(
-                status ->
-                    status.consumer().forEachInstance(instance -> call.catchUp(status, instance)))
-            .thenAccept(done -> {})
-            .toCompletableFuture();
+        started.thenCompose(call::catchUp).thenAccept(done -> {}).toCompletableFuture();
     return Stages.translated(
         Stages.limited(timeout.plus(HandledCalls.GRACE), caughtUp, executor), call::notCaughtUp);
   }
 
-  private CompletionStage<Done> catchUp(StatusReader status, int instance) {
-    return look(status, instance)
+  /** Begins again if the number of instances changes meanwhile. */
+  private CompletionStage<List<Done>> catchUp(StatusReader status) {
+    LocalSubscription local = status.local();
+    return local
+        .read()
+        .thenApply(local::consumer)
+        .thenCompose(
+            consumer -> consumer.forEachInstance(instance -> catchUp(status, consumer, instance)))
+        .exceptionallyCompose(
+            failure ->
+                Stages.unwrap(failure) instanceof RescaledException
+                    ? again(
+                        local.registry().settings().pollInterval(),
+                        () -> catchUp(status),
+                        () -> late(State.STOPPED, null, "its number of instances is changing"))
+                    : failedStage(failure));
+  }
+
+  private CompletionStage<Done> catchUp(StatusReader status, EventConsumer consumer, int instance) {
+    return status
+        .local()
+        .read()
+        .thenCompose(definition -> look(status, consumer, instance, definition))
         .thenCompose(
             look ->
                 look.ahead().lag().atLeast()
-                    ? lookAgain(status, instance, look)
-                    : awaitEvents(status, look));
+                    ? again(
+                        status.local().registry().settings().heartbeatInterval(),
+                        () -> catchUp(status, consumer, instance),
+                        () -> late(status, instance, look))
+                    : awaitEvents(status, consumer, look));
   }
 
-  private CompletionStage<Look> look(StatusReader status, int instance) {
-    SubscriptionStore store = status.registry().store();
-    return store
-        .read(subscription)
+  private CompletionStage<Look> look(
+      StatusReader status, EventConsumer consumer, int instance, Subscription definition) {
+    if (definition.instances() != consumer.instances()) {
+      throw new RescaledException();
+    }
+    LocalSubscription local = status.local();
+    return local
+        .registry()
+        .store()
+        .progress(subscription, instance)
         .thenCompose(
-            definition ->
-                store
-                    .progress(subscription, instance)
-                    .thenCompose(reported -> look(status, instance, definition, reported)));
+            reported ->
+                consumer
+                    .offsetOf(instance, definition, reported)
+                    .thenCompose(
+                        offset ->
+                            EventsAhead.read(
+                                local.system(), consumer, instance, offset, status.clock()))
+                    .thenApply(ahead -> new Look(definition.generation(), reported, ahead)));
   }
 
-  private static CompletionStage<Look> look(
-      StatusReader status, int instance, Subscription definition, Optional<Progress> reported) {
-    EventConsumer consumer = status.consumer();
-    return offset(consumer.handler(instance), definition, reported)
-        .thenCompose(
-            offset -> EventsAhead.read(status.system(), consumer, instance, offset, status.clock()))
-        .thenApply(ahead -> new Look(definition.generation(), reported, ahead));
-  }
-
-  /** If the handler stores the offset, that of the subscription is an old copy. */
-  private static CompletionStage<FeedOffset> offset(
-      InstanceHandler handler, Subscription definition, Optional<Progress> reported) {
-    return handler.storesOffset()
-        ? handler.offset().thenApply(stored -> stored.orElse(definition.beginning()))
-        : completedStage(definition.offsetAfter(reported));
-  }
-
-  private CompletionStage<Done> lookAgain(StatusReader status, int instance, Look look) {
+  private <T> CompletionStage<T> again(
+      Duration interval, Supplier<CompletionStage<T>> look, Supplier<NotHandledException> late) {
     Duration left = clocks.remaining(timeout, began);
-    Duration interval = status.registry().settings().heartbeatInterval();
     return clocks
         .pause(left.compareTo(interval) < 0 ? left : interval)
         .thenCompose(
             passed ->
-                clocks.remaining(timeout, began).isZero()
-                    ? failedStage(late(status, instance, look))
-                    : catchUp(status, instance));
+                clocks.remaining(timeout, began).isZero() ? failedStage(late.get()) : look.get());
   }
 
   private NotHandledException late(StatusReader status, int instance, Look look) {
@@ -146,14 +157,15 @@ final class CatchUp {
             .formatted(subscription, timeout.toMillis(), details));
   }
 
-  private CompletionStage<Done> awaitEvents(StatusReader status, Look look) {
-    int share = Math.max(1, ALL_PARALLEL_CALLS / status.consumer().instances());
+  private CompletionStage<Done> awaitEvents(
+      StatusReader status, EventConsumer consumer, Look look) {
+    int share = Math.max(1, ALL_PARALLEL_CALLS / consumer.instances());
     return Stages.on(
-        status.system().executionContext(),
+        status.local().system().executionContext(),
         Source.from(look.ahead().events().values())
             .mapAsyncUnordered(
                 Math.min(PARALLEL_CALLS, share), events -> handled(events.in(look.generation())))
-            .runWith(Sink.ignore(), status.system()));
+            .runWith(Sink.ignore(), status.local().system()));
   }
 
   private CompletionStage<Done> handled(AwaitedEvents events) {

@@ -4,6 +4,8 @@ package io.holdfast.internal.subscription;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.feed.FeedPosition;
 
 /** An item that the feed delivers to a subscription. */
 sealed interface Delivery {
@@ -14,12 +16,36 @@ sealed interface Delivery {
   /** The place after it in the feed. */
   FeedOffset offset();
 
-  /** Whether the offset may be stored after this item is handled. */
+  /** Whether no further part of the same stored event follows. */
   boolean last();
 
   /** Whether both come from the same stored event. */
   default boolean isPartOf(Delivery other) {
     return version() == other.version() && streamId().equals(other.streamId());
+  }
+
+  /** Which part of its stored event this is, from 0. */
+  default int part() {
+    return this instanceof Given given ? given.event().event().part() : 0;
+  }
+
+  /** Whether a reader that begins at the offset gets all that follows, also further parts. */
+  default boolean isResumable() {
+    return last() || FeedPosition.of(offset()).usedParts(streamId()) > 0;
+  }
+
+  /** The same place as the offset. It names the part also if that is the last of several. */
+  default FeedOffset offsetOfPart() {
+    return last() && part() > 0
+        ? FeedPosition.of(offset()).afterPart(streamId(), part())
+        : offset();
+  }
+
+  /** Whether this is the parked event, a part of it, or the whole of it. */
+  default boolean isParkedAs(ParkedEvent parked) {
+    return version() == parked.version()
+        && streamId().equals(parked.streamId())
+        && (this instanceof Unreadable || parked.part().orElse(part()) == part());
   }
 
   /** An event for the handler. */

@@ -7,7 +7,6 @@ import io.holdfast.internal.subscription.TransactionalInstance.OffsetMovedExcept
 import io.holdfast.internal.subscription.TransactionalInstance.OffsetUnknownException;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +128,9 @@ final class EventAttempts {
           && !HandlerException.demandsParking(failure)) {
         return true;
       }
+      if (environment.isNodeStopping().getAsBoolean()) {
+        return true; // The handler may lack something that has stopped already.
+      }
       park(attempts, error);
       return false;
     }
@@ -151,11 +153,12 @@ final class EventAttempts {
                     environment.instance(),
                     event.streamId(),
                     event.version(),
-                    event.offset(),
+                    deliveries.size() == 1 ? event.offsetOfPart() : event.offset(),
                     attempts,
                     error,
                     environment.loop().now(),
-                    generation)));
+                    // A removed row never comes back, and the event may have had one.
+                    SubscriptionStore.newOwner())));
   }
 
   private final class Parking implements Retry.Operation<Done> {
@@ -167,38 +170,10 @@ final class EventAttempts {
 
     @Override
     public CompletionStage<Done> attempt() {
-      return store().thenCompose(parked -> environment.handler().moveTo(last().offset()));
-    }
-
-    /**
-     * When the data of a handler that stores the offset was deleted, it gets events again in the
-     * same generation. An event that was parked and removed before that can only be stored in
-     * another generation.
-     */
-    private CompletionStage<Void> store() {
-      InstanceStore store = environment.store();
-      CompletionStage<Void> stored = store.park(event);
-      return environment.handler().storesOffset()
-          ? stored
-              .thenCompose(done -> store.parked(event.streamId(), event.version(), event.version()))
-              .thenCompose(
-                  found ->
-                      found.isEmpty()
-                          ? store.park(inNewGeneration())
-                          : CompletableFuture.<Void>completedFuture(null))
-          : stored;
-    }
-
-    private ParkedEvent inNewGeneration() {
-      return new ParkedEvent(
-          event.instance(),
-          event.streamId(),
-          event.version(),
-          event.offset(),
-          event.attempts(),
-          event.error(),
-          event.parkedAt(),
-          SubscriptionStore.newOwner());
+      return environment
+          .store()
+          .park(event)
+          .thenCompose(parked -> environment.handler().moveTo(last().offset()));
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
@@ -8,7 +10,11 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.feed.InstanceSlices;
+import io.holdfast.internal.feed.SubscriptionStore.Progress;
+import io.holdfast.internal.feed.SubscriptionStore.Subscription;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,10 +27,15 @@ import java.util.stream.IntStream;
  */
 public record EventConsumer(
     String name, int instances, FeedFilter filter, EventHandling handling, EventStore store) {
+  /** The same consumer with another number of instances. */
+  EventConsumer among(int number) {
+    return new EventConsumer(name, number, filter, handling, store);
+  }
+
   /**
    * @throws IllegalArgumentException if the filter leaves an instance without slices
    */
-  public EventConsumer {
+  void requireSlices() {
     for (SliceRange slices : FeedFilter.sliceRanges(instances)) {
       try {
         filter.slices(slices.min(), slices.max());
@@ -37,19 +48,18 @@ public record EventConsumer(
     }
   }
 
-  List<SliceRange> slices() {
-    return FeedFilter.sliceRanges(instances);
+  SliceRange slices(int instance) {
+    return InstanceSlices.slicesOf(instance, instances);
   }
 
   /** The number of the instance that handles a stream. */
   int instanceOf(String streamId) {
-    return FeedFilter.sliceOf(streamId) / (FeedFilter.NUMBER_OF_SLICES / instances);
+    return InstanceSlices.instanceOf(streamId, instances);
   }
 
-  /** The filter for the events of one instance. */
-  FeedFilter filter(int instance) {
-    SliceRange slices = slices().get(instance);
-    return filter.slices(slices.min(), slices.max());
+  /** The events of one instance. */
+  RangeReads reads(int instance) {
+    return new RangeReads(store, filter, slices(instance));
   }
 
   /**
@@ -69,8 +79,23 @@ public record EventConsumer(
   InstanceHandler handler(int instance) {
     return handling
         .transactional()
-        .<InstanceHandler>map(handler -> new TransactionalInstance(instance, handler, this::events))
+        .<InstanceHandler>map(
+            handler -> new TransactionalInstance(instance, instances, handler, this::events))
         .orElse(deliveries -> events(deliveries).thenCompose(handling::handle));
+  }
+
+  /**
+   * Where an instance continues after a crash. If the handler stores the offset, that of the
+   * subscription is an old copy.
+   */
+  CompletionStage<FeedOffset> offsetOf(
+      int instance, Subscription definition, Optional<Progress> reported) {
+    InstanceHandler handler = handler(instance);
+    return handler.storesOffset()
+        ? handler
+            .offset()
+            .thenApply(stored -> stored.orElseGet(() -> definition.beginningOf(instance)))
+        : completedStage(definition.offsetOf(instance, reported));
   }
 
   /** The events of deliveries. An unreadable one, which comes alone, is read again. */

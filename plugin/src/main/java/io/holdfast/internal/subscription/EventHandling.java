@@ -28,6 +28,9 @@ public record EventHandling(
     int maxEvents, FeedBatchHandler handler, Optional<TransactionalFeedHandler> transactional) {
   static final int ONE_BY_ONE = 0;
 
+  /** The most instances whose offsets a handler must store in one text. */
+  private static final int MAX_MERGED = 32;
+
   public static EventHandling oneByOne(FeedEventHandler handler) {
     return new EventHandling(ONE_BY_ONE, events -> handler.handle(events.get(0)), Optional.empty());
   }
@@ -41,6 +44,24 @@ public record EventHandling(
         maxEvents,
         events -> handler.handle(new FeedBatch(events, Optional.empty())),
         Optional.of(handler));
+  }
+
+  /**
+   * The reason why the handler cannot change from one number of instances to another; empty if it
+   * can.
+   */
+  Optional<String> obstacle(int from, int to) {
+    if (transactional.isEmpty() || from == to) {
+      return Optional.empty();
+    } else if (!transactional.get().allowsRescaling()) {
+      return Optional.of(
+          "its handler does not allow another number of instances. Build a new read model under another name");
+    }
+    return from / to <= MAX_MERGED
+        ? Optional.empty()
+        : Optional.of(
+            "from %d to %d instances, the offsets would be too long for its handler. Divide the number by at most %d at a time"
+                .formatted(from, to, MAX_MERGED));
   }
 
   /** Passes events to the handler, without an offset. If there are none, it is not called. */

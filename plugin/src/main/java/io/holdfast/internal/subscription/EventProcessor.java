@@ -74,7 +74,7 @@ final class EventProcessor
         new Checkpoint(
             environment, InstanceProgress.startingAt(subscription.generation(), offset), this);
     this.target = wanted(subscription);
-    this.beginning = subscription.beginning();
+    this.beginning = subscription.beginningOf(environment.instance());
     this.standstill = new Standstill(environment, checkpoint.progress());
     if (!environment.handler().storesOffset()) {
       questions.begin(checkpoint::progress);
@@ -97,7 +97,7 @@ final class EventProcessor
     boolean isReset = !subscription.generation().equals(progress().generation());
     if (target != State.STOPPED && (isReset || target != wanted(subscription))) {
       if (isReset) {
-        beginning = subscription.beginning();
+        beginning = subscription.beginningOf(environment.instance());
         checkpoint.update(progress().at(subscription.generation(), beginning));
         questions.beginAgain();
       }
@@ -129,7 +129,9 @@ final class EventProcessor
 
   /** Stops when the attempt in progress has completed and the offset is stored. */
   void stop() {
-    changeTo(State.STOPPED);
+    if (target != State.STOPPED) {
+      changeTo(State.STOPPED);
+    }
   }
 
   /** Stops reading immediately. */
@@ -286,7 +288,7 @@ final class EventProcessor
     }
   }
 
-  private InstanceProgress progress() {
+  InstanceProgress progress() {
     return checkpoint.progress();
   }
 

@@ -29,11 +29,15 @@ record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
       FeedOffset offset,
       InstantSource clock) {
     return consumer
-        .store()
-        .readAll(consumer.filter(instance), offset)
+        .reads(instance)
+        .current(offset)
         .take(MAX_EVENTS)
-        .<Optional<StreamDomainEvent<?>>>map(waiting -> Optional.of(waiting.event()))
-        // The source ends at an event that cannot be deserialized.
+        .<Optional<StreamDomainEvent<?>>>map(
+            waiting ->
+                waiting instanceof Delivery.Given given
+                    ? Optional.of(given.event().event())
+                    : Optional.empty())
+        // Such as an offset whose rows of the log are deleted.
         .recover(RejectedException.class, Optional::empty)
         .runFold(new Counter(clock.millis()), Counter::add, system)
         .thenApplyAsync(Counter::result, system.executionContext());

@@ -167,10 +167,7 @@ final class HandledCalls {
       ActorRef<LoopActor.Message> actor,
       CompletableFuture<Void> result) {
     if (isStored) {
-      actor.tell(
-          new CallerActor.Begin(
-              new WaitingCalls.Call(
-                  consumer.instanceOf(events.streamId()), events, timeout, result)));
+      actor.tell(new CallerActor.Begin(events, timeout, result));
     } else {
       result.completeExceptionally(
           failure(Reason.NOT_STORED, events, "the stream has no such event yet", null));

@@ -133,7 +133,8 @@ final class HandledQuestions {
       return;
     }
     boolean isPartParked = lastParked != null && event.isPartOf(lastParked);
-    passed.add(event.streamId(), event.version(), isParked || isPartParked);
+    // An earlier part may have been parked before the instance started.
+    passed.add(event.streamId(), event.version(), isParked || isPartParked || event.part() > 0);
     for (Waiter waiter : List.copyOf(waiting.getOrDefault(event.streamId(), List.of()))) {
       if (waiter.events.toVersion() <= event.version()) {
         remove(waiter);
@@ -165,16 +166,8 @@ final class HandledQuestions {
 
   private void answer(
       AwaitedEvents events, List<ParkedEvent> parked, Consumer<HandledAnswer> reply) {
-    Optional<ParkedEvent> ofThisGeneration =
-        parked.stream()
-            .filter(
-                event ->
-                    environment.handler().storesOffset()
-                        || progress.get().stream()
-                            .anyMatch(now -> now.generation().equals(event.generation())))
-            .findFirst();
-    if (ofThisGeneration.isPresent()) {
-      ParkedEvent event = ofThisGeneration.get();
+    if (!parked.isEmpty()) {
+      ParkedEvent event = parked.get(0);
       reply.accept(new HandledAnswer.Parked(event.version(), event.error()));
     } else {
       passed.addHandled(events);

@@ -4,6 +4,7 @@ package io.holdfast.internal.subscription;
 import io.holdfast.feed.FeedOffset;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param subscription the name of the subscription
  * @param instance the number of the instance, from 0
+ * @param instances the number of instances, which decides the slices of the feed
  * @param ahead reads the events after an offset that are stored now
  * @param end the present end of the feed
  * @param stuck gets a text while the instance makes no progress although it should
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
 record InstanceEnvironment(
     String subscription,
     int instance,
+    int instances,
     SubscriptionSettings settings,
     EventLoop loop,
     InstanceStore store,
@@ -30,7 +33,8 @@ record InstanceEnvironment(
     Function<FeedOffset, CompletionStage<EventsAhead>> ahead,
     Supplier<CompletionStage<FeedOffset>> end,
     RetryWarnings retryWarnings,
-    Consumer<String> stuck) {
+    Consumer<String> stuck,
+    BooleanSupplier isNodeStopping) {
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionInstance.class);
 
   /** Begins an operation that is repeated with the configured pauses. */

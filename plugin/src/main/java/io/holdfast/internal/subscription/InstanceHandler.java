@@ -7,6 +7,7 @@ import io.holdfast.feed.FeedOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
 /** The application's handler, as one instance calls it. Every failure comes in the stage. */
@@ -30,6 +31,28 @@ interface InstanceHandler {
    * parked, or there was none for a long time.
    */
   default CompletionStage<Done> moveTo(FeedOffset offset) {
+    return completedStage(Done.getInstance());
+  }
+
+  /**
+   * If the handler stores the offset, makes it final: no transaction of this number of instances
+   * can change it any more. May be repeated.
+   *
+   * @param check fails if the handover is over; is called between reading and changing the offset
+   * @return the final offset; empty if there is none
+   */
+  default CompletionStage<Optional<FeedOffset>> seal(Supplier<CompletionStage<Void>> check) {
+    return completedStage(Optional.empty());
+  }
+
+  /**
+   * If the handler stores offsets, stores the first one of one of a new number of instances. May be
+   * repeated.
+   *
+   * @param check as for {@link #seal}
+   */
+  default CompletionStage<Done> assign(
+      int instance, int instances, FeedOffset offset, Supplier<CompletionStage<Void>> check) {
     return completedStage(Done.getInstance());
   }
 }

@@ -39,7 +39,12 @@ record InstanceProgress(
   /** The progress after an event that was handled or parked. */
   InstanceProgress after(Delivery event) {
     return new InstanceProgress(
-        generation, event.last() ? event.offset() : offset, events + 1, state, attempts, error);
+        generation,
+        event.isResumable() ? event.offset() : offset,
+        events + 1,
+        state,
+        attempts,
+        error);
   }
 
   /** The same progress in a state without a failure. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.SubscriptionStore.Progress;
 import io.holdfast.internal.feed.SubscriptionStore.Subscription;
@@ -28,6 +29,12 @@ interface InstanceStore {
   /** Stores an event that the instance sets aside. */
   CompletionStage<Void> park(ParkedEvent event);
 
-  /** The parked events of a stream in a range of versions, both inclusive, of all generations. */
+  /** The parked events of a stream in a range of versions, both inclusive. */
   CompletionStage<List<ParkedEvent>> parked(String streamId, long fromVersion, long toVersion);
+
+  /** The progress of another instance. */
+  CompletionStage<Optional<Progress>> progressOf(int instance);
+
+  /** Begins the generation with the next number of instances, unless that was done. */
+  CompletionStage<Void> rescale(Subscription before, FeedOffset beginning);
 }

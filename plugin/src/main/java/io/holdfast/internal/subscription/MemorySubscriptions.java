@@ -11,16 +11,18 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.SubscriptionStore;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The durable subscriptions to a store in memory, for tests. They are lost with the actor system.
@@ -42,10 +44,11 @@ final class MemorySubscriptions implements SubscriptionStore {
 
   private final EventStore store;
   private final Map<String, Subscription> subscriptions = new HashMap<>();
+  private final Map<String, UUID> leases = new HashMap<>();
   private final Map<InstanceKey, UUID> owners = new HashMap<>();
   private final Map<InstanceKey, Progress> progress = new HashMap<>();
 
-  /** An event that was removed is empty: within its generation, it does not come back. */
+  /** A row that was removed is empty: it does not come back. */
   private final Map<InstanceKey, Map<ParkedKey, Optional<ParkedEvent>>> parked = new HashMap<>();
 
   MemorySubscriptions(EventStore store) {
@@ -62,7 +65,7 @@ final class MemorySubscriptions implements SubscriptionStore {
                     name,
                     added ->
                         new Subscription(
-                            instances, SubscriptionStore.newOwner(), beginning, false));
+                            instances, SubscriptionStore.newOwner(), beginning, false, 0, 0));
               }
             });
   }
@@ -95,10 +98,18 @@ final class MemorySubscriptions implements SubscriptionStore {
             beginning -> {
               synchronized (this) {
                 Subscription old = get(name);
+                if (old.isRescaling()) {
+                  throw old.stillRescaling();
+                }
                 subscriptions.put(
                     name,
                     new Subscription(
-                        old.instances(), SubscriptionStore.newOwner(), beginning, old.paused()));
+                        old.instances(),
+                        SubscriptionStore.newOwner(),
+                        beginning,
+                        old.paused(),
+                        old.firstInstances(),
+                        0));
               }
             });
   }
@@ -107,8 +118,62 @@ final class MemorySubscriptions implements SubscriptionStore {
   public synchronized CompletionStage<Void> setPaused(String name, boolean paused) {
     Subscription old = get(name);
     subscriptions.put(
-        name, new Subscription(old.instances(), old.generation(), old.beginning(), paused));
+        name,
+        new Subscription(
+            old.instances(),
+            old.generation(),
+            old.beginning(),
+            paused,
+            old.firstInstances(),
+            old.nextInstances()));
     return completedFuture(null);
+  }
+
+  @Override
+  public synchronized CompletionStage<Boolean> setNextInstances(
+      String name, Subscription before, int next) {
+    Subscription old = get(name);
+    boolean isSame =
+        old.generation().equals(before.generation())
+            && old.nextInstances() == before.nextInstances();
+    if (isSame) {
+      subscriptions.put(
+          name,
+          new Subscription(
+              old.instances(),
+              old.generation(),
+              old.beginning(),
+              old.paused(),
+              old.firstInstances(),
+              next));
+    }
+    return completedFuture(isSame);
+  }
+
+  @Override
+  public synchronized CompletionStage<Void> rescale(
+      String name, Subscription before, FeedOffset beginning) {
+    Subscription old = get(name);
+    if (old.generation().equals(before.generation())) {
+      subscriptions.put(
+          name,
+          new Subscription(
+              before.nextInstances(),
+              SubscriptionStore.newOwner(),
+              beginning,
+              old.paused(),
+              old.partitions(),
+              0));
+    }
+    return completedFuture(null);
+  }
+
+  /** A lease does not expire here: its holder ends only together with the store. */
+  @Override
+  public synchronized CompletionStage<Boolean> lease(
+      String name, @Nullable UUID before, @Nullable UUID next, Duration time) {
+    UUID holder = leases.compute(name, (key, now) -> Objects.equals(now, before) ? next : now);
+    return completedFuture(Objects.equals(holder, next));
   }
 
   @Override
@@ -121,6 +186,11 @@ final class MemorySubscriptions implements SubscriptionStore {
       String name, int instance, UUID owner) {
     owners.put(new InstanceKey(name, instance), owner);
     return progress(name, instance);
+  }
+
+  @Override
+  public synchronized CompletionStage<Boolean> isOwner(String name, int instance, UUID owner) {
+    return completedFuture(owner.equals(owners.get(new InstanceKey(name, instance))));
   }
 
   @Override
@@ -169,11 +239,6 @@ final class MemorySubscriptions implements SubscriptionStore {
             .flatMap(Optional::stream)
             .filter(wanted)
             .toList());
-  }
-
-  @Override
-  public CompletionStage<OptionalLong> countParked(String name, int instance) {
-    return parked(name, instance).thenApply(events -> OptionalLong.of(events.size()));
   }
 
   @Override

@@ -1,44 +1,64 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.feed.SubscriptionStore;
+import io.holdfast.internal.feed.ParkedRows;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parked events of a subscription: lists them, and passes them to the handler again. */
-record ParkedEvents(EventConsumer consumer, SubscriptionStore store, Executor executor) {
+/**
+ * The parked events of a subscription: lists them, and passes them to the handler again. An event
+ * is replayed only with the {@link ReplayLease}, if its instance has passed it, and if it is still
+ * parked just before.
+ */
+record ParkedEvents(LocalSubscription local) {
   private static final Logger LOG = LoggerFactory.getLogger(ParkedEvents.class);
+  private static final ReplayedEvents NONE = new ReplayedEvents(0, 0, 0);
 
   CompletionStage<List<ParkedEvent>> read() {
-    return consumer
-        .forEachInstance(instance -> store.parked(consumer.name(), instance))
-        .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
+    return local.read().thenCompose(definition -> local.parked(definition).all());
   }
 
   CompletionStage<Void> remove(ParkedEvent event) {
-    return store.removeParked(consumer.name(), event);
+    return rows().remove(event);
+  }
+
+  private ParkedRows rows() {
+    return local.parked(local.definition());
+  }
+
+  private EventConsumer consumer() {
+    return local.consumer(local.definition());
   }
 
   CompletionStage<ReplayedEvents> replay() {
     return read().thenCompose(this::replay);
   }
 
-  /** Replays one event after the other, and none on the caller's thread. */
-  CompletionStage<ReplayedEvents> replay(List<ParkedEvent> parked) {
-    CompletionStage<ReplayedEvents> all =
-        CompletableFuture.supplyAsync(() -> new ReplayedEvents(0, 0, 0), executor);
-    for (ParkedEvent event : parked) {
-      all = all.thenCompose(before -> replay(event).thenApply(next -> sum(before, next)));
+  /** Replays one event after the other. */
+  CompletionStage<ReplayedEvents> replay(List<ParkedEvent> events) {
+    return events.isEmpty()
+        ? completedFuture(NONE)
+        : ReplayLease.during(
+            local,
+            lease ->
+                new PassedEvents(local).among(events).thenCompose(passed -> replay(passed, lease)));
+  }
+
+  private CompletionStage<ReplayedEvents> replay(List<ParkedEvent> events, ReplayLease lease) {
+    CompletionStage<ReplayedEvents> all = completedFuture(NONE);
+    for (ParkedEvent event : events) {
+      all = all.thenCompose(before -> replay(event, lease).thenApply(next -> sum(before, next)));
     }
     return all;
   }
@@ -48,44 +68,60 @@ record ParkedEvents(EventConsumer consumer, SubscriptionStore store, Executor ex
         one.handled() + other.handled(), one.gone() + other.gone(), one.failed() + other.failed());
   }
 
-  private CompletionStage<ReplayedEvents> replay(ParkedEvent parked) {
-    return consumer
+  private CompletionStage<ReplayedEvents> replay(ParkedEvent listed, ReplayLease lease) {
+    lease.check();
+    return rows()
+        .rowsOf(listed)
+        .thenCompose(
+            found -> found.isEmpty() ? completedFuture(NONE) : replay(listed, found, lease));
+  }
+
+  private CompletionStage<ReplayedEvents> replay(
+      ParkedEvent parked, List<ParkedEvent> found, ReplayLease lease) {
+    return consumer()
         .stored(parked.streamId(), parked.version(), parked.offset())
         .thenCompose(
-            events ->
-                events.isEmpty()
-                    ? remove(parked, new ReplayedEvents(0, 1, 0))
-                    : replay(parked, events))
+            whole -> {
+              lease.check();
+              List<FeedEvent> events =
+                  whole.stream()
+                      .filter(event -> new Delivery.Given(event).isParkedAs(parked))
+                      .toList();
+              return events.isEmpty()
+                  ? remove(found, new ReplayedEvents(0, 1, 0))
+                  : handle(parked, found, events);
+            })
         .exceptionallyCompose(
             failure ->
                 Stages.unwrap(failure) instanceof RejectedException unreadable
-                    ? CompletableFuture.completedFuture(stays(parked, unreadable))
-                    : CompletableFuture.failedFuture(failure));
+                    ? completedFuture(stays(parked, unreadable))
+                    : failedFuture(failure));
   }
 
-  private CompletionStage<ReplayedEvents> replay(ParkedEvent parked, List<FeedEvent> events) {
-    return consumer
+  private CompletionStage<ReplayedEvents> handle(
+      ParkedEvent parked, List<ParkedEvent> found, List<FeedEvent> events) {
+    return consumer()
         .handling()
         .handle(events)
         .handle((done, failure) -> Optional.ofNullable(failure))
         .thenCompose(
             failure ->
                 failure.isEmpty()
-                    ? remove(parked, new ReplayedEvents(1, 0, 0))
-                    : CompletableFuture.completedFuture(stays(parked, failure.get())));
+                    ? remove(found, new ReplayedEvents(1, 0, 0))
+                    : completedFuture(stays(parked, failure.get())));
   }
 
   private ReplayedEvents stays(ParkedEvent parked, Throwable failure) {
     LOG.warn(
         "Subscription '{}' failed again at event {} of stream '{}', which stays parked",
-        consumer.name(),
+        local.name(),
         parked.version(),
         parked.streamId(),
         Stages.unwrap(failure));
     return new ReplayedEvents(0, 0, 1);
   }
 
-  private CompletionStage<ReplayedEvents> remove(ParkedEvent parked, ReplayedEvents result) {
-    return remove(parked).thenApply(done -> result);
+  private CompletionStage<ReplayedEvents> remove(List<ParkedEvent> found, ReplayedEvents result) {
+    return rows().removeRows(found).thenApply(done -> result);
   }
 }

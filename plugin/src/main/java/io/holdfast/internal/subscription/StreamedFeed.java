@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
-import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.query.MapConcat;
 import java.util.ArrayList;
@@ -12,26 +11,16 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import scala.PartialFunction;
 
 /** Reads the feed of an event store with a Pekko stream, for one instance. */
-record StreamedFeed(ActorSystem<?> system, EventConsumer consumer, int instance)
+record StreamedFeed(ActorSystem<?> system, EventConsumer consumer, OwnedInstanceStore store)
     implements InstanceFeed {
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
   private static final long MAX_BATCH_BYTES = 8 << 20;
-
-  private static final PartialFunction<Throwable, Delivery> UNREADABLE =
-      new PFBuilder<Throwable, Delivery>()
-          .match(
-              UnreadableEventException.class,
-              failure -> failure.offset().isPresent(),
-              failure -> new Delivery.Unreadable(failure, failure.offset().orElseThrow()))
-          .build();
 
   @Override
   public Runnable open(
@@ -39,12 +28,7 @@ record StreamedFeed(ActorSystem<?> system, EventConsumer consumer, int instance)
       Function<List<Delivery>, CompletionStage<Done>> onDelivery,
       Consumer<Throwable> onEnd) {
     Source<Delivery, NotUsed> deliveries =
-        consumer
-            .store()
-            .subscribeAll(consumer.filter(instance), from)
-            .<Delivery>map(Delivery.Given::new)
-            // As an element, it stays behind the events before it. A failure would overtake them.
-            .recover(UNREADABLE);
+        Unparking.of(consumer.reads(store.instance()).subscribe(from), store, from);
     int maxEvents = consumer.handling().maxEvents();
     Source<List<Delivery>, NotUsed> batches =
         maxEvents == EventHandling.ONE_BY_ONE

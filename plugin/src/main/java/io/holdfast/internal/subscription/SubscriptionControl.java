@@ -1,28 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.SubscriptionStore;
+import io.holdfast.internal.feed.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.SubscriptionStart.Started;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 
 /**
  * Starts a subscription on this node and carries out its operations, which wait for the start. The
@@ -35,12 +40,10 @@ public final class SubscriptionControl {
    */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Carries out the operations of a subscription that is started. */
-  private record Started(
-      SubscriptionStore store,
-      StatusReader status,
-      ParkedEvents parked,
-      ActorRef<LoopActor.Message> caller) {}
+  /** How long {@link #rescale} waits for the instances, and how often it looks. */
+  private static final Duration RESCALE_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Duration RESCALE_PAUSE = Duration.ofMillis(100);
 
   private final String name;
   private final Executor executor;
@@ -65,6 +68,7 @@ public final class SubscriptionControl {
    */
   public static SubscriptionControl start(
       ActorSystem<?> system, EventConsumer consumer, FeedOffset from) {
+    consumer.requireSlices();
     SubscriptionRegistry registry;
     try {
       registry = SubscriptionRegistry.get(system, consumer.store());
@@ -75,22 +79,7 @@ public final class SubscriptionControl {
     }
     registry.add(consumer.name());
     return new SubscriptionControl(
-        system,
-        consumer,
-        SubscriptionStart.begin(system, consumer, registry, from)
-            .thenApply(done -> started(system, consumer, registry)));
-  }
-
-  private static Started started(
-      ActorSystem<?> system, EventConsumer consumer, SubscriptionRegistry registry) {
-    return new Started(
-        registry.store(),
-        new StatusReader(system, consumer, registry, InstantSource.system()),
-        new ParkedEvents(consumer, registry.store(), system.executionContext()),
-        system.systemActorOf(
-            CallerActor.create(consumer, registry),
-            registry.processName(consumer.name()) + "-calls",
-            Props.empty()));
+        system, consumer, SubscriptionStart.begin(system, consumer, registry, from));
   }
 
   public String name() {
@@ -103,16 +92,63 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<SubscriptionStatus> status() {
-    return afterStart(all -> all.status().read(), false);
+    return afterStart(local -> statusOf(local).read(), false);
+  }
+
+  private static StatusReader statusOf(LocalSubscription local) {
+    return new StatusReader(local, InstantSource.system());
+  }
+
+  public CompletionStage<Void> rescale(int instances) {
+    return afterStart(
+        local -> local.read().thenCompose(now -> rescale(local, now, instances)), true);
+  }
+
+  private CompletionStage<Void> rescale(LocalSubscription local, Subscription now, int instances) {
+    EventConsumer consumer = local.consumer(now);
+    consumer.among(instances).requireSlices();
+    Optional<String> obstacle = consumer.handling().obstacle(now.instances(), instances);
+    if (obstacle.isPresent()) {
+      throw new IllegalArgumentException(obstacle.get());
+    }
+    Moment began = Clocks.system().now();
+    return local
+        .registry()
+        .store()
+        .requestInstances(name, instances)
+        .thenCompose(stored -> awaitRescaled(local, instances, began));
+  }
+
+  private CompletionStage<Void> awaitRescaled(
+      LocalSubscription local, int instances, Moment began) {
+    return local
+        .read()
+        .handle((now, failure) -> failure == null && now.nextInstances() != instances)
+        .thenCompose(
+            isDone -> {
+              if (isDone) {
+                return completedFuture(null);
+              } else if (local.isNodeStopping()
+                  || Clocks.system().remaining(RESCALE_TIMEOUT, began).isZero()) {
+                throw new UnknownOutcomeException(
+                    SubscriptionFailures.ALL_STREAMS,
+                    "subscription '%s' has not changed to %d instances yet. It does so when each instance has finished its current event; see status()"
+                        .formatted(name, instances),
+                    new TimeoutException());
+              }
+              return Stages.after(RESCALE_PAUSE, executor)
+                  .thenCompose(passed -> awaitRescaled(local, instances, began));
+            });
   }
 
   public CompletionStage<Void> setPaused(boolean paused) {
-    return afterStart(all -> all.store().setPaused(name, paused), true);
+    return afterStart(local -> local.registry().store().setPaused(name, paused), true);
   }
 
   public CompletionStage<Void> reset(FeedOffset to) {
     return afterStart(
-        all -> storesOffset ? failedFuture(isNotOurs()) : reset(all.store(), to), true);
+        local -> storesOffset ? failedFuture(isNotOurs()) : reset(local.registry().store(), to),
+        true);
   }
 
   private CompletionStage<Void> reset(SubscriptionStore store, FeedOffset to) {
@@ -130,19 +166,19 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<List<ParkedEvent>> parked() {
-    return afterStart(all -> all.parked().read(), false);
+    return afterStart(local -> new ParkedEvents(local).read(), false);
   }
 
   public CompletionStage<ReplayedEvents> replayParked() {
-    return afterStart(all -> all.parked().replay(), true);
+    return afterStart(local -> new ParkedEvents(local).replay(), true);
   }
 
   public CompletionStage<ReplayedEvents> replayParked(List<ParkedEvent> events) {
-    return afterStart(all -> all.parked().replay(events), true);
+    return afterStart(local -> new ParkedEvents(local).replay(events), true);
   }
 
   public CompletionStage<Void> discardParked(ParkedEvent event) {
-    return afterStart(all -> all.parked().remove(event), true);
+    return afterStart(local -> new ParkedEvents(local).remove(event), true);
   }
 
   /** Carries out {@code awaitHandled}. Stages fail with exceptions for that call only. */
@@ -157,11 +193,12 @@ public final class SubscriptionControl {
 
   /** Carries out {@code awaitCaughtUp}. Stages fail with exceptions for that call only. */
   public CompletionStage<Void> awaitCaughtUp(Duration timeout) {
-    return CatchUp.await(name, started.thenApply(Started::status), calls, timeout, executor);
+    return CatchUp.await(
+        name, started.thenApply(all -> statusOf(all.local())), calls, timeout, executor);
   }
 
   private <T> CompletionStage<T> afterStart(
-      Function<Started, CompletionStage<T>> operation, boolean isChange) {
+      Function<LocalSubscription, CompletionStage<T>> operation, boolean isChange) {
     return Stages.unwrapped(
         Stages.limited(START_TIMEOUT, started.copy(), executor)
             .exceptionally(
@@ -170,6 +207,7 @@ public final class SubscriptionControl {
                       ? SubscriptionFailures.notStarted(name, failure)
                       : SubscriptionFailures.of(name, Stages.unwrap(failure), false);
                 })
+            .thenApply(Started::local)
             .thenCompose(operation)
             .exceptionally(
                 failure -> {

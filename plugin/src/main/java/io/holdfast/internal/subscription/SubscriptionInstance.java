@@ -2,8 +2,11 @@
 package io.holdfast.internal.subscription;
 
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.feed.InstanceSlices;
+import io.holdfast.internal.feed.SubscriptionStore.Progress;
 import io.holdfast.internal.feed.SubscriptionStore.Subscription;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,17 +20,24 @@ import org.slf4j.LoggerFactory;
  */
 final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance.Taken> {
   /**
-   * @param offset where to begin
+   * @param progress the last progress of the earlier owners
    */
-  record Taken(Subscription subscription, FeedOffset offset) {}
+  record Taken(Subscription subscription, Optional<Progress> progress) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionInstance.class);
 
   private final InstanceEnvironment environment;
   private final Runnable onEnd;
+  private final Consumer<Subscription> onRescaled;
   private final HandledQuestions questions;
   private final Retry<Taken> taking;
   private @Nullable EventProcessor processor;
+  private @Nullable Handover handover;
+
+  /** The definition because of which the processor is stopping. */
+  private @Nullable Subscription rescaling;
+
+  private boolean isStopping;
 
   /** How often the definition of the subscription was read. */
   private int reads;
@@ -40,10 +50,14 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
    *
    * @param onEnd is called when the instance has stopped, because of {@link #stop} or because it
    *     was replaced
+   * @param onRescaled is called instead, with the new definition, when the number of instances has
+   *     changed
    */
-  SubscriptionInstance(InstanceEnvironment environment, Runnable onEnd) {
+  SubscriptionInstance(
+      InstanceEnvironment environment, Runnable onEnd, Consumer<Subscription> onRescaled) {
     this.environment = environment;
     this.onEnd = onEnd;
+    this.onRescaled = onRescaled;
     this.questions = new HandledQuestions(environment);
     this.taking = environment.retry(this);
   }
@@ -54,22 +68,43 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
     return store
         .take()
         .thenCompose(
-            progress ->
-                store
-                    .read()
-                    .thenApply(
-                        subscription ->
-                            new Taken(subscription, subscription.offsetAfter(progress))));
+            progress -> store.read().thenApply(subscription -> new Taken(subscription, progress)));
   }
 
   @Override
   public void succeeded(Taken taken) {
     if (taking.isStopped()) {
       onEnd.run();
+    } else if (endsSlices(taken.subscription())) {
+      handOver(taken.subscription(), taken.progress());
     } else {
+      FeedOffset offset = taken.subscription().offsetOf(environment.instance(), taken.progress());
       processor =
-          new EventProcessor(environment, questions, taken.subscription(), taken.offset(), onEnd);
+          new EventProcessor(
+              environment, questions, taken.subscription(), offset, this::processorEnded);
       pollLater(processor);
+    }
+  }
+
+  private boolean endsSlices(Subscription definition) {
+    return definition.isRescaling() || definition.instances() != environment.instances();
+  }
+
+  private void processorEnded() {
+    if (isStopping || rescaling == null || processor == null) {
+      onEnd.run();
+    } else if (handover == null) {
+      handOver(rescaling, Optional.of(processor.progress().toStored(environment.loop().now())));
+    }
+  }
+
+  private void handOver(Subscription definition, Optional<Progress> last) {
+    if (definition.instances() == environment.instances()) {
+      handover =
+          new Handover(
+              environment, definition, last, next -> next.ifPresentOrElse(onRescaled, onEnd));
+    } else {
+      onRescaled.accept(definition);
     }
   }
 
@@ -89,6 +124,10 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
    * reset that this instance has not noticed yet.
    */
   void ask(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
+    if (InstanceSlices.instanceOf(events.streamId(), environment.instances())
+        != environment.instance()) {
+      return; // One of the two knows another number of instances. The caller asks again.
+    }
     EventProcessor running = processor;
     if (running == null || events.mayBeIn(running.generation())) {
       questions.ask(events, waitTime, reply);
@@ -103,8 +142,19 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
   }
 
   private void poll(EventProcessor running) {
-    running.lookWhetherStuck();
-    follow(running, () -> pollLater(running), () -> pollLater(running));
+    if (handover == null) {
+      running.lookWhetherStuck();
+      follow(running, () -> pollLater(running), () -> pollLater(running));
+    }
+  }
+
+  private void follow(EventProcessor running, Subscription definition) {
+    if (!endsSlices(definition)) {
+      running.follow(definition);
+    } else if (rescaling == null) {
+      rescaling = definition;
+      running.stop();
+    }
   }
 
   /** Reads the definition of the subscription, and does what it says. */
@@ -119,7 +169,7 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
                 // The answers may come in another order. An older one would undo a reset.
                 if (read > followed) {
                   followed = read;
-                  running.follow(subscription);
+                  follow(running, subscription);
                 }
                 next.run();
               } else {
@@ -134,7 +184,13 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
    * taking over completed later, it could take the instance from its next owner.
    */
   void stop() {
-    if (processor != null) {
+    if (isStopping) {
+      return;
+    }
+    isStopping = true;
+    if (handover != null) {
+      handover.stop();
+    } else if (processor != null) {
       processor.stop();
     } else if (!taking.stop()) {
       onEnd.run();

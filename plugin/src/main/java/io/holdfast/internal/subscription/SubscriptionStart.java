@@ -11,26 +11,29 @@ import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.SubscriptionStore.Subscription;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.cluster.sharding.typed.ShardedDaemonProcessSettings;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ShardedDaemonProcess;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stores a subscription and starts its instances. While Cassandra does not answer, this is tried
- * again without a time limit. The instances are spread over the cluster; those of a store in memory
- * run on this node.
+ * again without a time limit.
  */
 final class SubscriptionStart {
+  /**
+   * A subscription that is started on this node.
+   *
+   * @param caller the actor for calls of {@code awaitHandled}
+   */
+  record Started(LocalSubscription local, ActorRef<LoopActor.Message> caller) {}
+
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStart.class);
 
   /** Also a hexadecimal one. */
@@ -40,10 +43,13 @@ final class SubscriptionStart {
   private final EventConsumer consumer;
   private final SubscriptionRegistry registry;
   private final FeedOffset from;
-  private final CompletableFuture<Void> started = new CompletableFuture<>();
+  private final CompletableFuture<Started> started = new CompletableFuture<>();
 
   /** The failures that were logged. One attempt follows the other, so this needs no lock. */
   private final Set<String> logged = new HashSet<>();
+
+  /** All attempts share it, because Sharding keeps the first one. */
+  private @Nullable LocalSubscription local;
 
   private SubscriptionStart(
       ActorSystem<?> system,
@@ -60,7 +66,7 @@ final class SubscriptionStart {
    * Returns a stage that completes when the instances are started. It fails with an {@link
    * EventStoreException} if the start was refused or the actor system has ended.
    */
-  static CompletableFuture<Void> begin(
+  static CompletableFuture<Started> begin(
       ActorSystem<?> system,
       EventConsumer consumer,
       SubscriptionRegistry registry,
@@ -123,41 +129,21 @@ final class SubscriptionStart {
   private void start(int attempt, Subscription stored) {
     try {
       requireSameInstances(stored);
-      if (consumer.store().config().isEmpty()) {
-        startHere();
-      } else {
-        startInCluster();
+      if (local == null) {
+        local = new LocalSubscription(system, consumer, registry, stored);
       }
+      Started running =
+          new Started(local, InstanceKeeper.start(local, consumer.store().config().isEmpty()));
       if (!logged.isEmpty()) {
         LOG.info("Subscription '{}' is started", consumer.name());
       }
-      started.complete(null);
+      started.complete(running);
     } catch (Exception e) { // Sharding also throws a checked exception that it does not declare.
       if (e instanceof TimeoutException) {
         tryAgain(attempt, e); // Sharding was too busy to answer.
       } else {
         refuse(e);
       }
-    }
-  }
-
-  private void startInCluster() {
-    ShardedDaemonProcess.get(system)
-        .init(
-            LoopActor.Message.class,
-            registry.processName(consumer.name()),
-            consumer.instances(),
-            instance -> InstanceActor.create(consumer, registry, instance),
-            ShardedDaemonProcessSettings.create(system),
-            Optional.of(InstanceActor.Stop.STOP));
-  }
-
-  private void startHere() {
-    for (int instance = 0; instance < consumer.instances(); instance++) {
-      system.systemActorOf(
-          InstanceActor.create(consumer, registry, instance),
-          registry.processName(consumer.name()) + "-" + instance,
-          Props.empty());
     }
   }
 
@@ -168,12 +154,15 @@ final class SubscriptionStart {
     started.completeExceptionally(failure);
   }
 
+  /** After a change, the stored number counts: programs name the first one, or the latest. */
   private void requireSameInstances(Subscription stored) {
-    if (stored.instances() != consumer.instances()) {
+    if (stored.firstInstances() == 0
+        && !stored.isRescaling()
+        && stored.instances() != consumer.instances()) {
       throw new RejectedException(
           SubscriptionFailures.ALL_STREAMS,
-          ("subscription '%s' has %d instances, and cannot be started with %d: their slices, and so"
-                  + " their places in the feed, are others. Start it with %d, or give the one with %d"
+          ("subscription '%s' has %d instances, and cannot be started with %d. Start it with %d"
+                  + " and call rescale, or give the one with %d"
                   + " another name; that begins at its own from(…)")
               .formatted(
                   consumer.name(),

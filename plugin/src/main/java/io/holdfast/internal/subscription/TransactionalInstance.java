@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 
 /**
@@ -50,11 +52,15 @@ final class TransactionalInstance implements InstanceHandler {
   }
 
   private final int instance;
+  private final int instances;
   private final TransactionalFeedHandler handler;
   private final Function<List<Delivery>, CompletionStage<List<FeedEvent>>> events;
 
   /** The offset that is stored, as far as this instance knows. There is one call at a time. */
   private volatile Optional<String> stored = Optional.empty();
+
+  /** The number that the text of that offset begins with. */
+  private volatile int storedFor = OffsetText.ANY;
 
   /** The last events, until a commit succeeds. Any failure of the database may quote them. */
   private volatile List<FeedEvent> uncommitted = List.of();
@@ -64,9 +70,11 @@ final class TransactionalInstance implements InstanceHandler {
    */
   TransactionalInstance(
       int instance,
+      int instances,
       TransactionalFeedHandler handler,
       Function<List<Delivery>, CompletionStage<List<FeedEvent>>> events) {
     this.instance = instance;
+    this.instances = instances;
     this.handler = handler;
     this.events = events;
   }
@@ -78,16 +86,57 @@ final class TransactionalInstance implements InstanceHandler {
 
   @Override
   public CompletionStage<Optional<FeedOffset>> offset() {
-    return read()
+    return read(instance)
         .thenApply(
             text -> {
+              OffsetText parsed = OffsetText.parse(text);
+              Optional<FeedOffset> offset = parsed.offsetAmong(instances);
               stored = text;
-              return text.map(FeedOffset::parse);
+              storedFor = parsed.instances();
+              return offset;
             });
   }
 
-  private CompletionStage<Optional<String>> read() {
-    return EventHandling.call(uncommitted, () -> handler.offset(instance))
+  @Override
+  public CompletionStage<Optional<FeedOffset>> seal(Supplier<CompletionStage<Void>> check) {
+    return replace(
+            instance,
+            check,
+            found ->
+                found.instances() == OffsetText.NONE
+                    ? found
+                    : new OffsetText(OffsetText.NONE, found.offsetAmong(instances)))
+        .thenApply(OffsetText::offset);
+  }
+
+  @Override
+  public CompletionStage<Done> assign(
+      int number, int among, FeedOffset offset, Supplier<CompletionStage<Void>> check) {
+    return replace(number, check, found -> new OffsetText(among, Optional.of(offset)))
+        .thenApply(done -> Done.getInstance());
+  }
+
+  /** The check shows that the text was read during the handover, so no later offset is replaced. */
+  private CompletionStage<OffsetText> replace(
+      int number, Supplier<CompletionStage<Void>> check, UnaryOperator<OffsetText> change) {
+    return read(number)
+        .thenCompose(before -> check.get().thenApply(checked -> before))
+        .thenCompose(
+            before -> {
+              OffsetText after = change.apply(OffsetText.parse(before));
+              if (before.equals(Optional.of(after.text()))) {
+                return completedStage(after);
+              }
+              FeedBatch batch =
+                  new FeedBatch(
+                      List.of(), Optional.of(new OffsetChange(number, before, after.text())));
+              return EventHandling.call(uncommitted, () -> handler.handle(batch))
+                  .thenApply(done -> after);
+            });
+  }
+
+  private CompletionStage<Optional<String>> read(int number) {
+    return EventHandling.call(uncommitted, () -> handler.offset(number))
         .thenApply(offset -> ((Optional<?>) offset).map(String.class::cast));
   }
 
@@ -104,7 +153,8 @@ final class TransactionalInstance implements InstanceHandler {
   }
 
   private CompletionStage<Done> commit(List<FeedEvent> handled, FeedOffset offset) {
-    OffsetChange change = new OffsetChange(instance, stored, offset.toString());
+    OffsetChange change =
+        new OffsetChange(instance, stored, new OffsetText(storedFor, Optional.of(offset)).text());
     if (!handled.isEmpty()) {
       uncommitted = handled;
     }
@@ -121,7 +171,7 @@ final class TransactionalInstance implements InstanceHandler {
   }
 
   private CompletionStage<Done> decide(OffsetChange change, Throwable failure) {
-    return read()
+    return read(instance)
         .exceptionallyCompose(
             unknown -> failedStage(new OffsetUnknownException(failure, Stages.unwrap(unknown))))
         .thenCompose(

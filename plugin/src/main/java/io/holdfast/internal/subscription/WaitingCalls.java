@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ final class WaitingCalls {
       int instance, AwaitedEvents events, Duration timeout, CompletableFuture<Void> result) {}
 
   private static final class Waiting {
-    final Call call;
+    Call call;
     EventLoop.@Nullable Timer deadline;
     EventLoop.@Nullable Timer next;
     HandledAnswer.@Nullable Behind lastReport;
@@ -98,6 +99,17 @@ final class WaitingCalls {
           if (waiting.call.instance() == instance) {
             sender.ask(instance, number, waiting.call.events(), INTERVAL);
           }
+        });
+  }
+
+  /** Other instances have the streams now. */
+  void rescaled(ToIntFunction<String> instanceOf) {
+    calls.forEach(
+        (number, waiting) -> {
+          Call old = waiting.call;
+          int instance = instanceOf.applyAsInt(old.events().streamId());
+          waiting.call = new Call(instance, old.events(), old.timeout(), old.result());
+          sender.ask(instance, number, old.events(), INTERVAL);
         });
   }
 

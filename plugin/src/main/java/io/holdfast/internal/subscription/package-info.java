@@ -12,6 +12,7 @@
  *   <li>{@code FeedSession} reads the feed, and reads it again after a failure;
  *   <li>{@code EventAttempts} passes events to the handler, or parks an event;
  *   <li>{@code Checkpoint} stores the offset;
+ *   <li>{@code Handover} leaves the slices to another number of instances;
  *   <li>{@code HandledQuestions} tells callers which events are handled.
  * </ul>
  *

@@ -38,7 +38,7 @@ final class MemoryStore {
   private final List<Progress> written = new ArrayList<>();
   private final List<ParkedEvent> parked = new ArrayList<>();
   private Subscription subscription =
-      new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, false);
+      new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, false, 0, 0);
   private @Nullable Object owner;
 
   /** Delays the next such operation until the future completes. A failure has no effect. */
@@ -67,12 +67,13 @@ final class MemoryStore {
   }
 
   void setPaused(boolean paused) {
-    subscription = new Subscription(1, subscription.generation(), subscription.beginning(), paused);
+    subscription =
+        new Subscription(1, subscription.generation(), subscription.beginning(), paused, 0, 0);
   }
 
   void reset() {
     subscription =
-        new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, subscription.paused());
+        new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, subscription.paused(), 0, 0);
   }
 
   UUID generation() {
@@ -126,6 +127,16 @@ final class MemoryStore {
               owner = this;
               return written.isEmpty() ? Optional.empty() : Optional.of(last());
             });
+      }
+
+      @Override
+      public CompletionStage<Optional<Progress>> progressOf(int instance) {
+        throw new AssertionError("there is one instance");
+      }
+
+      @Override
+      public CompletionStage<Void> rescale(Subscription before, FeedOffset beginning) {
+        throw new AssertionError("there is one instance");
       }
 
       @Override

@@ -51,6 +51,7 @@ final class TestInstance {
         new InstanceEnvironment(
             "test",
             0,
+            1,
             SETTINGS,
             loop,
             store.forOwner(),
@@ -59,8 +60,10 @@ final class TestInstance {
             feed::ahead,
             feed::end,
             new RetryWarnings(),
-            stuck::add),
-        this::end);
+            stuck::add,
+            () -> false),
+        this::end,
+        rescaled -> end());
   }
 
   private CompletionStage<Done> handle(List<Delivery> deliveries) {

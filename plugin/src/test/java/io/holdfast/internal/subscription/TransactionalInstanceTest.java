@@ -94,6 +94,7 @@ class TransactionalInstanceTest {
         feed,
         new TransactionalInstance(
             0,
+            1,
             database,
             deliveries ->
                 completedFuture(

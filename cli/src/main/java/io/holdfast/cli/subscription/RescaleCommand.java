@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.subscription;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.feed.SubscriptionStore;
+import java.util.concurrent.CompletionStage;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Changes the number of a subscription's instances. */
+@Command(
+    name = "rescale",
+    description = "Changes the number of instances that share the work of a subscription.")
+final class RescaleCommand extends ChangeCommand {
+  @Option(
+      names = "--instances",
+      required = true,
+      paramLabel = "NUMBER",
+      description = "A divisor of 1,024; about two for each node.")
+  private int instances;
+
+  @Override
+  String question() {
+    if (instances < 1 || FeedFilter.NUMBER_OF_SLICES % instances != 0) {
+      throw new IllegalArgumentException(
+          "--instances %d: must be positive and a divisor of %d."
+              .formatted(instances, FeedFilter.NUMBER_OF_SLICES));
+    }
+    return "Rescaling '%s' stops its instances, and lets %d continue where they were."
+        .formatted(name(), instances);
+  }
+
+  @Override
+  CompletionStage<Void> change(SubscriptionStore subscriptions) {
+    return subscriptions.requestInstances(name(), instances);
+  }
+
+  @Override
+  String change() {
+    return "rescaled";
+  }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription;
+
+import io.holdfast.feed.FeedOffset;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An offset as a handler stores it. Once the number of instances has changed, the text begins with
+ * the number that it is meant for. So an instance never continues from the offset of other slices.
+ *
+ * @param instances {@link #ANY}, {@link #NONE}, or the number of instances
+ * @param offset empty only for {@link #NONE}, if the instance had none
+ */
+record OffsetText(int instances, Optional<FeedOffset> offset) {
+  /** The text has no number. */
+  static final int ANY = -1;
+
+  /** The offset is final, and is being handed over. */
+  static final int NONE = 0;
+
+  private static final Pattern NUMBERED = Pattern.compile("(\\d{1,4})/(.*)");
+
+  /** The offset is meant for another number of instances. */
+  static final class RescaledException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    RescaledException() {
+      super("the number of instances is changing");
+    }
+  }
+
+  static OffsetText parse(Optional<String> stored) {
+    Matcher numbered = NUMBERED.matcher(stored.orElse(""));
+    return numbered.matches()
+        ? new OffsetText(
+            Integer.parseInt(numbered.group(1)),
+            Optional.of(numbered.group(2)).filter(text -> !text.isEmpty()).map(FeedOffset::parse))
+        : new OffsetText(ANY, stored.map(FeedOffset::parse));
+  }
+
+  /**
+   * @throws RescaledException if the offset is not meant for this number of instances
+   */
+  Optional<FeedOffset> offsetAmong(int number) {
+    if (instances != ANY && instances != number) {
+      throw new RescaledException();
+    }
+    return offset;
+  }
+
+  String text() {
+    return (instances == ANY ? "" : instances + "/") + offset.map(FeedOffset::toString).orElse("");
+  }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedFilter.SliceRange;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.feed.InstanceSlices;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.stream.javadsl.Source;
+import scala.PartialFunction;
+
+/**
+ * Reads the events of a range of slices. A source ends after an event that cannot be deserialized.
+ */
+record RangeReads(EventStore store, FeedFilter filter, SliceRange slices) {
+  private static final PartialFunction<Throwable, Delivery> UNREADABLE =
+      new PFBuilder<Throwable, Delivery>()
+          .match(
+              UnreadableEventException.class,
+              failure -> failure.offset().isPresent(),
+              failure -> new Delivery.Unreadable(failure, failure.offset().orElseThrow()))
+          .build();
+
+  /** All events after an offset, without an end. */
+  Source<Delivery, NotUsed> subscribe(FeedOffset from) {
+    return narrowed()
+        .map(own -> deliveries(store.subscribeAll(own, InstanceSlices.within(from, slices))))
+        .orElseGet(Source::never);
+  }
+
+  /** The events after an offset that are stored now. */
+  Source<Delivery, NotUsed> current(FeedOffset from) {
+    return narrowed()
+        .map(own -> deliveries(store.readAll(own, InstanceSlices.within(from, slices))))
+        .orElseGet(Source::empty);
+  }
+
+  /** Like {@link #current}, but goes on after events that cannot be deserialized. For one run. */
+  Source<Delivery, NotUsed> pastUnreadable(FeedOffset from) {
+    Queue<FeedOffset> next = new ConcurrentLinkedQueue<>(List.of(from));
+    return Source.unfold(
+            next, left -> Optional.ofNullable(left.poll()).map(offset -> Pair.create(left, offset)))
+        .flatMapConcat(
+            offset ->
+                current(offset)
+                    .map(
+                        delivery -> {
+                          if (delivery instanceof Delivery.Unreadable) {
+                            next.add(delivery.offset());
+                          }
+                          return delivery;
+                        }));
+  }
+
+  /**
+   * Empty if the filter has none of the slices. The tool, which sets any number of instances, knows
+   * no filters.
+   */
+  private Optional<FeedFilter> narrowed() {
+    try {
+      return Optional.of(filter.slices(slices.min(), slices.max()));
+    } catch (IllegalArgumentException none) {
+      return Optional.empty();
+    }
+  }
+
+  private static Source<Delivery, NotUsed> deliveries(Source<FeedEvent, NotUsed> events) {
+    // As an element, it stays behind the events before it. A failure would overtake them.
+    return events.<Delivery>map(Delivery.Given::new).recover(UNREADABLE);
+  }
+}
