@@ -34,12 +34,19 @@ class ReferenceConfigTest {
   /** The sections that Pekko reads too, and what has its own keys of such a section. */
   private static final Map<String, String> READ_BY_PEKKO =
       Map.of(
-          "holdfast.journal", "pekko.persistence.journal-plugin-fallback",
-          "holdfast.query", "pekko.persistence.journal-plugin-fallback",
-          "holdfast.snapshot-store", "pekko.persistence.snapshot-store-plugin-fallback",
+          "holdfast.journal",
+          "pekko.persistence.journal-plugin-fallback",
+          "holdfast.query",
+          "pekko.persistence.journal-plugin-fallback",
+          "holdfast.snapshot-store",
+          "pekko.persistence.snapshot-store-plugin-fallback",
           // It has the key of the class, which all plugins have.
-          "holdfast.durable-state-store", "pekko.persistence.journal-plugin-fallback",
-          "holdfast.journal-dispatcher", "pekko.actor.default-dispatcher");
+          "holdfast.durable-state-store",
+          "pekko.persistence.journal-plugin-fallback",
+          "holdfast.journal-dispatcher",
+          "pekko.actor.default-dispatcher",
+          "holdfast.stream-dispatcher",
+          "pekko.actor.default-dispatcher");
 
   private final ReadSettings settings = new ReadSettings(ALL);
 

@@ -83,8 +83,7 @@ public record Clocks(
 
   /** Whether more than the given time has passed, by at least one of the clocks. */
   public boolean hasPassed(Duration time, Moment since) {
-    Moment now = now();
-    return now.nanoTime() - since.nanoTime() > time.toNanos()
-        || Duration.between(since.wall(), now.wall()).compareTo(time) > 0;
+    return nanosSince(since) > time.toNanos()
+        || wall.millis() - since.wall().toEpochMilli() > time.toMillis();
   }
 }

@@ -135,7 +135,9 @@ class ErasureTest extends ErasureContract {
     assertThat(threads)
         .filteredOn(thread -> !thread.equals(Thread.currentThread()))
         .isNotEmpty()
-        .allSatisfy(thread -> assertThat(thread.getName()).startsWith(system().name() + "-"));
+        .allSatisfy(
+            thread ->
+                assertThat(thread.getName()).startsWith(system().name() + "-pekko.actor.default-"));
   }
 
   @Test

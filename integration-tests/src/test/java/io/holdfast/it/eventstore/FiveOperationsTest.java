@@ -34,6 +34,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,6 +101,15 @@ class FiveOperationsTest {
   @AfterAll
   void stop() {
     cluster.close();
+  }
+
+  /** Pekko has no API for this, so it depends on the path of the region. */
+  @Test
+  void runsShardsOnTheThreadsOfTheirStreams() {
+    ActorRef region = ClusterSharding.get(cluster.node(0).system()).shardRegion("holdfast-stream");
+
+    assertThat(((ActorRefWithCell) region).underlying().props().dispatcher())
+        .isEqualTo("holdfast.stream-dispatcher");
   }
 
   private static String newStream() {

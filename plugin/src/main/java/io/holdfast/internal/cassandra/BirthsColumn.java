@@ -5,6 +5,8 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.data.TupleValue;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.driver.api.core.type.TupleType;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import io.holdfast.internal.fence.Owner;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +16,9 @@ import java.util.Set;
 final class BirthsColumn {
   private static final TupleType PAIR = DataTypes.tupleOf(DataTypes.TIMEUUID, DataTypes.BIGINT);
 
+  /** The driver's search for the codec of a collection takes longer than the coding. */
+  static final TypeCodec<Set<TupleValue>> CODEC = TypeCodecs.setOf(TypeCodecs.tupleOf(PAIR));
+
   private BirthsColumn() {}
 
   static Set<TupleValue> of(Owner birth) {
@@ -21,7 +26,7 @@ final class BirthsColumn {
   }
 
   static List<Owner> read(Row row, int column) {
-    Set<TupleValue> pairs = row.getSet(column, TupleValue.class);
+    Set<TupleValue> pairs = row.get(column, CODEC);
     return pairs == null
         ? List.of()
         : pairs.stream()

@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import io.holdfast.internal.DeferredActions;
 import io.holdfast.internal.Stages;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class GroupedReads {
+  private static final TypeCodec<List<String>> IDS = TypeCodecs.listOf(TypeCodecs.TEXT);
+
   private static final class Read {
     final String persistenceId;
     final CompletableFuture<Optional<Row>> row = new CompletableFuture<>();
@@ -84,10 +87,13 @@ final class GroupedReads {
   private BoundStatement statement(List<Read> reads) {
     List<String> ids = reads.stream().map(read -> read.persistenceId).toList();
     return select
-        .bind(ids, ids.size())
+        .boundStatementBuilder()
+        .set(0, ids, IDS)
+        .setInt(1, ids.size())
         .setPageSize(ids.size())
         // The driver cannot derive the node to ask from a list of keys.
-        .setRoutingKey(routingKey(ids.get(0)));
+        .setRoutingKey(routingKey(ids.get(0)))
+        .build();
   }
 
   private @Nullable ByteBuffer routingKey(String persistenceId) {

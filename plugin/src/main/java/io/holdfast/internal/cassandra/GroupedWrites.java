@@ -48,7 +48,11 @@ final class GroupedWrites {
     Write(List<BoundStatement> rows, Supplier<String> operation) {
       this.rows = rows;
       this.operation = operation;
-      this.bytes = rows.stream().mapToInt(GroupedWrites::sizeInBytes).sum();
+      int sum = 0;
+      for (BoundStatement row : rows) {
+        sum += sizeInBytes(row);
+      }
+      this.bytes = sum;
     }
 
     void answer(@Nullable Throwable failure) {

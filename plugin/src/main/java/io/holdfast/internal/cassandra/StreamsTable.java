@@ -158,7 +158,13 @@ final class StreamsTable {
 
   /** Adds a birth, and returns whether the stream must be claimed before it has events. */
   CompletionStage<Boolean> announce(String persistenceId, Owner birth) {
-    BoundStatement row = statements.get(ANNOUNCE).bind(BirthsColumn.of(birth), persistenceId);
+    BoundStatement row =
+        statements
+            .get(ANNOUNCE)
+            .boundStatementBuilder()
+            .set(0, BirthsColumn.of(birth), BirthsColumn.CODEC)
+            .setString(1, persistenceId)
+            .build();
     return writes
         .write(List.of(row), () -> "announce stream '%s'".formatted(persistenceId))
         .thenApply(done -> claiming);

@@ -65,7 +65,10 @@ record PendingAppend(
       OptionalLong idsDrawnAt,
       ActorRef<StreamReply.ToAppend> replyTo,
       @Nullable TransactionPart part) {
-    int bytes = events.stream().mapToInt(EventData::sizeInBytes).sum();
+    int bytes = 0;
+    for (EventData event : events) {
+      bytes += event.sizeInBytes();
+    }
     return new PendingAppend(
         events,
         expectedVersion,

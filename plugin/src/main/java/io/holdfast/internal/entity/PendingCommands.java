@@ -23,10 +23,10 @@ final class PendingCommands {
     void refuse(StreamReply.ToWrite reply);
   }
 
-  private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+  private final ArrayDeque<Pending> queue = new ArrayDeque<>(1);
 
   /** Commands that others may overtake. They count for the limits, too. */
-  private final ArrayDeque<Pending> deferred = new ArrayDeque<>();
+  private final ArrayDeque<Pending> deferred = new ArrayDeque<>(0);
 
   private final int maxAppends;
   private final int maxBytes;

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.scaladsl.AskPattern;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.Timeout;
 import scala.concurrent.ExecutionContext;
@@ -119,6 +120,7 @@ public final class ShardedStreams implements Streams {
     public CompletionStage<StreamReply.ToAppend> tell(
         ActorRef<StreamCommand> stream, UUID transaction, boolean committed) {
       return answer(
+          stream.path().name(),
           () ->
               new AskPattern.Askable<>(stream)
                   .<StreamReply.ToAppend>ask(
@@ -275,16 +277,21 @@ public final class ShardedStreams implements Streams {
       Function<StreamReply.Unavailable, R> refused,
       Duration timeout) {
     Supplier<Future<R>> question =
-        () -> streams.entityRef(streamId).asScala().ask(command::apply, Timeout.create(timeout));
+        () ->
+            new AskPattern.Askable<>(streams.region())
+                .<R>ask(
+                    replyTo -> new ShardingEnvelope<>(streamId, command.apply(replyTo)),
+                    Timeout.create(timeout),
+                    streams.scheduler());
     if (access.isOpen()) {
-      return answer(question, refused);
+      return answer(streamId, question, refused);
     }
     return access
         .decided()
         .thenCompose(
             decided ->
                 access.isOpen()
-                    ? answer(question, refused)
+                    ? answer(streamId, question, refused)
                     : CompletableFuture.completedFuture(refused.apply(unavailable())));
   }
 
@@ -297,7 +304,7 @@ public final class ShardedStreams implements Streams {
    * on a pool, which starts a new thread for each callback on a small machine.
    */
   private <R extends StreamReply> CompletableFuture<R> answer(
-      Supplier<Future<R>> question, Function<StreamReply.Unavailable, R> refused) {
+      String streamId, Supplier<Future<R>> question, Function<StreamReply.Unavailable, R> refused) {
     CompletableFuture<R> answer = new CompletableFuture<>();
     Future<R> asked;
     try {
@@ -309,11 +316,17 @@ public final class ShardedStreams implements Streams {
     }
     asked.onComplete(
         (Try<R> result) -> {
-          if (result.isSuccess()) {
-            answer.complete(result.get());
-          } else {
-            answer.completeExceptionally(result.failed().get());
-          }
+          streams
+              .replies()
+              .deliver(
+                  streamId,
+                  () -> {
+                    if (result.isSuccess()) {
+                      answer.complete(result.get());
+                    } else {
+                      answer.completeExceptionally(result.failed().get());
+                    }
+                  });
           return null;
         },
         ExecutionContext.parasitic$.MODULE$);

@@ -24,6 +24,7 @@ import java.util.function.BiConsumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -141,26 +142,49 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   @Override
   public Receive<Object> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(StreamCommand.Append.class, append -> onCommand(PendingAppend.of(append)))
-        .onMessage(StreamCommand.AppendBatch.class, batch -> onCommand(PendingAppend.of(batch)))
-        .onMessage(
-            StreamCommand.Prepare.class,
-            prepare -> onCommand(PendingAppend.of(prepare, getContext().getSelf().narrow())))
-        .onMessage(StreamCommand.EndTransaction.class, this::onEndTransaction)
-        .onMessage(OwnerAnswer.class, answer -> onJournal(journal.interpret(answer)))
-        .onMessage(StreamCommand.Change.class, change -> onCommand(new PendingChange(change)))
-        .onMessage(StreamCommand.GetInfo.class, ask -> onQuestion(Question.of(ask)))
-        .onMessage(StreamCommand.GetVersion.class, ask -> onQuestion(Question.of(ask)))
-        .onMessage(StreamCommand.Exists.class, ask -> onQuestion(Question.of(ask)))
-        .onMessage(
-            StreamCommand.Read.class, read -> onQuestion(Question.of(read, storedEvents::read)))
-        .onMessage(StoredRead.class, this::onRead)
-        .onMessage(Searched.class, this::onSearched)
-        .onMessage(StreamCommand.Stop.class, stop -> onStop())
-        .onMessage(RequestTimer.Fired.class, fired -> onTimer())
-        .onSignal(PostStop.class, signal -> onPostStop())
-        .build();
+    // A builder would make some forty objects for each stream, and pass over them for each message.
+    return new Receive<>() {
+      @Override
+      public Behavior<Object> receiveMessage(Object message) {
+        return onMessage(message);
+      }
+
+      @Override
+      public Behavior<Object> receiveSignal(Signal signal) {
+        return signal instanceof PostStop ? onPostStop() : Behaviors.unhandled();
+      }
+    };
+  }
+
+  private Behavior<Object> onMessage(Object message) {
+    if (message instanceof StreamCommand.Append append) {
+      return onCommand(PendingAppend.of(append));
+    } else if (message instanceof OwnerAnswer answer) {
+      return onJournal(journal.interpret(answer));
+    } else if (message instanceof StreamCommand.AppendBatch batch) {
+      return onCommand(PendingAppend.of(batch));
+    } else if (message instanceof StreamCommand.Prepare prepare) {
+      return onCommand(PendingAppend.of(prepare, getContext().getSelf().narrow()));
+    } else if (message instanceof StreamCommand.EndTransaction decision) {
+      return onEndTransaction(decision);
+    } else if (message instanceof StreamCommand.Change change) {
+      return onCommand(new PendingChange(change));
+    } else if (message instanceof StreamCommand.GetInfo ask) {
+      return onQuestion(Question.of(ask));
+    } else if (message instanceof StreamCommand.GetVersion ask) {
+      return onQuestion(Question.of(ask));
+    } else if (message instanceof StreamCommand.Exists ask) {
+      return onQuestion(Question.of(ask));
+    } else if (message instanceof StreamCommand.Read read) {
+      return onQuestion(Question.of(read, storedEvents::read));
+    } else if (message instanceof StoredRead read) {
+      return onRead(read);
+    } else if (message instanceof Searched searched) {
+      return onSearched(searched);
+    } else if (message instanceof StreamCommand.Stop) {
+      return onStop();
+    }
+    return message instanceof RequestTimer.Fired ? onTimer() : Behaviors.unhandled();
   }
 
   private Behavior<Object> onCommand(PendingCommands.Pending command) {

@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
@@ -42,6 +43,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class StreamSharding {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSharding.class);
+
+  private static final DispatcherSelector DISPATCHER =
+      DispatcherSelector.fromConfig("holdfast.stream-dispatcher");
 
   /** The hosted streams of an actor system, by entity type. */
   private static final class All implements Extension {
@@ -78,9 +82,11 @@ public final class StreamSharding {
   private final InstantSource clock;
   private final ClusterSharding sharding;
   private final EntityTypeKey<StreamCommand> typeKey;
+  private final RecipientRef<ShardingEnvelope<StreamCommand>> region;
   private final StreamReader reader;
   private final StreamSnapshots snapshots;
   private final StreamAccess access;
+  private final ReplyDelivery replies;
   private final ActorSystem<?> system;
 
   /** {@code null} until somebody needs it. */
@@ -91,6 +97,7 @@ public final class StreamSharding {
       InstantSource clock,
       ClusterSharding sharding,
       EntityTypeKey<StreamCommand> typeKey,
+      RecipientRef<ShardingEnvelope<StreamCommand>> region,
       StreamReader reader,
       StreamSnapshots snapshots,
       StreamAccess access,
@@ -99,9 +106,12 @@ public final class StreamSharding {
     this.clock = clock;
     this.sharding = sharding;
     this.typeKey = typeKey;
+    this.region = region;
     this.reader = reader;
     this.snapshots = snapshots;
     this.access = access;
+    this.replies =
+        new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext());
     this.system = system;
   }
 
@@ -208,18 +218,19 @@ public final class StreamSharding {
     ClusterSharding sharding = ClusterSharding.get(system);
     Entity<StreamCommand, ShardingEnvelope<StreamCommand>> entity =
         Entity.of(typeKey, context -> StreamEntity.create(context.getEntityId(), environment))
+            .withEntityProps(DISPATCHER)
             .withStopMessage(StreamCommand.Stop.INSTANCE)
             .withSettings(shardingSettings(system, settings))
             .withMessageExtractor(new HashCodeMessageExtractor<>(settings.numberOfShards()));
-    ActorRef region =
-        Adapter.toClassic(
-            sharding.init(settings.role().isEmpty() ? entity : entity.withRole(settings.role())));
-    StreamAccess access = StreamAccess.to(region, system, settings);
+    var region =
+        sharding.init(settings.role().isEmpty() ? entity : entity.withRole(settings.role()));
+    StreamAccess access = StreamAccess.to(Adapter.toClassic(region), system, settings);
     return new StreamSharding(
         settings,
         clock,
         sharding,
         typeKey,
+        region,
         reader,
         new StreamSnapshots(system, settings.store()),
         access,
@@ -250,6 +261,11 @@ public final class StreamSharding {
     return sharding.entityRefFor(typeKey, streamId);
   }
 
+  /** Reaches all streams, at less cost than an {@link #entityRef} for each request. */
+  RecipientRef<ShardingEnvelope<StreamCommand>> region() {
+    return region;
+  }
+
   /** Reads events of streams from storage, on this node. */
   public StreamReader reader() {
     return reader;
@@ -262,6 +278,10 @@ public final class StreamSharding {
 
   StreamAccess access() {
     return access;
+  }
+
+  ReplyDelivery replies() {
+    return replies;
   }
 
   /** For the callbacks of applications. */

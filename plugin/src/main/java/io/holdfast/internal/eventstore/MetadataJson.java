@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.internal.serialization.NegativeZeros;
 import io.holdfast.internal.serialization.StoredJson;
+import io.holdfast.internal.serialization.Utf8;
 import io.holdfast.serialization.SerializationException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -40,7 +41,10 @@ public final class MetadataJson {
     object.putAll(metadata.entries());
     try {
       String json = JSON.writeValueAsString(object);
-      StoredJson.check(json);
+      // The named fields are strings, of which only half a surrogate pair cannot be stored.
+      if (!metadata.entries().isEmpty() || !Utf8.isEncodable(json)) {
+        StoredJson.check(json);
+      }
       return json;
     } catch (IOException | NumberFormatException | SerializationException e) {
       throw new SerializationException("metadata cannot be stored: " + e.getMessage(), e);

@@ -63,7 +63,15 @@ public final class Utf8 {
 
   /** Whether the bytes are valid UTF-8, which Cassandra requires of texts. */
   public static boolean isText(ByteString bytes) {
-    ByteBuffer in = ByteBuffer.wrap(bytes.toArrayUnsafe());
+    byte[] all = bytes.toArrayUnsafe();
+    int ascii = 0;
+    while (ascii < all.length && all[ascii] >= 0) {
+      ascii++;
+    }
+    return ascii == all.length || isText(ByteBuffer.wrap(all, ascii, all.length - ascii));
+  }
+
+  private static boolean isText(ByteBuffer in) {
     CharBuffer out = CharBuffer.allocate(Math.min(in.remaining() + 1, CHUNK));
     CharsetDecoder decoder = UTF_8.newDecoder();
     while (true) {

@@ -42,10 +42,16 @@ final class UnknownSettings {
   /** For sections that Pekko reads, the paths of Pekko's defaults. */
   private static final Map<String, String> PEKKO =
       Map.of(
-          "journal", "pekko.persistence.journal-plugin-fallback",
-          "query", "pekko.persistence.journal-plugin-fallback",
-          "snapshot-store", "pekko.persistence.snapshot-store-plugin-fallback",
-          "journal-dispatcher", "pekko.actor.default-dispatcher");
+          "journal",
+          "pekko.persistence.journal-plugin-fallback",
+          "query",
+          "pekko.persistence.journal-plugin-fallback",
+          "snapshot-store",
+          "pekko.persistence.snapshot-store-plugin-fallback",
+          "journal-dispatcher",
+          "pekko.actor.default-dispatcher",
+          "stream-dispatcher",
+          "pekko.actor.default-dispatcher");
 
   private final String store;
   private final ConfigObject known;
