@@ -76,8 +76,10 @@ class ExecutorsTest {
         .isEmpty();
   }
 
+  /** Source providers of projections are only passed on, with their stages. */
   private static boolean isStageOfPekko(CodeUnitAccessTarget target) {
     return target.getOwner().getPackageName().startsWith("org.apache.pekko")
+        && !target.getOwner().getSimpleName().equals("SourceProvider")
         && (target.getRawReturnType().isEquivalentTo(CompletionStage.class)
             || target.getName().equals("runWith"));
   }
