@@ -92,14 +92,16 @@ class DamagedEventsTest {
                       .runWith(Sink.seq(), journal.system()),
                   RuntimeException.class))
           .hasMessageContaining(message);
-      assertThat(
-              failure(
-                  reader
-                      .journal()
-                      .currentAllEvents(FeedFilter.all(), FeedOffset.beginning())
-                      .runWith(Sink.seq(), journal.system()),
-                  RuntimeException.class))
-          .hasMessageContaining(message);
+      for (FeedOffset from : List.of(FeedOffset.beginning(), FeedOffset.streamsFirst())) {
+        assertThat(
+                failure(
+                    reader
+                        .journal()
+                        .currentAllEvents(FeedFilter.all(), from)
+                        .runWith(Sink.seq(), journal.system()),
+                    RuntimeException.class))
+            .hasMessageContaining(message);
+      }
 
       // Deleted events are not missing ones.
       journal.deleteTo(ID, sequenceNr);

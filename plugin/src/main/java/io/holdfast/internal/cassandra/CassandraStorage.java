@@ -220,11 +220,36 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   /**
-   * The same ids in the same order, from this one on. In theory, ids that come before it in the
-   * order may be among them.
+   * The rows of all streams in the same order, from this id on. In theory, ids that come before it
+   * in the order may be among them.
    */
-  public CompletionStage<PersistenceIdPages> readPersistenceIdsFrom(String firstId, int pageSize) {
-    return connected(tables -> completedFuture(tables.streams().readIdsFrom(firstId, pageSize)));
+  public CompletionStage<TableScan<StoredStream>> scanStreamsFrom(String firstId) {
+    return connected(tables -> completedFuture(tables.streams().scanFrom(firstId)));
+  }
+
+  /**
+   * The rows of several streams, by their ids.
+   *
+   * @param ids at least one, in the order of their tokens
+   * @param asRange whether to read all streams from the first to the last one
+   */
+  public CompletionStage<Map<String, StreamOwnership>> readOwnerships(
+      List<String> ids, boolean asRange) {
+    return connected(tables -> tables.streams().read(ids, asRange));
+  }
+
+  /**
+   * Like {@link #readRevocations(UUID, String)}, for several streams in one request.
+   *
+   * @param writers by the ids of streams; at least one
+   */
+  public CompletionStage<List<Revocation>> readRevocations(Map<String, UUID> writers) {
+    return connected(tables -> tables.revocations().read(writers));
+  }
+
+  /** Reads the first rows of streams for one reader. */
+  public CompletionStage<FirstRows> firstRows(EventPages.Use use) {
+    return connected(tables -> completedFuture(tables.events().firstRows(use)));
   }
 
   /** The rows of all streams in a range. */

@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -36,6 +37,12 @@ final class Columns {
   /** A {@code bigint} or, in milliseconds since 1970, a {@code timestamp}. */
   static ByteBuffer of(long value) {
     return ByteBuffer.allocate(Long.BYTES).putLong(0, value);
+  }
+
+  /** The value of a {@code bigint}; 0 if it is unset. */
+  static long bigint(Row row, int index) {
+    ByteBuffer value = row.getBytesUnsafe(index);
+    return value == null || !value.hasRemaining() ? 0 : value.getLong(value.position());
   }
 
   /** An {@code int}. */

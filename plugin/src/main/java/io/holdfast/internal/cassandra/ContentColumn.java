@@ -2,6 +2,7 @@
 package io.holdfast.internal.cassandra;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import io.holdfast.internal.cassandra.EventRow.ActorEvent;
 import io.holdfast.internal.cassandra.EventRow.Content;
 import io.holdfast.internal.cassandra.EventRow.StreamEvent;
@@ -94,7 +95,7 @@ enum ContentColumn {
   }
 
   @Nullable String text(Row row) {
-    return row.getString(index);
+    return row.get(index, TypeCodecs.TEXT);
   }
 
   ByteString bytes(Row row) {

@@ -281,16 +281,17 @@ record EventHeader(
     return checksums;
   }
 
+  /** The result is immutable, so that the objects of an event need not copy it. */
   static Set<String> tags(ByteBuffer bytes) {
     int size = length(bytes);
-    if (size == 0) {
-      return Set.of();
+    if (size == 0 || size == 1) {
+      return size == 0 ? Set.of() : Set.of(text(bytes));
     }
     Set<String> tags = new HashSet<>();
     for (int i = 0; i < size; i++) {
       tags.add(text(bytes));
     }
-    return tags;
+    return Set.copyOf(tags);
   }
 
   private static @Nullable Serializer serializer(ByteBuffer bytes) {

@@ -102,7 +102,7 @@ final class EventRows {
   }
 
   static long sequenceNr(Row row) {
-    return row.getLong(READ_SEQUENCE_NR);
+    return Columns.bigint(row, READ_SEQUENCE_NR);
   }
 
   /** The total size of the columns in bytes. */
@@ -169,7 +169,12 @@ final class EventRows {
     if (!HeaderColumns.isIn(row)) {
       throw Damage.incomplete(persistenceId, sequenceNr, "its header");
     }
-    EventHeader header = HeaderColumns.read(persistenceId, row);
+    return read(persistenceId, row, HeaderColumns.read(persistenceId, row));
+  }
+
+  /** The same for a row whose header was read already. */
+  static Optional<EventRow> read(String persistenceId, Row row, EventHeader header) {
+    long sequenceNr = sequenceNr(row);
     Set<ContentColumn> missing = missing(row, header);
     if (!missing.isEmpty()) {
       throw Damage.incomplete(persistenceId, sequenceNr, missing);

@@ -114,6 +114,12 @@ final class EventsTable {
       DEFINITION.statement(SELECT_ROWS_WITH_EPOCHS + " AND seq_nr >= ? AND seq_nr <= ?");
   static final TableStatement SELECT_EPOCH =
       DEFINITION.statement(SELECT_ROWS_WITH_EPOCHS + " AND seq_nr = ?");
+  private static final TableStatement SELECT_FIRST_ROWS =
+      DEFINITION.statement(
+          "SELECT "
+              + COLUMNS
+              + ", writetime(header), writetime(batch_first_seq_nr), persistence_id FROM %s.events"
+              + " WHERE persistence_id IN ? AND partition_nr = 0 PER PARTITION LIMIT ? LIMIT ?");
   static final TableStatement SCAN_RANGE =
       DEFINITION.scan(
           SCAN
@@ -249,6 +255,10 @@ final class EventsTable {
 
   EventOutlines outlines() {
     return outlines;
+  }
+
+  FirstRows firstRows(EventPages.Use use) {
+    return new FirstRows(reading, statements.get(SELECT_FIRST_ROWS), use);
   }
 
   BatchReads batches() {

@@ -46,6 +46,10 @@ final class RevocationsTable {
   private static final TableStatement SELECT =
       DEFINITION.statement("SELECT revocation_id, streams FROM %s.revocations WHERE writer_id = ?");
 
+  private static final TableStatement SELECT_SEVERAL =
+      DEFINITION.statement(
+          "SELECT revocation_id, streams FROM %s.revocations WHERE writer_id IN ? LIMIT ?");
+
   private static final int TTL_SECONDS = Math.toIntExact(Revocation.RETENTION.toSeconds());
 
   private static final int PAGE_ROWS = 1_000;
@@ -90,6 +94,28 @@ final class RevocationsTable {
 
   CompletionStage<List<Revocation>> read(UUID writer, String persistenceId) {
     return read(inboxOf(writer, persistenceId));
+  }
+
+  /**
+   * Reads the inboxes of several streams. With a limit that is not above the size of a page,
+   * Cassandra reads them in parallel. If the limit is reached, they are read again page by page.
+   */
+  CompletionStage<List<Revocation>> read(Map<String, UUID> writers) {
+    List<UUID> inboxes = new ArrayList<>(writers.size());
+    writers.forEach((persistenceId, writer) -> inboxes.add(inboxOf(writer, persistenceId)));
+    return read(inboxes, PAGE_ROWS);
+  }
+
+  private CompletionStage<List<Revocation>> read(List<UUID> inboxes, int limit) {
+    return requests
+        .readAll(
+            statements.get(SELECT_SEVERAL).bind(inboxes, limit).setPageSize(PAGE_ROWS),
+            () -> "read the revocations of %d streams".formatted(inboxes.size()))
+        .thenCompose(
+            rows ->
+                rows.size() < limit
+                    ? completedFuture(rows.stream().map(RevocationsTable::revocation).toList())
+                    : read(inboxes, Integer.MAX_VALUE));
   }
 
   CompletionStage<List<Revocation>> read(UUID writer) {

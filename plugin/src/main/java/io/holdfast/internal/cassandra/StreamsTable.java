@@ -8,7 +8,9 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.fence.Owner;
 import io.holdfast.internal.fence.StreamOwnership;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -72,9 +74,13 @@ final class StreamsTable {
       DEFINITION.statement(
           "SELECT " + ID_COLUMNS + " FROM %s.streams WHERE token(persistence_id) > token(?)");
 
-  private static final TableStatement SELECT_IDS_FROM =
-      DEFINITION.statement(
-          "SELECT " + ID_COLUMNS + " FROM %s.streams WHERE token(persistence_id) >= token(?)");
+  private static final String SELECT_FROM_ID =
+      "SELECT " + COLUMNS + " FROM %s.streams WHERE token(persistence_id) >= token(?)";
+
+  private static final TableStatement SCAN_FROM = DEFINITION.statement(SELECT_FROM_ID);
+
+  private static final TableStatement SELECT_BETWEEN =
+      DEFINITION.statement(SELECT_FROM_ID + " AND token(persistence_id) <= token(?)");
 
   static final TableStatement SCAN =
       DEFINITION.statement(
@@ -240,13 +246,33 @@ final class StreamsTable {
   }
 
   TableScan<StoredStream> scan(TokenRange range) {
-    BoundStatement select = statements.get(SCAN).bind(range.after(), range.upTo());
-    return new TableScan<>(requests, new FirstPage(), select, "scan streams", StoredStream::of);
+    return scan(statements.get(SCAN).bind(range.after(), range.upTo()));
   }
 
   /** Begins with this id, or with another one that has the same token. */
-  PersistenceIdPages readIdsFrom(String firstId, int pageSize) {
-    return pages(statements.get(SELECT_IDS_FROM).bind(firstId).setPageSize(pageSize));
+  TableScan<StoredStream> scanFrom(String firstId) {
+    return scan(statements.get(SCAN_FROM).bind(firstId));
+  }
+
+  private TableScan<StoredStream> scan(BoundStatement select) {
+    return new TableScan<>(requests, new FirstPage(), select, "scan streams", StoredStream::of);
+  }
+
+  /** See {@link CassandraStorage#readOwnerships}. */
+  CompletionStage<Map<String, StreamOwnership>> read(List<String> ids, boolean asRange) {
+    BoundStatement select =
+        asRange
+            ? statements.get(SELECT_BETWEEN).bind(ids.get(0), ids.get(ids.size() - 1))
+            : statements.get(SELECT).bind(ids, ids.size()).setPageSize(ids.size());
+    return requests
+        .readAll(select, () -> "read the owners of %d streams".formatted(ids.size()))
+        .thenApply(
+            rows -> {
+              Map<String, StreamOwnership> byId = new HashMap<>();
+              rows.forEach(
+                  row -> ownership(row).ifPresent(found -> byId.put(row.getString(0), found)));
+              return byId;
+            });
   }
 
   private PersistenceIdPages pages(BoundStatement select) {

@@ -4,6 +4,7 @@ package io.holdfast.internal.eventstore;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.internal.serialization.NegativeZeros;
@@ -24,8 +25,8 @@ public final class MetadataJson {
       JsonMapper.builder(StoredJson.factory())
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .build();
-  private static final TypeReference<LinkedHashMap<String, @Nullable Object>> OBJECT =
-      new TypeReference<>() {};
+  private static final ObjectReader OBJECT =
+      JSON.readerFor(new TypeReference<LinkedHashMap<String, @Nullable Object>>() {});
 
   private MetadataJson() {}
 
@@ -63,7 +64,7 @@ public final class MetadataJson {
       return EventMetadata.empty();
     }
     try (JsonParser parser = new NegativeZeros(JSON.createParser(json))) {
-      Map<String, @Nullable Object> object = JSON.readValue(parser, OBJECT);
+      Map<String, @Nullable Object> object = OBJECT.readValue(parser);
       return new EventMetadata(
           text(object.remove(EventMetadata.CAUSATION_ID)),
           text(object.remove(EventMetadata.CORRELATION_ID)),

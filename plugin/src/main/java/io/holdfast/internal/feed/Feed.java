@@ -208,6 +208,7 @@ public final class Feed {
         .thenCompose(begin -> end.get().thenApply(to -> new FeedRange(storeId, begin, to)));
   }
 
+  /** For one run of the source only. */
   private Source<FeedRow, NotUsed> events(FeedFilter filter, FeedRange range, SeenStreams seen) {
     boolean ends = range.end().isPresent();
     EntryReads.Mode mode =
@@ -215,16 +216,12 @@ public final class Feed {
             filter,
             ends ? EventPages.Use.byConsumer() : EventPages.Use.bySubscriber(),
             clocks.now());
-    return rows(filter, range, seen)
-        .via(new FeedPages(reads, mode, settings.maxEventsAhead(), measurements));
-  }
-
-  /** For one run of the source only. */
-  private Source<WantedRow, NotUsed> rows(FeedFilter filter, FeedRange range, SeenStreams seen) {
+    FeedPages pages = new FeedPages(reads, mode, settings.maxEventsAhead(), measurements);
     EntryFilter unseen = new UnseenEvents(filter, seen, measurements);
+    Function<FeedRange, Source<FeedRow, NotUsed>> logged = part -> logRows(unseen, part).via(pages);
     return range.begin().streams() == null
-        ? logRows(unseen, range)
-        : streams.read(filter, range, seen, next -> logRows(unseen, next));
+        ? logged.apply(range)
+        : streams.read(range, new StreamReads.Reader(mode, seen, pages, logged));
   }
 
   private Source<WantedRow, NotUsed> logRows(EntryFilter filter, FeedRange range) {

@@ -5,26 +5,36 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.cassandra.PersistenceIdPages;
+import io.holdfast.internal.cassandra.EventRow;
+import io.holdfast.internal.cassandra.FirstRows;
+import io.holdfast.internal.cassandra.StoredStream;
+import io.holdfast.internal.cassandra.TableScan;
+import io.holdfast.internal.cassandra.TokenRange;
 import io.holdfast.internal.commitlog.LogEntry;
 import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.feed.FeedPosition.LogPositions;
 import io.holdfast.internal.feed.LogReader.FeedRange;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.metrics.Quantity;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
@@ -39,6 +49,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * batch are stored before its entry, so the batch is in its stream, where it is settled or in
  * doubt. {@link SettledStream#isContinuedByLogs} says how a batch in doubt is read.
  *
+ * <p>{@link StreamGroups} reads most streams. If it does not find all events of a stream, or cannot
+ * show that they are settled, the rest of that stream is read by itself.
+ *
  * <p>Events that are logged while the streams are read come from their stream and from a log.
  */
 final class StreamReads {
@@ -51,6 +64,7 @@ final class StreamReads {
   private final SettledReads settledReads;
   private final FeedSettings settings;
   private final Clocks clocks;
+  private final Measurements measurements;
 
   StreamReads(
       ActorSystem system,
@@ -64,20 +78,28 @@ final class StreamReads {
     this.settledReads = new SettledReads(storage);
     this.settings = settings;
     this.clocks = clocks;
+    this.measurements = Measurements.get(system);
   }
+
+  /**
+   * The parts of one run of a source.
+   *
+   * @param seen remembers the streams that were read
+   * @param pages reads the events of single streams
+   * @param logged reads the events of the logs
+   */
+  record Reader(
+      EntryReads.Mode mode,
+      SeenStreams seen,
+      FeedPages pages,
+      Function<FeedRange, Source<FeedRow, NotUsed>> logged) {}
 
   /**
    * Reads the streams that the reader has not read yet, and then the logs.
    *
    * @param range begins in the streams
-   * @param seen remembers the streams that were read
-   * @param logRows reads the logs
    */
-  Source<WantedRow, NotUsed> read(
-      FeedFilter filter,
-      FeedRange range,
-      SeenStreams seen,
-      Function<FeedRange, Source<WantedRow, NotUsed>> logRows) {
+  Source<FeedRow, NotUsed> read(FeedRange range, Reader reader) {
     StreamPlace begin = requireNonNull(range.begin().streams(), "streams");
     return Source.lazyCompletionStageSource(
             () ->
@@ -85,25 +107,39 @@ final class StreamReads {
                     .thenCompose(known -> logs.check(range.begin()))
                     .thenCompose(
                         writers ->
-                            readIds(begin)
-                                .thenApply(
-                                    ids ->
-                                        new Run(begin, range, seen, writers)
-                                            .rows(filter, ids, logRows))))
+                            scan(begin)
+                                .thenCombine(
+                                    storage.firstRows(reader.mode().use()),
+                                    new Run(begin, range, reader, writers)::rows)))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  private CompletionStage<PersistenceIdPages> readIds(StreamPlace begin) {
+  private CompletionStage<TableScan<StoredStream>> scan(StreamPlace begin) {
     return begin.equals(StreamPlace.BEGINNING)
-        ? storage.readPersistenceIds(Optional.empty(), storage.pageSize())
-        : storage.readPersistenceIdsFrom(begin.persistenceId(), storage.pageSize());
+        ? storage.scanStreams(TokenRange.part(0, 1))
+        : storage.scanStreamsFrom(begin.persistenceId());
   }
 
-  private record FoundStream(String persistenceId, SettledStream settled) {}
+  /**
+   * @param scanned the part of the stream that was read with its group
+   * @param settled the whole stream
+   */
+  private record FoundStream(StreamGroups.Stream scanned, SettledStream settled) {}
 
-  private CompletionStage<FoundStream> find(String persistenceId) {
-    return settle(persistenceId, clocks.now())
-        .thenApply(settled -> new FoundStream(persistenceId, settled));
+  private CompletionStage<List<FoundStream>> find(List<StreamGroups.Stream> group) {
+    CompletionStage<List<FoundStream>> all = completedFuture(new ArrayList<>(group.size()));
+    for (StreamGroups.Stream stream : group) {
+      all =
+          all.thenCombine(
+              stream.settled().complete()
+                  ? completedFuture(stream.settled())
+                  : settle(stream.persistenceId(), clocks.now()),
+              (found, settled) -> {
+                found.add(new FoundStream(stream, settled));
+                return found;
+              });
+    }
+    return all;
   }
 
   private CompletionStage<SettledStream> settle(String persistenceId, Moment began) {
@@ -135,55 +171,89 @@ final class StreamReads {
   private final class Run {
     private final StreamPlace begin;
     private final FeedRange range;
-    private final SeenStreams seen;
+    private final Reader reader;
     private final KnownWriters writers;
 
     /** Where to begin in the logs. */
     private LogPositions positions;
 
-    Run(StreamPlace begin, FeedRange range, SeenStreams seen, KnownWriters writers) {
+    Run(StreamPlace begin, FeedRange range, Reader reader, KnownWriters writers) {
       this.begin = begin;
       this.range = range;
-      this.seen = seen;
+      this.reader = reader;
       this.writers = writers;
       this.positions = range.begin();
     }
 
-    Source<WantedRow, NotUsed> rows(
-        FeedFilter filter,
-        PersistenceIdPages ids,
-        Function<FeedRange, Source<WantedRow, NotUsed>> logRows) {
-      return ids.ids()
-          .filter(filter::includesStream)
-          .mapAsync(settings.maxParallelReads(), StreamReads.this::find)
-          .mapConcat(this::wanted)
-          .concatLazy(Source.lazyCompletionStageSource(() -> continueInLogs(logRows)));
+    Source<FeedRow, NotUsed> rows(TableScan<StoredStream> scan, FirstRows firstRows) {
+      return new StreamGroups(
+              storage, firstRows, reader.mode().filter(), settings.maxParallelReads())
+          .read(scan)
+          .mapAsync(1, StreamReads.this::find)
+          // In lists, since each element of an inner source costs a message.
+          .flatMapConcat(this::events)
+          .mapConcat(events -> events)
+          .concatLazy(Source.lazyCompletionStageSource(this::continueInLogs));
     }
 
-    /** The events of a stream that have not been used; the list is empty if there are none. */
-    private List<WantedRow> wanted(FoundStream stream) {
+    /** The events of a group that have not been used, one stream after the other. */
+    private Source<List<FeedRow>, NotUsed> events(List<FoundStream> group) {
+      List<FeedRow> read = new ArrayList<>();
+      List<WantedRow> unread = new ArrayList<>();
+      Map<String, Integer> order = new HashMap<>();
+      for (FoundStream stream : group) {
+        order.put(stream.scanned().persistenceId(), order.size());
+        add(stream, read, unread);
+      }
+      measurements.add(Quantity.FEED_EVENTS, read.size());
+      if (unread.isEmpty()) {
+        return Source.single(read);
+      }
+      return Source.from(read)
+          .mergeSorted(
+              Source.from(unread).via(reader.pages()),
+              Comparator.<FeedRow>comparingInt(
+                      event -> requireNonNull(order.get(event.row().persistenceId())))
+                  .thenComparingLong(event -> event.row().sequenceNr()))
+          .map(List::of);
+    }
+
+    private void add(FoundStream stream, List<FeedRow> read, List<WantedRow> unread) {
       SettledStream settled = stream.settled();
       StoredBatch inDoubt = settled.inDoubt();
       if (inDoubt != null) {
         readFromLog(inDoubt);
       }
-      String id = stream.persistenceId();
+      String id = stream.scanned().persistenceId();
       long used = id.equals(begin.persistenceId()) ? begin.sequenceNr() : 0;
       long first = 1 + Math.max(used, settled.deletedTo());
-      long last = settled.sequenceNr();
+      long scannedTo = stream.scanned().settled().sequenceNr();
+      long last = Math.max(scannedTo, settled.sequenceNr());
       if (first > last) {
-        return List.of();
+        return;
       }
       // These events stand for a batch. Nobody asks for its epoch, types and tags.
       LogEntry events = new LogEntry(id, first, last, 0, Set.of(), Set.of());
-      seen.add(events);
+      reader.seen().add(events);
       LogPositions after = positions;
-      WantedRow.Offsets offsets =
-          (part, sequenceNr) ->
+      LongFunction<FeedOffset> offsets =
+          sequenceNr ->
               FeedPosition.of(after.withStreams(new StreamPlace(id, sequenceNr)))
                   .in(range.storeId());
-      EntryPart all = new EntryPart(events, 0, first);
-      return List.of(new WantedRow(offsets, offsets.after(all, last), List.of(all)));
+      for (EventRow event : stream.scanned().events()) {
+        if (event.sequenceNr() >= first
+            && event.sequenceNr() <= scannedTo
+            && reader.mode().filter().includes(id, event.type(), event.tags())) {
+          read.add(new FeedRow(event, offsets.apply(event.sequenceNr())));
+        }
+      }
+      if (scannedTo < last) {
+        unread.add(
+            new WantedRow(
+                (part, sequenceNr) -> offsets.apply(sequenceNr),
+                offsets.apply(last),
+                List.of(new EntryPart(events, 0, Math.max(first, scannedTo + 1)))));
+      }
     }
 
     private void readFromLog(StoredBatch batch) {
@@ -195,8 +265,7 @@ final class StreamReads {
       }
     }
 
-    private CompletionStage<Source<WantedRow, NotUsed>> continueInLogs(
-        Function<FeedRange, Source<WantedRow, NotUsed>> logRows) {
+    private CompletionStage<Source<FeedRow, NotUsed>> continueInLogs() {
       FeedRange next = new FeedRange(range.storeId(), positions.withoutStreams(), range.end());
       return logs.readWriters()
           .thenApply(
@@ -204,7 +273,7 @@ final class StreamReads {
                 if (now != writers) {
                   throw Logs.listReplaced();
                 }
-                return logRows.apply(next);
+                return reader.logged().apply(next);
               });
     }
   }

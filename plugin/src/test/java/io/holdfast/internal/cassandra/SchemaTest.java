@@ -46,7 +46,7 @@ class SchemaTest {
       Set.of("revocations", "snapshot_chunks", "commit_log");
 
   private static final Pattern CODE = Pattern.compile("`([^`\\n]+)`");
-  private static final Pattern KEY = Pattern.compile("(\\w+) = \\?");
+  private static final Pattern KEY = Pattern.compile("(\\w+) (?:= \\?|= 0|IN \\?)");
 
   static Stream<Named<TableDefinition>> tables() {
     return Schema.TABLES.stream().map(table -> Named.of(table.name(), table));

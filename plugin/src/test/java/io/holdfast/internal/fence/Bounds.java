@@ -17,6 +17,7 @@ final class Bounds {
   private int deletions;
   private int weeks;
   private boolean reader;
+  private boolean scanner;
   private int partitionSize = 100;
   private boolean forgetful;
   private int openLogRows;
@@ -68,6 +69,7 @@ final class Bounds {
     copy.deletions = deletions;
     copy.weeks = weeks;
     copy.reader = reader;
+    copy.scanner = scanner;
     copy.partitionSize = partitionSize;
     copy.forgetful = forgetful;
     copy.openLogRows = openLogRows;
@@ -120,6 +122,11 @@ final class Bounds {
   /** Somebody reads without the actor. */
   Bounds withReader() {
     return with("a reader", copy -> copy.reader = true);
+  }
+
+  /** A reader that reads the events before it checks them. */
+  Bounds withScanner() {
+    return with("a scanner", copy -> copy.reader = copy.scanner = true);
   }
 
   Bounds withPartitionSize(int size) {
@@ -350,6 +357,10 @@ final class Bounds {
 
   int weeks() {
     return weeks;
+  }
+
+  boolean scanner() {
+    return scanner;
   }
 
   boolean reader() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the stream without its actor, again and again, and emits what is settled. */
@@ -21,6 +22,7 @@ final class ModelReader {
   private final ModelStorage.View view;
   private final SettledReads reads;
   private final Fault fault;
+  private final @Nullable ModelScanner scanner;
 
   /** The answers to the read that is under way. */
   final List<Object> answers = new ArrayList<>();
@@ -32,10 +34,11 @@ final class ModelReader {
   private long acknowledgedBefore;
   private @Nullable StreamOwnership first;
 
-  ModelReader(ModelStorage storage, World world, int writers, Fault fault) {
+  ModelReader(ModelStorage storage, World world, Bounds bounds, Fault fault) {
     this.world = world;
     this.fault = fault;
-    this.view = storage.new View(writers, answers);
+    this.view = storage.new View(bounds.writers(), answers);
+    this.scanner = bounds.scanner() ? new ModelScanner(view, faulty(view), fault) : null;
     this.reads = new SettledReads(faulty(view));
   }
 
@@ -47,17 +50,22 @@ final class ModelReader {
     reading = true;
     first = null;
     acknowledgedBefore = world.acknowledged();
-    reads
-        .read(World.STREAM)
-        .thenCompose(this::readRows)
-        .whenComplete(
-            (result, failure) -> {
-              reading = false;
-              answers.clear();
-            });
+    CompletionStage<Void> read =
+        scanner == null
+            ? reads.read(World.STREAM).thenCompose(settled -> readRows(settled, view::rows))
+            : scanner
+                .read()
+                .thenCompose(
+                    found -> readRows(found.settled(), () -> completedFuture(found.rows())));
+    read.whenComplete(
+        (result, failure) -> {
+          reading = false;
+          answers.clear();
+        });
   }
 
-  private CompletionStage<Void> readRows(SettledStream settled) {
+  private CompletionStage<Void> readRows(
+      SettledStream settled, Supplier<CompletionStage<List<Row>>> read) {
     if (settled.complete() && settled.sequenceNr() < acknowledgedBefore) {
       world.violate(
           "a reader was told of events up to %d, but %d were acknowledged before"
@@ -65,7 +73,7 @@ final class ModelReader {
     }
     return settled.sequenceNr() <= emitted.size()
         ? completedFuture(null)
-        : view.rows().thenAccept(rows -> emit(rows, settled.sequenceNr()));
+        : read.get().thenAccept(rows -> emit(rows, settled.sequenceNr()));
   }
 
   private void emit(List<Row> rows, long to) {

@@ -1621,6 +1621,18 @@ final class ModelStorage {
       return readRevocations(writerId);
     }
 
+    /** The complete rows of the first partition after a sequence number, whatever their state. */
+    CompletionStage<List<Row>> scan(long after) {
+      Slice slice = new Slice(0, after + 1, Long.MAX_VALUE);
+      return readEvents(
+          TAIL,
+          (pair, slices) -> {
+            slices.add(slice);
+            return events.read(pair, slice, true);
+          },
+          ModelEvents.Part.WHOLE);
+    }
+
     /** The events, for a reader. */
     CompletionStage<List<Row>> rows() {
       return readEvents(

@@ -65,7 +65,7 @@ final class World {
     for (int i = 0; i < bounds.writers(); i++) {
       actors.add(new ModelActor(i, this, bounds, fault));
     }
-    this.reader = bounds.reader() ? new ModelReader(storage, this, bounds.writers(), fault) : null;
+    this.reader = bounds.reader() ? new ModelReader(storage, this, bounds, fault) : null;
     this.feed = bounds.openLogRows() > 0 ? new ModelFeedReader(storage, this, bounds, fault) : null;
     this.weeks = bounds.weeks();
     this.replacements = bounds.replacements();
