@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
