@@ -145,8 +145,10 @@ class GroupedWritesTest {
     }
   }
 
+  /** Without copies of events: their batches would be counted as groups of streams. */
   private static JournalSystem start(String settings) {
-    return JournalSystem.start(CASSANDRA, KEYSPACE, QueryLog.SETTING + "\n" + settings);
+    return JournalSystem.start(
+        CASSANDRA, KEYSPACE, QueryLog.SETTING + "\nholdfast.feed.copies = off\n" + settings);
   }
 
   /** How many of those that are under way together share one depends on the machine. */
