@@ -6,6 +6,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.eventstore.StoreBuilder;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.serialization.TypeChange;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -80,6 +81,14 @@ public interface EventStore {
    */
   default String config() {
     return Section.DEFAULT_STORE;
+  }
+
+  /**
+   * The stored types that this store's serializer may read as other types. A store that wraps
+   * another one must return the changes of that one.
+   */
+  default List<TypeChange> typeChanges() {
+    return List.of();
   }
 
   /**

@@ -31,6 +31,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.SerializedPayload;
@@ -174,6 +175,34 @@ class InMemorySubscriptionTest implements AwaitHandledContract, RescaleContract 
     get(subscription.awaitHandled("s", 5, Patience.LIMIT));
     assertThat(batches)
         .containsExactly(List.of(1L, 1L), List.of(2L, 2L, 3L, 3L, 4L, 4L), List.of(5L, 5L));
+  }
+
+  @Test
+  void awaitsAnEventThatBecomesAWantedType() {
+    EventSerializer renaming =
+        JsonEventSerializer.builder()
+            .upcaster(
+                "Sent",
+                1,
+                Set.of("Shipped"),
+                event -> List.of(new JsonEvent("Shipped", 1, event.payload())))
+            .build();
+    EventStore own =
+        TracingEventStore.of(
+            InMemoryEventStore.builder().serializer(renaming).start(), OpenTelemetry.noop());
+    CompletableFuture<Void> work = new CompletableFuture<>();
+    DurableSubscription subscription =
+        DurableSubscription.named("renamed")
+            .filter(FeedFilter.all().eventType("Shipped"))
+            .start(system, own, event -> work);
+
+    CompletionStage<Void> handled =
+        subscription.awaitHandled(
+            get(own.append(AppendEventInput.of("s", "Sent", Map.of()))), Patience.LIMIT);
+
+    assertThat(handled).isNotDone();
+    work.complete(null);
+    get(handled);
   }
 
   @Test

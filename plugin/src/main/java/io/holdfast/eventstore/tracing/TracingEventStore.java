@@ -24,6 +24,7 @@ import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.Subjects;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.serialization.TypeChange;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
@@ -136,6 +137,11 @@ public final class TracingEventStore implements EventStore {
   @Override
   public String config() {
     return store.config();
+  }
+
+  @Override
+  public List<TypeChange> typeChanges() {
+    return store.typeChanges();
   }
 
   @Override

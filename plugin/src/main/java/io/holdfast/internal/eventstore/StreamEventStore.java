@@ -164,6 +164,11 @@ final class StreamEventStore implements EventStore {
   }
 
   @Override
+  public List<TypeChange> typeChanges() {
+    return typeChanges;
+  }
+
+  @Override
   public EventStore withTimeout(Duration timeout) {
     if (requireNonNull(timeout, "timeout").isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("timeout %s: must be above zero".formatted(timeout));

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An event whose stored type is wanted is selected with all its parts. Of any other event, only
  * the parts with a wanted type are.
  */
-final class TypeSelection {
+public final class TypeSelection {
   /** The advice for an event that may or may not be wanted. */
   static final String DECLARE =
       "declare which types the upcasters of this type produce, with upcaster(type, version, produces, upcaster)";
@@ -54,7 +54,7 @@ final class TypeSelection {
   }
 
   /** The selection of a filter's types. */
-  static TypeSelection of(List<TypeChange> changes, FeedFilter filter) {
+  public static TypeSelection of(List<TypeChange> changes, FeedFilter filter) {
     return new TypeSelection(
         changes, new EventQuery(List.of(new EventQuery.Item(filter.eventTypes(), Set.of()))));
   }
@@ -100,7 +100,7 @@ final class TypeSelection {
   }
 
   /** The filter for storage, if this is the selection of that filter. */
-  FeedFilter stored(FeedFilter filter) {
+  public FeedFilter stored(FeedFilter filter) {
     return isWider
         ? filter.anyEventType().eventType(stored.items().get(0).types().toArray(String[]::new))
         : filter;

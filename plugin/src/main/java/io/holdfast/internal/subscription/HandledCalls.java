@@ -8,8 +8,10 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.TypeSelection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +39,10 @@ final class HandledCalls {
 
   private final ActorSystem<?> system;
   private final EventConsumer consumer;
+
+  /** The filter for appended events, with the types that upcasters may turn into wanted ones. */
+  private final FeedFilter storedTypes;
+
   private final CompletionStage<ActorRef<LoopActor.Message>> caller;
 
   /** See {@link AwaitedEvents#generation}. */
@@ -54,6 +60,8 @@ final class HandledCalls {
       CompletionStage<ActorRef<LoopActor.Message>> caller) {
     this.system = system;
     this.consumer = consumer;
+    FeedFilter filter = consumer.filter();
+    this.storedTypes = TypeSelection.of(consumer.store().typeChanges(), filter).stored(filter);
     this.caller = caller;
     // The actor ends a little earlier, and does not get the calls that come after that.
     system
@@ -70,7 +78,7 @@ final class HandledCalls {
   /** Waits for those events of an append that match the filter. */
   CompletionStage<Void> await(List<? extends StreamDomainEvent<?>> appended, Duration timeout) {
     check(timeout);
-    Optional<AwaitedEvents> events = AwaitedEvents.of(appended, consumer.filter());
+    Optional<AwaitedEvents> events = AwaitedEvents.of(appended, storedTypes);
     return events.isEmpty() ? completedFuture(null) : await(events.get().in(generation), timeout);
   }
 
