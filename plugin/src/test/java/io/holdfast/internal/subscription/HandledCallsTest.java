@@ -4,10 +4,13 @@ package io.holdfast.internal.subscription;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.test.Patience;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,13 +22,20 @@ import org.junit.jupiter.api.Test;
 class HandledCallsTest {
   /** The actor that waits ends before the actor system does, and gets no calls after that. */
   @Test
-  @SuppressWarnings("NullAway") // The store is not used.
+  @SuppressWarnings("NullAway") // The handler is not called.
   void endWithTheActorSystem() throws Exception {
     ActorSystem<LoopActor.Message> system =
         ActorSystem.create(Behaviors.empty(), "calls", ConfigFactory.load());
+    // Only its default methods work.
+    EventStore store =
+        (EventStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {EventStore.class},
+                InvocationHandler::invokeDefault);
     EventConsumer consumer =
         new EventConsumer(
-            "orders", 1, FeedFilter.all(), EventHandling.oneByOne(event -> null), null);
+            "orders", 1, FeedFilter.all(), EventHandling.oneByOne(event -> null), store);
     HandledCalls calls =
         new HandledCalls(system, consumer, CompletableFuture.completedFuture(system.deadLetters()));
     CompletionStage<Void> call =
