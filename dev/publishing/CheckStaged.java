@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,10 +24,12 @@ import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 
 /**
- * Checks staged artifacts before they are published: what Maven Central demands, and what users need. It prints a list
- * of the artifacts, and ends with 1 if something is wrong. {@code ./release} runs this file as it is.
+ * Checks staged artifacts before they are published: what Maven Central demands, and what users
+ * need. It prints a list of the artifacts, and ends with 1 if something is wrong. {@code ./release}
+ * runs this file as it is.
  *
- * <p>Arguments: the folder, which is a Maven repository, and the list of libraries inside our jars with their licences.
+ * <p>Arguments: the folder, which is a Maven repository, and the list of libraries inside our jars
+ * with their licences.
  */
 public final class CheckStaged {
   private static final String GROUP = "io.holdfast";
@@ -53,7 +56,8 @@ public final class CheckStaged {
   private CheckStaged(Path repository, Path libraries) throws Exception {
     try (Stream<Path> files = Files.walk(repository)) {
       for (Path pom : files.filter(file -> file.toString().endsWith(".pom")).toList()) {
-        Document document = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(pom.toFile());
+        Document document =
+            DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(pom.toFile());
         String artifact = texts(document, "/project/artifactId").get(0);
         poms.put(artifact, document);
         folders.put(artifact, pom.getParent());
@@ -73,12 +77,19 @@ public final class CheckStaged {
   private void checkPom(String artifact) throws Exception {
     Document pom = poms.get(artifact);
     for (String element :
-        List.of("name", "description", "url", "licenses/license/name", "developers/developer/name", "scm/url")) {
+        List.of(
+            "name",
+            "description",
+            "url",
+            "licenses/license/name",
+            "developers/developer/name",
+            "scm/url")) {
       if (texts(pom, "/project/" + element).isEmpty()) {
         fault(artifact, "its POM has no " + element);
       }
     }
-    for (String element : List.of("parent", "build", "profiles", "dependencies/dependency[scope='test']")) {
+    for (String element :
+        List.of("parent", "build", "profiles", "dependencies/dependency[scope='test']")) {
       if (!texts(pom, "/project/" + element).isEmpty()) {
         fault(artifact, "its POM has " + element + ", which concerns our build only");
       }
@@ -86,7 +97,8 @@ public final class CheckStaged {
     if (version(artifact).endsWith("-SNAPSHOT")) {
       fault(artifact, "it has version " + version(artifact) + ", and only releases are published");
     }
-    for (String dependency : texts(pom, "/project/dependencies/dependency[groupId='" + GROUP + "']/artifactId")) {
+    for (String dependency :
+        texts(pom, "/project/dependencies/dependency[groupId='" + GROUP + "']/artifactId")) {
       if (!poms.containsKey(dependency)) {
         fault(artifact, "it depends on " + dependency + ", which is not published");
       }
@@ -103,7 +115,11 @@ public final class CheckStaged {
       if (file.toString().endsWith(".asc")) {
         continue;
       }
-      System.out.printf("  %,10d KB  %s%n", Math.max(1, Files.size(file) / 1024), file.getFileName());
+      System.out.printf(
+          Locale.ROOT,
+          "  %,10d KB  %s%n",
+          Math.max(1, Files.size(file) / 1024),
+          file.getFileName());
       if (!files.contains(Path.of(file + ".asc"))) {
         fault(artifact, file.getFileName() + " has no signature");
       }
@@ -114,7 +130,8 @@ public final class CheckStaged {
     if (!isJar(artifact)) {
       return;
     }
-    for (String end : List.of(".jar", "-sources.jar", "-javadoc.jar", "-cyclonedx.json", "-cyclonedx.xml")) {
+    for (String end :
+        List.of(".jar", "-sources.jar", "-javadoc.jar", "-cyclonedx.json", "-cyclonedx.xml")) {
       if (!files.contains(file(artifact, end))) {
         fault(artifact, "it has no " + file(artifact, end).getFileName());
       }
@@ -122,7 +139,10 @@ public final class CheckStaged {
     checkModuleName(artifact);
   }
 
-  /** Each jar has our licence and notice. A jar that carries libraries of others has the list of their licences. */
+  /**
+   * Each jar has our licence and notice. A jar that carries libraries of others has the list of
+   * their licences.
+   */
   private void checkJar(String artifact, Path path) throws Exception {
     try (JarFile jar = new JarFile(path.toFile())) {
       for (String entry : List.of("META-INF/LICENSE", "META-INF/NOTICE")) {
@@ -133,12 +153,17 @@ public final class CheckStaged {
       boolean carriesLibraries =
           jar.stream()
               .map(entry -> entry.getName())
-              .anyMatch(name -> name.endsWith(".jar") || name.endsWith(".class") && !name.startsWith("io/holdfast/"));
+              .anyMatch(
+                  name ->
+                      name.endsWith(".jar")
+                          || name.endsWith(".class") && !name.startsWith("io/holdfast/"));
       if (!carriesLibraries) {
         return;
       }
       if (jar.getEntry("META-INF/THIRD-PARTY.txt") == null) {
-        fault(artifact, path.getFileName() + " has libraries of others, and no META-INF/THIRD-PARTY.txt");
+        fault(
+            artifact,
+            path.getFileName() + " has libraries of others, and no META-INF/THIRD-PARTY.txt");
       }
     }
     Path list = file(artifact, "-cyclonedx.xml");
@@ -151,8 +176,10 @@ public final class CheckStaged {
     IntStream.range(0, names.size())
         .mapToObj(i -> groups.get(i) + ":" + names.get(i))
         .filter(library -> !library.startsWith(GROUP + ":"))
-        .filter(library -> licensed.stream().noneMatch(pattern -> pattern.matcher(library).matches()))
-        .forEach(library -> fault(artifact, "THIRD-PARTY.txt does not name the licence of " + library));
+        .filter(
+            library -> licensed.stream().noneMatch(pattern -> pattern.matcher(library).matches()))
+        .forEach(
+            library -> fault(artifact, "THIRD-PARTY.txt does not name the licence of " + library));
   }
 
   private void checkModuleName(String artifact) throws IOException {
@@ -178,7 +205,10 @@ public final class CheckStaged {
     Set<String> managed = new TreeSet<>();
     if (bom != null) {
       String dependency = "/project/dependencyManagement/dependencies/dependency";
-      managed.addAll(texts(bom, dependency + "[groupId='" + GROUP + "'][version='" + version(BOM) + "']/artifactId"));
+      managed.addAll(
+          texts(
+              bom,
+              dependency + "[groupId='" + GROUP + "'][version='" + version(BOM) + "']/artifactId"));
       if (managed.size() != texts(bom, dependency).size()) {
         fault(BOM, "it manages other artifacts than ours, or other versions");
       }
@@ -207,7 +237,11 @@ public final class CheckStaged {
   }
 
   private static List<String> texts(Document document, String path) throws Exception {
-    NodeList nodes = (NodeList) XPathFactory.newInstance().newXPath().evaluate(path, document, XPathConstants.NODESET);
-    return IntStream.range(0, nodes.getLength()).mapToObj(i -> nodes.item(i).getTextContent().strip()).toList();
+    NodeList nodes =
+        (NodeList)
+            XPathFactory.newInstance().newXPath().evaluate(path, document, XPathConstants.NODESET);
+    return IntStream.range(0, nodes.getLength())
+        .mapToObj(i -> nodes.item(i).getTextContent().strip())
+        .toList();
   }
 }

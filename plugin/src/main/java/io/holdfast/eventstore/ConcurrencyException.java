@@ -3,6 +3,7 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,7 @@ public final class ConcurrencyException extends EventStoreException {
         reason == null
             ? "stream '%s' was expected %s, but is at version %d"
             : "stream '%s' was expected %s, and is at version %d: %s";
-    return message.formatted(streamId, expected, actualVersion, reason);
+    return String.format(Locale.ROOT, message, streamId, expected, actualVersion, reason);
   }
 
   /** The condition that the stream did not meet. */

@@ -88,7 +88,7 @@ public record EventMetadata(
   private static @Nullable Object copyOf(String path, @Nullable Object value, int depth) {
     if (depth > MAX_METADATA_NESTING && (value instanceof Map || value instanceof List)) {
       throw new IllegalArgumentException(
-          "metadata entry '%s…' is nested more than %d levels deep"
+          "metadata entry '%s…' is nested more than %s levels deep"
               .formatted(path.substring(0, Math.min(path.length(), 40)), MAX_METADATA_NESTING));
     }
     if (value instanceof Map<?, ?> map) {

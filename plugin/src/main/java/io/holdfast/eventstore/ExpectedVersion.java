@@ -66,7 +66,7 @@ public sealed interface ExpectedVersion {
     @Override
     public String toString() {
       return firstVersion.isPresent()
-          ? "at version %d with the first version %d".formatted(version, firstVersion.getAsLong())
+          ? "at version %s with the first version %s".formatted(version, firstVersion.getAsLong())
           : "at version " + version;
     }
   }
@@ -84,7 +84,7 @@ public sealed interface ExpectedVersion {
 
     @Override
     public String toString() {
-      return "to have no event after version %d %s".formatted(afterVersion, query);
+      return "to have no event after version %s %s".formatted(afterVersion, query);
     }
   }
 

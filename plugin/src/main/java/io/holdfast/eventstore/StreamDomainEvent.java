@@ -114,7 +114,7 @@ public record StreamDomainEvent<T>(
   public <P> P payloadAs(Class<P> payloadType) {
     if (!payloadType.isInstance(payload)) {
       throw new ClassCastException(
-          "event %d of stream '%s', of type '%s', is a %s, not a %s"
+          "event %s of stream '%s', of type '%s', is a %s, not a %s"
               .formatted(
                   version, streamId, type, payload.getClass().getName(), payloadType.getName()));
     }

@@ -31,7 +31,7 @@ public record StreamMetadata(OptionalLong maxCount, Optional<Duration> maxAge) {
     requireNonNull(maxAge, "maxAge");
     if (maxCount.isPresent() && maxCount.getAsLong() < 1) {
       throw new IllegalArgumentException(
-          "maxCount %d is below 1; to keep no event, delete the stream"
+          "maxCount %s is below 1; to keep no event, delete the stream"
               .formatted(maxCount.getAsLong()));
     }
     if (maxAge.isPresent() && maxAge.get().compareTo(Duration.ofMillis(1)) < 0) {

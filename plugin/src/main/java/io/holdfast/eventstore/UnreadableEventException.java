@@ -21,7 +21,7 @@ public final class UnreadableEventException extends RejectedException {
       String streamId, long version, String type, @Nullable FeedOffset offset, Throwable cause) {
     super(
         streamId,
-        "event %d of stream '%s' (type '%s') cannot be read: %s%s"
+        "event %s of stream '%s' (type '%s') cannot be read: %s%s"
             .formatted(
                 version,
                 streamId,

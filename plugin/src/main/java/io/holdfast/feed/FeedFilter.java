@@ -160,14 +160,14 @@ public final class FeedFilter {
   public FeedFilter slices(int min, int max) {
     if (min < 0 || min > max || max >= NUMBER_OF_SLICES) {
       throw new IllegalArgumentException(
-          "slices %d to %d: must be a range within 0 to %d"
+          "slices %s to %s: must be a range within 0 to %s"
               .formatted(min, max, NUMBER_OF_SLICES - 1));
     }
     int low = Math.max(min, minSlice);
     int high = Math.min(max, maxSlice);
     if (low > high) {
       throw new IllegalArgumentException(
-          "slices %d to %d: none of them is among %d to %d, which the filter asks for already"
+          "slices %s to %s: none of them is among %s to %s, which the filter asks for already"
               .formatted(min, max, minSlice, maxSlice));
     }
     return new FeedFilter(entityType, categories, eventTypes, tags, low, high, excepted);
@@ -212,7 +212,7 @@ public final class FeedFilter {
   public static List<SliceRange> sliceRanges(int ranges) {
     if (ranges < 1 || NUMBER_OF_SLICES % ranges != 0) {
       throw new IllegalArgumentException(
-          "%d ranges of slices: must be a divisor of %d".formatted(ranges, NUMBER_OF_SLICES));
+          "%s ranges of slices: must be a divisor of %s".formatted(ranges, NUMBER_OF_SLICES));
     }
     int length = NUMBER_OF_SLICES / ranges;
     return IntStream.range(0, ranges)

@@ -126,7 +126,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
     }
     String problem =
         failure instanceof TimeoutException
-            ? "Cassandra has not answered a read within %d ms"
+            ? "Cassandra has not answered a read within %s ms"
                 .formatted(settings.timeout().toMillis())
             : String.valueOf(failure.getMessage());
     if (ready.compareAndSet(true, false)) {

@@ -312,7 +312,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
             plan,
             late ->
                 new StorageException(
-                    "an event's serializer has not answered for %d s (circuit-breaker.call-timeout)"
+                    "an event's serializer has not answered for %s s (circuit-breaker.call-timeout)"
                         .formatted(callTimeout.toSeconds()),
                     StorageException.Effect.NONE,
                     late));

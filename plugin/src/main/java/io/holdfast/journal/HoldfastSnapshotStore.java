@@ -20,6 +20,7 @@ import io.holdfast.internal.serialization.ObjectSerialization;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.SerializationException;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -136,7 +137,7 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
             failure -> {
               Throwable cause = Stages.unwrap(failure);
               throw new SerializationException(
-                  "the snapshot of '%s' at %d (serializer %d, manifest '%s') cannot be read: %s. Mend its serializer. Delete the snapshot only if there is an earlier one, or if no events are deleted: otherwise the actor recovers a wrong state"
+                  "the snapshot of '%s' at %s (serializer %s, manifest '%s') cannot be read: %s. Mend its serializer. Delete the snapshot only if there is an earlier one, or if no events are deleted: otherwise the actor recovers a wrong state"
                       .formatted(
                           row.persistenceId(),
                           row.sequenceNr(),
@@ -188,8 +189,14 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
     int bytes = row.snapshot().bytes().size();
     if (bytes > settings.maxBytes()) {
       throw new IllegalArgumentException(
-          "the snapshot of '%s' at %d has %,d bytes, above the limit of %,d (%s.max-bytes); keep less in the state, or raise the limit"
-              .formatted(row.persistenceId(), row.sequenceNr(), bytes, settings.maxBytes(), path));
+          String.format(
+              Locale.ROOT,
+              "the snapshot of '%s' at %d has %,d bytes, above the limit of %,d (%s.max-bytes); keep less in the state, or raise the limit",
+              row.persistenceId(),
+              row.sequenceNr(),
+              bytes,
+              settings.maxBytes(),
+              path));
     }
     return row;
   }

@@ -21,7 +21,7 @@ public final class StaleRevisionException extends DurableStateException {
    */
   public StaleRevisionException(String persistenceId, long revision, long storedRevision) {
     super(
-        "revision %d of the state of '%s' is not stored: the latest revision is %d, so the next one is %d. Another actor with this id may have stored it; recover the state, and try again"
+        "revision %s of the state of '%s' is not stored: the latest revision is %s, so the next one is %s. Another actor with this id may have stored it; recover the state, and try again"
             .formatted(revision, persistenceId, storedRevision, storedRevision + 1));
     this.persistenceId = persistenceId;
     this.revision = revision;

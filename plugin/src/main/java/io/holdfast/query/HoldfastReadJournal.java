@@ -23,6 +23,7 @@ import io.holdfast.internal.query.SettledEvents;
 import io.holdfast.internal.settings.Section;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -188,7 +189,8 @@ public final class HoldfastReadJournal
   @Override
   public Source<String, NotUsed> currentPersistenceIds(Optional<String> afterId, long limit) {
     if (limit < 0) {
-      throw new IllegalArgumentException("limit = %,d: must be 0 or above".formatted(limit));
+      throw new IllegalArgumentException(
+          String.format(Locale.ROOT, "limit = %,d: must be 0 or above", limit));
     }
     requireNonNull(afterId, "afterId").ifPresent(PersistenceIds::check);
     return translated(ids.current(afterId)).take(limit);
@@ -252,7 +254,7 @@ public final class HoldfastReadJournal
                         .orElseThrow(
                             () ->
                                 new NoSuchElementException(
-                                    "'%s' has no event %d".formatted(persistenceId, sequenceNr)))));
+                                    "'%s' has no event %s".formatted(persistenceId, sequenceNr)))));
   }
 
   /**

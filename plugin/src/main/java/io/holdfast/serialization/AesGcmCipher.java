@@ -45,7 +45,7 @@ final class AesGcmCipher {
       throws GeneralSecurityException {
     if (encrypted.length < NONCE_BYTES + TAG_BYTES) {
       throw new GeneralSecurityException(
-          "%d bytes are too few for a nonce and a tag".formatted(encrypted.length));
+          "%s bytes are too few for a nonce and a tag".formatted(encrypted.length));
     }
     return cipher(Cipher.DECRYPT_MODE, dataKey, header, Arrays.copyOf(encrypted, NONCE_BYTES))
         .doFinal(encrypted, NONCE_BYTES, encrypted.length - NONCE_BYTES);

@@ -27,13 +27,13 @@ record AesGcmMasterKey(List<Aead> keys) implements MasterKey {
       try {
         byte[] bytes = Base64.getDecoder().decode(key);
         if (bytes.length != KEY_BYTES) {
-          throw new IllegalArgumentException("it has %d bytes".formatted(bytes.length));
+          throw new IllegalArgumentException("it has %s bytes".formatted(bytes.length));
         }
         keys.add(new AesGcmJce(bytes));
       } catch (IllegalArgumentException | GeneralSecurityException e) {
         // The message of the decoder names a character, and never the key.
         throw new IllegalArgumentException(
-            "master key %d in %s cannot be used: %s. It must be %d random bytes in base64, as `openssl rand -base64 %d` makes them"
+            "master key %s in %s cannot be used: %s. It must be %s random bytes in base64, as `openssl rand -base64 %s` makes them"
                 .formatted(keys.size() + 1, source, e.getMessage(), KEY_BYTES, KEY_BYTES),
             e);
       }
@@ -62,6 +62,6 @@ record AesGcmMasterKey(List<Aead> keys) implements MasterKey {
   /** Names no key. */
   @Override
   public String toString() {
-    return "%d master key(s)".formatted(keys.size());
+    return "%s master key(s)".formatted(keys.size());
   }
 }

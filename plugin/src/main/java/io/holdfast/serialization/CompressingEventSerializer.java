@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -48,7 +49,7 @@ public final class CompressingEventSerializer implements EventSerializer {
   /** Sets the size of the smallest payload to compress, in bytes; at least 0. */
   public CompressingEventSerializer thresholdBytes(int bytes) {
     if (bytes < 0) {
-      throw new IllegalArgumentException("threshold %d is below 0".formatted(bytes));
+      throw new IllegalArgumentException("threshold %s is below 0".formatted(bytes));
     }
     return new CompressingEventSerializer(inner, bytes, maxBytes);
   }
@@ -63,7 +64,7 @@ public final class CompressingEventSerializer implements EventSerializer {
   public CompressingEventSerializer maxBytes(int bytes) {
     if (bytes < 1 || bytes > 1 << 30) {
       throw new IllegalArgumentException(
-          "maxBytes %d is not between 1 and %d".formatted(bytes, 1 << 30));
+          "maxBytes %s is not between 1 and %s".formatted(bytes, 1 << 30));
     }
     return new CompressingEventSerializer(inner, thresholdBytes, bytes);
   }
@@ -93,8 +94,12 @@ public final class CompressingEventSerializer implements EventSerializer {
     }
     if (plain.bytes().size() > maxBytes) {
       throw new SerializationException(
-          "payload of event type '%s' has %,d bytes before compression, above the limit of %,d; make it smaller, or raise maxBytes"
-              .formatted(type, plain.bytes().size(), maxBytes));
+          String.format(
+              Locale.ROOT,
+              "payload of event type '%s' has %,d bytes before compression, above the limit of %,d; make it smaller, or raise maxBytes",
+              type,
+              plain.bytes().size(),
+              maxBytes));
     }
     return compressed;
   }
@@ -149,8 +154,11 @@ public final class CompressingEventSerializer implements EventSerializer {
     }
     if (bytes.length > maxBytes) {
       throw new SerializationException(
-          "event type '%s' has more than %,d bytes when it is decompressed, which is the limit; raise maxBytes if it is to be trusted"
-              .formatted(type, maxBytes));
+          String.format(
+              Locale.ROOT,
+              "event type '%s' has more than %,d bytes when it is decompressed, which is the limit; raise maxBytes if it is to be trusted",
+              type,
+              maxBytes));
     }
     return ByteString.fromArrayUnsafe(bytes);
   }

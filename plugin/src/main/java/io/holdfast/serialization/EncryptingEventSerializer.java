@@ -163,7 +163,7 @@ public final class EncryptingEventSerializer implements EventSerializer {
     byte[] encoded = key.getEncoded();
     if (encoded == null || encoded.length != KEY_BYTES) {
       throw new GeneralSecurityException(
-          "the key has %s bytes; it must have %d"
+          "the key has %s bytes; it must have %s"
               .formatted(encoded == null ? "no" : encoded.length, KEY_BYTES));
     }
     return encoded;

@@ -20,7 +20,7 @@ public record JsonEvent(String type, int schemaVersion, JsonNode payload) {
     requireNonNull(payload, "payload");
     if (schemaVersion < 1) {
       throw new IllegalArgumentException(
-          "schema version %d of event type '%s' is below 1; versions begin at 1"
+          "schema version %s of event type '%s' is below 1; versions begin at 1"
               .formatted(schemaVersion, type));
     }
   }
@@ -40,7 +40,7 @@ public record JsonEvent(String type, int schemaVersion, JsonNode payload) {
       return object;
     }
     throw new SerializationException(
-        "the payload of event type '%s', schema version %d, is no JSON object but %s"
+        "the payload of event type '%s', schema version %s, is no JSON object but %s"
             .formatted(type, schemaVersion, payload.getNodeType()));
   }
 }

@@ -190,7 +190,7 @@ public final class JsonEventSerializer implements EventSerializer {
       StoredJson.Shape shape = StoredJson.check(written);
       if (isBound && shape.levels() > MAX_OBJECT_NESTING) {
         throw new SerializationException(
-            "it is nested %d levels deep, above the limit of %d for objects; make it flatter, for example a list with references"
+            "it is nested %s levels deep, above the limit of %s for objects; make it flatter, for example a list with references"
                 .formatted(shape.levels(), MAX_OBJECT_NESTING));
       }
       return shape;
@@ -269,7 +269,7 @@ public final class JsonEventSerializer implements EventSerializer {
     int known = schemaVersions.getOrDefault(type, 1);
     if (schemaVersion > known) {
       throw new SerializationException(
-          "event type '%s' has schema version %d, and version %d is registered: a newer program wrote it; update this one"
+          "event type '%s' has schema version %s, and version %s is registered: a newer program wrote it; update this one"
               .formatted(type, schemaVersion, known));
     }
     return new TypedPayload(type, read(type, target, reader));
@@ -389,14 +389,14 @@ public final class JsonEventSerializer implements EventSerializer {
     public Builder register(String name, Class<?> type, int schemaVersion) {
       if (schemaVersion < 1) {
         throw new IllegalArgumentException(
-            "schema version %d of event type '%s' is below 1; versions begin at 1"
+            "schema version %s of event type '%s' is below 1; versions begin at 1"
                 .formatted(schemaVersion, name));
       }
       register(name, type);
       Integer otherVersion = schemaVersions.putIfAbsent(name, schemaVersion);
       if (otherVersion != null && otherVersion != schemaVersion) {
         throw new IllegalArgumentException(
-            "event type '%s' is registered with schema version %d already, and now with %d"
+            "event type '%s' is registered with schema version %s already, and now with %s"
                 .formatted(name, otherVersion, schemaVersion));
       }
       return this;
@@ -467,7 +467,7 @@ public final class JsonEventSerializer implements EventSerializer {
       for (int earlier = 1; earlier < current; earlier++) {
         if (!upcasters.take(type, earlier)) {
           throw new IllegalArgumentException(
-              "event type '%s' is at schema version %d, and events of version %d have no upcaster; register one"
+              "event type '%s' is at schema version %s, and events of version %s have no upcaster; register one"
                   .formatted(type, current, earlier));
         }
       }

@@ -153,7 +153,7 @@ record MediaType(String name, Map<String, String> parameters) {
 
     private SerializationException malformed(String problem) {
       return new SerializationException(
-          "content type '%s' is malformed at character %d: %s".formatted(text, position, problem));
+          "content type '%s' is malformed at character %s: %s".formatted(text, position, problem));
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,7 +28,7 @@ final class Upcasters {
 
     @Override
     public String toString() {
-      return "event type '%s', schema version %d".formatted(type, schemaVersion);
+      return "event type '%s', schema version %s".formatted(type, schemaVersion);
     }
   }
 
@@ -76,8 +77,12 @@ final class Upcasters {
       steps++;
       if (steps > MAX_STEPS) {
         throw new SerializationException(
-            "%s was upcast %,d times and has come to %s; upcasters must not lead in a circle"
-                .formatted(Source.of(stored), MAX_STEPS, Source.of(event)));
+            String.format(
+                Locale.ROOT,
+                "%s was upcast %,d times and has come to %s; upcasters must not lead in a circle",
+                Source.of(stored),
+                MAX_STEPS,
+                Source.of(event)));
       }
       List<JsonEvent> results = run(step, event);
       for (int i = results.size() - 1; i >= 0; i--) {

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -47,20 +48,22 @@ final class AccordBenchmark implements AutoCloseable {
         "CREATE KEYSPACE accord WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
     String table =
         "CREATE TABLE accord.%s (id uuid PRIMARY KEY, data text) WITH transactional_mode = '%s'";
-    session.execute(table.formatted("plain", "off"));
-    session.execute(table.formatted("transactional", "full"));
+    session.execute(String.format(Locale.ROOT, table, "plain", "off"));
+    session.execute(String.format(Locale.ROOT, table, "transactional", "full"));
     // The report has the ratios of the first one to the others.
     prepare("transaction, 1 row", transaction(1));
     prepare("transaction, 2 rows", transaction(2));
-    prepare("INSERT, transactional table", INSERT.formatted("transactional"));
-    prepare("INSERT IF NOT EXISTS, Paxos", INSERT.formatted("plain") + " IF NOT EXISTS");
-    prepare("INSERT", INSERT.formatted("plain"));
+    prepare("INSERT, transactional table", String.format(Locale.ROOT, INSERT, "transactional"));
+    prepare(
+        "INSERT IF NOT EXISTS, Paxos",
+        String.format(Locale.ROOT, INSERT, "plain") + " IF NOT EXISTS");
+    prepare("INSERT", String.format(Locale.ROOT, INSERT, "plain"));
   }
 
   /** Stores rows if another one does not exist. */
   private static String transaction(int rows) {
     return "BEGIN TRANSACTION LET owner = (SELECT data FROM accord.transactional WHERE id = ?); IF owner IS NULL THEN "
-        + (INSERT.formatted("transactional") + "; ").repeat(rows)
+        + (String.format(Locale.ROOT, INSERT, "transactional") + "; ").repeat(rows)
         + "END IF COMMIT TRANSACTION";
   }
 
@@ -72,7 +75,7 @@ final class AccordBenchmark implements AutoCloseable {
     measure(plan.warmUp(), new Results());
     Results results = new Results();
     for (int round = 0; round < plan.rounds(); round++) {
-      System.err.printf("round %d of %d%n", round + 1, plan.rounds());
+      System.err.printf("round %s of %s%n", round + 1, plan.rounds());
       measure(plan.window(), results);
     }
     return results;

@@ -41,7 +41,7 @@ final class Appends {
   Figures measure(Load.Append load, Measurement.Recorder recorder) throws Exception {
     StreamChooser chooser = choosers.computeIfAbsent(load, StreamChooser::of);
     String prefix =
-        "%s-%d-%d-%d-".formatted(load.choice(), load.streams(), load.inFlight(), load.events());
+        "%s-%s-%s-%s-".formatted(load.choice(), load.streams(), load.inFlight(), load.events());
     boolean expectsNew = load.choice() == Load.Choice.EXPECTED_NEW;
     return Figures.of(
         ClosedLoop.measure(
@@ -62,7 +62,7 @@ final class Appends {
   static Figures measure(Load.AppendToTwo load, Measurement.Recorder recorder, Pairs pairs)
       throws Exception {
     StreamChooser chooser = StreamChooser.of(load.choice(), load.streams());
-    String prefix = "two-%s-%d-%d-".formatted(load.choice(), load.streams(), load.inFlight());
+    String prefix = "two-%s-%s-%s-".formatted(load.choice(), load.streams(), load.inFlight());
     return Figures.of(
         "pairs/s",
         ClosedLoop.measure(

@@ -23,14 +23,14 @@ final class CassandraCommand implements Callable<Integer> {
     try (CassandraNodes nodes = options.start(Duration.ZERO)) {
       Contact contact = nodes.contact();
       String create =
-          "CREATE KEYSPACE holdfast WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %d}"
+          "CREATE KEYSPACE holdfast WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %s}"
               .formatted(contact.datacenter(), contact.replicas());
       try (CqlSession session = contact.connect()) {
         session.execute(SimpleStatement.newInstance(create).setTimeout(Duration.ofMinutes(1)));
       }
       System.out.printf(
           "Cassandra runs until Ctrl-C. Start a node on it:%n"
-              + "./demo serve --nodes 1 --keyspace holdfast --contact-points %s:%d --local-datacenter %s%n",
+              + "./demo serve --nodes 1 --keyspace holdfast --contact-points %s:%s --local-datacenter %s%n",
           contact.host(), contact.port(), contact.datacenter());
       new CountDownLatch(1).await();
     }

@@ -32,7 +32,7 @@ public final class CassandraFlush {
       }
     } catch (AttachNotSupportedException | AgentLoadException | AgentInitializationException e) {
       throw new IOException(
-          "Cassandra's process %d cannot be told to flush".formatted(processId), e);
+          "Cassandra's process %s cannot be told to flush".formatted(processId), e);
     }
   }
 

@@ -25,8 +25,8 @@ final class CassandraPeerJobStore extends PeerJobStore {
             SETTINGS
                 + """
                 pekko.persistence.cassandra {
-                  query.refresh-interval = %d ms
-                  events-by-tag.eventual-consistency-delay = %d ms
+                  query.refresh-interval = %s ms
+                  events-by-tag.eventual-consistency-delay = %s ms
                   # The default. A shorter interval would write more rows for scattered events.
                   events-by-tag.scanning-flush-interval = 30 s
                 }

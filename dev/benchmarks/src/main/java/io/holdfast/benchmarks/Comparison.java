@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -109,7 +110,7 @@ final class Comparison implements AutoCloseable {
     } while (System.nanoTime() - began < plan.warmUp().multipliedBy(WARM_UPS).toNanos());
     meter.settle(lateWritesPause(variants));
     for (int round = 0; round < plan.rounds(); round++) {
-      System.err.printf("round %d of %d%n", round + 1, plan.rounds());
+      System.err.printf("round %s of %s%n", round + 1, plan.rounds());
       for (ComparedCase each : cases) {
         List<Variant> order = new ArrayList<>(variantsOf(each));
         if (round % 2 == 1) {
@@ -171,7 +172,7 @@ final class Comparison implements AutoCloseable {
     }
     values.forEach(
         (figure, value) -> results.add(compared.name(), figure, variant.toString(), value));
-    System.err.printf("  %-14s %-12s%s%n", compared.name(), variant, figures.line());
+    System.err.printf(Locale.ROOT, "  %-14s %-12s%s%n", compared.name(), variant, figures.line());
   }
 
   private Subject process(Variant variant) throws IOException {

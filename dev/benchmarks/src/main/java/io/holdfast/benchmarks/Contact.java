@@ -40,7 +40,7 @@ record Contact(String host, int port, String datacenter, List<Long> processes) {
   String driverSettings() {
     return """
         datastax-java-driver.basic {
-          contact-points = ["%s:%d"]
+          contact-points = ["%s:%s"]
           load-balancing-policy.local-datacenter = "%s"
         }
         """

@@ -8,6 +8,7 @@ import io.holdfast.benchmarks.report.Results;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
@@ -103,13 +104,13 @@ final class DeletionBenchmark {
       }
       meter.settle();
       for (int round = 0; round < rounds(); round++) {
-        System.err.printf("round %d of %d%n", round + 1, rounds());
+        System.err.printf("round %s of %s%n", round + 1, rounds());
         int before = round * PARTS / rounds() * DAYS;
-        String days = "days %d–%d".formatted(before + 1, before + DAYS);
+        String days = "days %s–%s".formatted(before + 1, before + DAYS);
         for (Month month : months) {
           Figures figures = measure(session, meter, month);
           figures.values().forEach((name, value) -> results.add(month.scenario, name, days, value));
-          System.err.printf("  %-28s%s%n", month.scenario, figures.line());
+          System.err.printf(Locale.ROOT, "  %-28s%s%n", month.scenario, figures.line());
         }
       }
     }
@@ -146,7 +147,7 @@ final class DeletionBenchmark {
     for (String table : List.of("events", "streams", "snapshots", "stream_snapshots")) {
       execute(
           session,
-          "ALTER TABLE %s.%s WITH gc_grace_seconds = %d"
+          "ALTER TABLE %s.%s WITH gc_grace_seconds = %s"
               .formatted(keyspace, table, grace.toSeconds()));
     }
   }

@@ -67,7 +67,7 @@ final class Deliveries {
     }
     if (!matched.tryAcquire(expected, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
       throw new IllegalStateException(
-          "of %d events, %d were acknowledged and delivered within %s (%s)"
+          "of %s events, %s were acknowledged and delivered within %s (%s)"
               .formatted(expected, matched.availablePermits(), timeout, end));
     }
     Measurement.Recorder recorder = new Measurement.Recorder();

@@ -115,15 +115,15 @@ final class EventLog {
       ObjectNode payload =
           JsonNodeFactory.instance
               .objectNode()
-              .put("group", "Group %d".formatted(random.nextInt(10)))
-              .put("task", "task-%d".formatted(random.nextInt(100_000)))
+              .put("group", "Group %s".formatted(random.nextInt(10)))
+              .put("task", "task-%s".formatted(random.nextInt(100_000)))
               .put("amount", 100 * random.nextInt(500))
               .put("lifecycle", "complete");
       events.add(
           new StreamEvent(
-              "Step %d of the application".formatted(step % TYPES),
+              "Step %s of the application".formatted(step % TYPES),
               payload,
-              "Resource%d".formatted(random.nextInt(USERS))));
+              "Resource%s".formatted(random.nextInt(USERS))));
     }
     return events;
   }

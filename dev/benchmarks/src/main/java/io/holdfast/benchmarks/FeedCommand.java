@@ -72,11 +72,11 @@ final class FeedCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     if (deliverySeconds < 1) {
       throw new IllegalArgumentException(
-          "--delivery-seconds is %d; it must be at least 1".formatted(deliverySeconds));
+          "--delivery-seconds is %s; it must be at least 1".formatted(deliverySeconds));
     }
     if (parts.contains(Part.CATCH_UP)) {
       System.err.printf(
-          "catch-up (%d events in batches of %d) is retired; use ./benchmark job --cases rebuild.%n",
+          "catch-up (%s events in batches of %s) is retired; use ./benchmark job --cases rebuild.%n",
           events, batchEvents);
     }
     Results results =

@@ -37,7 +37,7 @@ final class HoldfastNode {
             keyspace,
             """
         holdfast.cassandra.keyspace = "%s"
-        holdfast.cassandra.schema.replication { class = NetworkTopologyStrategy, %s = %d }
+        holdfast.cassandra.schema.replication { class = NetworkTopologyStrategy, %s = %s }
         pekko.persistence.journal.plugin = "holdfast.journal"
         """
                     .formatted(keyspace, cassandra.datacenter(), cassandra.replicas())

@@ -11,6 +11,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,7 +29,11 @@ final class HttpAppends {
   private static final int TIMEOUT_MILLIS = 60_000;
   private static final String BODY = "{\"type\":\"Written\",\"data\":\"%s\"}";
   private static final byte[] EVENT =
-      BODY.formatted("x".repeat(BODY_BYTES - BODY.formatted("").length())).getBytes(UTF_8);
+      String.format(
+              Locale.ROOT,
+              BODY,
+              "x".repeat(BODY_BYTES - String.format(Locale.ROOT, BODY, "").length()))
+          .getBytes(UTF_8);
 
   static {
     // By default, only five idle connections to a node are kept, and a request without an answer
@@ -95,7 +100,7 @@ final class HttpAppends {
       byte[] answer = body == null ? new byte[0] : body.readAllBytes();
       if (status != HttpURLConnection.HTTP_CREATED) {
         throw new IllegalStateException(
-            "%s answered %d: %s".formatted(stream, status, new String(answer, UTF_8)));
+            "%s answered %s: %s".formatted(stream, status, new String(answer, UTF_8)));
       }
     }
   }

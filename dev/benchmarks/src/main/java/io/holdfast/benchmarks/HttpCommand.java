@@ -5,6 +5,7 @@ import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
 import java.net.URI;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -45,14 +46,14 @@ final class HttpCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     if (clients < 1 || streams < 1) {
       throw new IllegalArgumentException(
-          "--clients is %d and --streams is %d; both must be at least 1"
+          "--clients is %s and --streams is %s; both must be at least 1"
               .formatted(clients, streams));
     }
     Plan plan = options.plan();
     HttpAppends appends = new HttpAppends(nodes, streams);
     appends.measure(clients, plan.warmUp());
     Results results = new Results();
-    String scenario = "%,d clients".formatted(clients);
+    String scenario = String.format(Locale.ROOT, "%,d clients", clients);
     for (int round = 0; round < plan.rounds(); round++) {
       Measurement measured = appends.measure(clients, plan.window());
       results.add(scenario, Figures.RATE, "http", measured.perSecond());

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigUtil;
 import io.holdfast.benchmarks.WorkloadConsumer.Delivered;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.jdbc.query.javadsl.JdbcReadJournal;
@@ -28,7 +29,9 @@ final class JdbcPeerJobStore extends PeerJobStore {
             cassandra,
             "peer",
             SETTINGS
-                + """
+                + String.format(
+                    Locale.ROOT,
+                    """
                 pekko.persistence.journal.plugin = "jdbc-journal"
                 pekko-persistence-jdbc.shared-databases.slick {
                   profile = "slick.jdbc.PostgresProfile$"
@@ -45,12 +48,11 @@ final class JdbcPeerJobStore extends PeerJobStore {
                   # A gap in the offsets is awaited for 10 s, as by default.
                   journal-sequence-retrieval { query-delay = %4$d ms, max-tries = 100 }
                 }
-                """
-                    .formatted(
-                        ConfigUtil.quoteString(url),
-                        schema.name(),
-                        sync == JobPlan.Sync.DURABLE ? "on" : "off",
-                        POLL_MILLIS)));
+                """,
+                    ConfigUtil.quoteString(url),
+                    schema.name(),
+                    sync == JobPlan.Sync.DURABLE ? "on" : "off",
+                    POLL_MILLIS)));
     this.schema = schema;
   }
 

@@ -45,7 +45,7 @@ final class JobBenchmark {
         Set<Order> orders = plan.measuredOrders(sync);
         Order first = orders.iterator().next();
         for (int round = 1; plan.warmUpEvents() > 0 && round <= WARM_UP_ROUNDS; round++) {
-          System.err.printf("%s, %s: warm-up %d of %d%n", first, sync, round, WARM_UP_ROUNDS);
+          System.err.printf("%s, %s: warm-up %s of %s%n", first, sync, round, WARM_UP_ROUNDS);
           for (JobSubject subject : workers.keySet()) {
             round(nodes, subject, sync, first, true);
           }
@@ -66,7 +66,7 @@ final class JobBenchmark {
     String title = "%s, %s: ".formatted(order, sync);
     List<JobSubject> subjects = new ArrayList<>(workers.keySet());
     for (int round = 1; round <= plan.rounds(); round++) {
-      System.err.printf("%sround %d of %d%n", title, round, plan.rounds());
+      System.err.printf("%sround %s of %s%n", title, round, plan.rounds());
       for (JobSubject subject : subjects) {
         for (Figure figure : round(nodes, subject, sync, order, false)) {
           results.add(title + figure.table(), figure.column(), subject.toString(), figure.value());

@@ -45,7 +45,7 @@ record JobPlan(
   private static void require(String option, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
-          "%s is %d; it must be from %d to %d".formatted(option, value, min, max));
+          "%s is %s; it must be from %s to %s".formatted(option, value, min, max));
     }
   }
 

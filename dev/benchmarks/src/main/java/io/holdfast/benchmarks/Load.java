@@ -60,7 +60,7 @@ sealed interface Load {
     public AppendToTwo {
       if (streams < 2) {
         throw new IllegalArgumentException(
-            "streams is %d; two different ones are needed".formatted(streams));
+            "streams is %s; two different ones are needed".formatted(streams));
       }
       requirePositive("inFlight", inFlight);
     }
@@ -179,7 +179,7 @@ sealed interface Load {
     void requireAll(int stream, long found) {
       if (found < events) {
         throw new IllegalStateException(
-            "%s has %d events, and %d were read".formatted(id(stream), events, found));
+            "%s has %s events, and %s were read".formatted(id(stream), events, found));
       }
     }
 
@@ -196,7 +196,7 @@ sealed interface Load {
 
   private static void requirePositive(String what, int value) {
     if (value < 1) {
-      throw new IllegalArgumentException("%s is %d; it must be at least 1".formatted(what, value));
+      throw new IllegalArgumentException("%s is %s; it must be at least 1".formatted(what, value));
     }
   }
 }

@@ -17,7 +17,7 @@ abstract class PeerJobStore implements JobStore {
       EntitySubject.SETTINGS
           + """
           pekko.cluster.sharding.number-of-shards = 100
-          pekko.persistence.max-concurrent-recoveries = %d
+          pekko.persistence.max-concurrent-recoveries = %s
           """
               .formatted(WorkloadWriter.IN_FLIGHT);
 

@@ -4,6 +4,7 @@ package io.holdfast.benchmarks;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.cassandra.query.javadsl.CassandraReadJournal;
 import org.apache.pekko.persistence.query.PersistenceQuery;
@@ -23,7 +24,8 @@ final class PeerNode {
    */
   static final int SCANNING_FLUSH_SECONDS = 5;
 
-  private static final DateTimeFormatter BUCKET = DateTimeFormatter.ofPattern("yyyyMMdd'T'HH:mm");
+  private static final DateTimeFormatter BUCKET =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HH:mm", Locale.ROOT);
 
   private PeerNode() {}
 
@@ -47,7 +49,9 @@ final class PeerNode {
     return WriterSystem.start(
         cassandra,
         "peer",
-        """
+        String.format(
+                Locale.ROOT,
+                """
         pekko.persistence.journal.plugin = "pekko.persistence.cassandra.journal"
         # The driver's default of 2 s is too short for a Cassandra that has just started.
         datastax-java-driver.basic.request.timeout = 30 s
@@ -71,12 +75,11 @@ final class PeerNode {
           events-by-tag.scanning-flush-interval = %4$d s
           events-by-tag.first-time-bucket = "%2$s"
         }
-        """
-                .formatted(
-                    keyspace,
-                    BUCKET.format(ZonedDateTime.now(ZoneOffset.UTC)),
-                    cassandra.replicas(),
-                    SCANNING_FLUSH_SECONDS)
+        """,
+                keyspace,
+                BUCKET.format(ZonedDateTime.now(ZoneOffset.UTC)),
+                cassandra.replicas(),
+                SCANNING_FLUSH_SECONDS)
             + settings);
   }
 }

@@ -13,7 +13,7 @@ import java.time.Duration;
 record Plan(int rounds, Duration window, Duration warmUp) {
   Plan {
     if (rounds < 1) {
-      throw new IllegalArgumentException("rounds is %d; it must be at least 1".formatted(rounds));
+      throw new IllegalArgumentException("rounds is %s; it must be at least 1".formatted(rounds));
     }
     requirePositive("the time to measure each case", window);
     requirePositive("the warm-up", warmUp);

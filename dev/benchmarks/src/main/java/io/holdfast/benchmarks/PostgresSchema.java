@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
 /** A new schema of PostgreSQL with the tables of pekko-persistence-jdbc. Closing drops it. */
 final class PostgresSchema implements JobStore.Database, AutoCloseable {
@@ -24,7 +25,7 @@ final class PostgresSchema implements JobStore.Database, AutoCloseable {
   PostgresSchema(String url) throws IOException, SQLException {
     connection = DriverManager.getConnection(url);
     try (InputStream script = requireNonNull(PostgresSchema.class.getResourceAsStream(TABLES))) {
-      execute("CREATE SCHEMA %1$s; SET search_path = %1$s".formatted(name));
+      execute(String.format(Locale.ROOT, "CREATE SCHEMA %1$s; SET search_path = %1$s", name));
       String statements = new String(script.readAllBytes(), StandardCharsets.UTF_8);
       // One of them refuses to run in a request with others.
       for (String statement : statements.replace("public.", "").split(";", -1)) {

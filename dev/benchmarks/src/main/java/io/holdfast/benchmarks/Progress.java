@@ -43,11 +43,11 @@ final class Progress {
         return;
       } catch (ExecutionException e) {
         throw new IllegalStateException(
-            "%d of %d events were %s: %s".formatted(count.get(), events, done, e.getCause()), e);
+            "%s of %s events were %s: %s".formatted(count.get(), events, done, e.getCause()), e);
       } catch (TimeoutException e) {
         if (count.get() == before) {
           throw new IllegalStateException(
-              "%d of %d events were %s, and none in the last %d s"
+              "%s of %s events were %s, and none in the last %s s"
                   .formatted(before, events, done, STALL_SECONDS),
               e);
         }

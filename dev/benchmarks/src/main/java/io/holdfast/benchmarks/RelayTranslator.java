@@ -25,7 +25,7 @@ public final class RelayTranslator implements AddressTranslator {
   static List<String> jvmOptions(int port) {
     return List.of(
         "-Ddatastax-java-driver.%sclass=%s".formatted(SECTION, RelayTranslator.class.getName()),
-        "-Ddatastax-java-driver.%s=%d".formatted(PORT.getPath(), port));
+        "-Ddatastax-java-driver.%s=%s".formatted(PORT.getPath(), port));
   }
 
   @Override

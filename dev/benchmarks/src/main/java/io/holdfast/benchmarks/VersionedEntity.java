@@ -101,7 +101,7 @@ final class VersionedEntity
           .answer()
           .completeExceptionally(
               new IllegalStateException(
-                  "%s is at version %d, not %d".formatted(persistenceId(), version, expected)));
+                  "%s is at version %s, not %s".formatted(persistenceId(), version, expected)));
       return Effect().none();
     }
     List<StreamEvent> events = append.events();

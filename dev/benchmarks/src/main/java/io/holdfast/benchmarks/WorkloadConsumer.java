@@ -40,7 +40,7 @@ final class WorkloadConsumer {
     }
     int version = ++versions[stream];
     if (event.version() != version) {
-      throw new IllegalStateException("%s came instead of version %d".formatted(event, version));
+      throw new IllegalStateException("%s came instead of version %s".formatted(event, version));
     }
     if (!event.type().equals(workload.event(stream, version).type())) {
       throw new IllegalStateException("%s was written with another type".formatted(event));

@@ -48,7 +48,7 @@ class HttpAppendsTest {
     return new HttpAppends(
         List.of(
             URI.create(
-                "http://%s:%d"
+                "http://%s:%s"
                     .formatted(address.getAddress().getHostAddress(), address.getPort()))),
         streams);
   }

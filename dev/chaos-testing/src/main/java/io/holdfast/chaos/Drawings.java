@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Draws violations into a folder, which is made if there are any.
@@ -26,11 +27,12 @@ record Drawings(Path folder, int most) {
       Files.createDirectories(folder);
       Path file =
           folder.resolve(
-              "%02d-%s-%s.html"
-                  .formatted(
-                      files.size() + 1,
-                      violation.kind(),
-                      violation.stream().replaceAll("[^A-Za-z0-9._-]", "_")));
+              String.format(
+                  Locale.ROOT,
+                  "%02d-%s-%s.html",
+                  files.size() + 1,
+                  violation.kind(),
+                  violation.stream().replaceAll("[^A-Za-z0-9._-]", "_")));
       Files.writeString(file, Timeline.html(report.history(), violation));
       files.add(file);
     }

@@ -120,7 +120,7 @@ final class RunOptions {
     if (pauseSeconds < 1 || pauseSeconds > 3_600 || lagSeconds < 0 || lagSeconds > 120) {
       throw new ParameterException(
           commandLine,
-          "--pause must be 1 to 3600, and --lag 0 to 120, not %d and %d"
+          "--pause must be 1 to 3600, and --lag 0 to 120, not %s and %s"
               .formatted(pauseSeconds, lagSeconds));
     }
   }

@@ -4,6 +4,7 @@ package io.holdfast.chaos;
 import io.holdfast.chaos.page.RunResult;
 import io.holdfast.chaos.page.RunResult.Found;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -43,7 +44,7 @@ record RunSummary(
         found.isEmpty()
             ? "nothing found"
             : found.stream()
-                .map(one -> "%s %,d".formatted(one.kind(), one.times()))
+                .map(one -> String.format(Locale.ROOT, "%s %,d", one.kind(), one.times()))
                 .collect(Collectors.joining(", ", "found ", "")));
   }
 

@@ -23,7 +23,7 @@ final class Runs {
   static String name(long seed, PlantedBug planted) {
     return planted == PlantedBug.NONE
         ? Long.toString(seed)
-        : "%s-%d".formatted(planted.name().toLowerCase(Locale.ROOT), seed);
+        : "%s-%s".formatted(planted.name().toLowerCase(Locale.ROOT), seed);
   }
 
   static Path verdict(Path folder) {
@@ -36,7 +36,7 @@ final class Runs {
 
   /** Returns the exit code. A run with a planted bug ends when the bug is found. */
   static int run(RunSettings settings, PrintWriter out) throws IOException, InterruptedException {
-    out.printf("Seed %1$d (--seed %1$d gives a similar run)%n", settings.seed());
+    out.printf(Locale.ROOT, "Seed %1$d (--seed %1$d gives a similar run)%n", settings.seed());
     Path history =
         ChaosRun.run(
             settings, settings.planted() == PlantedBug.NONE ? all -> false : Runs::isFound, out);

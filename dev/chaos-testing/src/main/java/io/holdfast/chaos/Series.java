@@ -46,20 +46,24 @@ final class Series {
       runs.add(make(seed, planted));
     }
     out.println();
-    out.printf(RUN_ROW, "seed", "acknowledged", "a second", "faults", "");
+    out.printf(Locale.ROOT, RUN_ROW, "seed", "acknowledged", "a second", "faults", "");
     for (RunSummary run : runs) {
       out.printf(
+          Locale.ROOT,
           RUN_ROW,
           run.seed(),
-          "%,d".formatted(run.acknowledged()),
-          "%,d".formatted(run.acknowledged() / Math.max(1, run.seconds())),
+          String.format(Locale.ROOT, "%,d", run.acknowledged()),
+          String.format(Locale.ROOT, "%,d", run.acknowledged() / Math.max(1, run.seconds())),
           run.faults(),
           run.found());
     }
     long fine = runs.stream().filter(RunSummary::isFine).count();
     out.printf(
+        Locale.ROOT,
         "%,d operations acknowledged; nothing found in %d of %d runs%n",
-        runs.stream().mapToLong(RunSummary::acknowledged).sum(), fine, runs.size());
+        runs.stream().mapToLong(RunSummary::acknowledged).sum(),
+        fine,
+        runs.size());
     out.flush();
     return fine == runs.size() ? FINE : FAILED;
   }
@@ -77,17 +81,18 @@ final class Series {
       }
     }
     out.println();
-    out.printf(BUG_ROW, "planted bug", "seed", "shown after", "");
+    out.printf(Locale.ROOT, BUG_ROW, "planted bug", "seed", "shown after", "");
     lastRuns.forEach(
         (bug, run) ->
             out.printf(
+                Locale.ROOT,
                 BUG_ROW,
                 bug.name().toLowerCase(Locale.ROOT),
                 run.hasViolations() ? run.seed() : "",
                 run.hasViolations() ? run.shownAfterSeconds() + " s" : "never",
                 run.found()));
     long found = lastRuns.values().stream().filter(RunSummary::hasViolations).count();
-    out.printf("%d of %d planted bugs found%n", found, bugs.size());
+    out.printf("%s of %s planted bugs found%n", found, bugs.size());
     out.flush();
     return found == bugs.size() ? FINE : FAILED;
   }
@@ -115,7 +120,8 @@ final class Series {
     } catch (IOException | RuntimeException e) {
       run = RunSummary.failed(seed, "the run has failed: %s; see %s".formatted(e, log));
     }
-    out.printf("Run %s: %,d acknowledged; %s%n", name, run.acknowledged(), run.found());
+    out.printf(
+        Locale.ROOT, "Run %s: %,d acknowledged; %s%n", name, run.acknowledged(), run.found());
     out.flush();
     return run;
   }

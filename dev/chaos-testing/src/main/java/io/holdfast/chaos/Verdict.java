@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -29,6 +30,7 @@ record Verdict(Path history, Report report, List<Path> drawings) {
     HistoryRecord.Header header = report.history().header();
     out.printf("History: %s%n", history);
     out.printf(
+        Locale.ROOT,
         "  seed %d, started %s, %.1f s, %,d streams%n",
         header.seed(),
         header.startedAt(),
@@ -57,23 +59,25 @@ record Verdict(Path history, Report report, List<Path> drawings) {
   }
 
   private void printOperations(PrintWriter out) {
-    out.printf("%-14s", "Operations");
+    out.printf(Locale.ROOT, "%-14s", "Operations");
     OUTCOMES.forEach(
-        outcome -> out.printf("%13s", outcome.equals("ok") ? "acknowledged" : outcome));
+        outcome ->
+            out.printf(Locale.ROOT, "%13s", outcome.equals("ok") ? "acknowledged" : outcome));
     out.println();
     report
         .operations()
         .forEach(
             (kind, counts) -> {
-              out.printf("  %-12s", kind);
-              OUTCOMES.forEach(outcome -> out.printf("%,13d", counts.getOrDefault(outcome, 0L)));
+              out.printf(Locale.ROOT, "  %-12s", kind);
+              OUTCOMES.forEach(
+                  outcome -> out.printf(Locale.ROOT, "%,13d", counts.getOrDefault(outcome, 0L)));
               out.println();
             });
   }
 
   private static String counts(Map<String, Long> counts) {
     return counts.entrySet().stream()
-        .map(entry -> "%s %,d".formatted(entry.getKey(), entry.getValue()))
+        .map(entry -> String.format(Locale.ROOT, "%s %,d", entry.getKey(), entry.getValue()))
         .collect(Collectors.joining(", "));
   }
 
@@ -84,20 +88,27 @@ record Verdict(Path history, Report report, List<Path> drawings) {
     }
     if (report.violations().isEmpty()) {
       out.printf(
+          Locale.ROOT,
           "Verdict: nothing found in %,d operations, %,d of them acknowledged.%n",
-          report.total(), report.total("ok"));
+          report.total(),
+          report.total("ok"));
       out.println("  No acknowledged event was lost, doubled, replaced or reordered.");
       return;
     }
     out.printf(
-        "Verdict: %,d violations in %,d operations.%n", report.violations().size(), report.total());
+        Locale.ROOT,
+        "Verdict: %,d violations in %,d operations.%n",
+        report.violations().size(),
+        report.total());
     for (int i = 0; i < report.violations().size() && i < Math.max(20, drawings.size()); i++) {
       Violation violation = report.violations().get(i);
       out.printf(
           "  %s in stream '%s'%s. %s%n    %s%n",
           violation.kind(),
           violation.stream(),
-          violation.repetitions() > 1 ? ", %,d times".formatted(violation.repetitions()) : "",
+          violation.repetitions() > 1
+              ? String.format(Locale.ROOT, ", %,d times", violation.repetitions())
+              : "",
           violation.kind().meaning(),
           violation.text());
       if (i < drawings.size()) {

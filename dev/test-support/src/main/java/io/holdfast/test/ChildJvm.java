@@ -168,7 +168,7 @@ public final class ChildJvm {
   private void signal(String signal) {
     try {
       Process shell =
-          new ProcessBuilder("/bin/sh", "-c", "kill -%s %d".formatted(signal, pid()))
+          new ProcessBuilder("/bin/sh", "-c", "kill -%s %s".formatted(signal, pid()))
               .redirectErrorStream(true)
               .start();
       String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -22,6 +22,6 @@ public final class Jmx {
   public JMXConnector connect(InetAddress node) throws IOException {
     return JMXConnectorFactory.connect(
         new JMXServiceURL(
-            "service:jmx:rmi:///jndi/rmi://%s:%d/jmxrmi".formatted(node.getHostAddress(), port)));
+            "service:jmx:rmi:///jndi/rmi://%s:%s/jmxrmi".formatted(node.getHostAddress(), port)));
   }
 }

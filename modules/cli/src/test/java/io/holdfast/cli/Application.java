@@ -53,7 +53,7 @@ public record Application(ActorSystem<Void> system, EventStore store) implements
                         ConfigFactory.parseString(
                             """
                         holdfast {
-                          cassandra { keyspace = "%s", partition-size = %d, connect.timeout = 60 s }
+                          cassandra { keyspace = "%s", partition-size = %s, connect.timeout = 60 s }
                           journal {
                             max-batch-size = 10
                             recovery-event-timeout = 180 s

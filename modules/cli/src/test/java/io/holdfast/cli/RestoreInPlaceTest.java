@@ -124,7 +124,7 @@ class RestoreInPlaceTest {
   }
 
   private Path folder(Path backup, EmbeddedCassandra node, String keyspace, String table) {
-    return backup.resolve("%d/%s/%s".formatted(cluster.nodes().indexOf(node), keyspace, table));
+    return backup.resolve("%s/%s/%s".formatted(cluster.nodes().indexOf(node), keyspace, table));
   }
 
   private void copySnapshot(EmbeddedCassandra node, String keyspace, Path backup)

@@ -260,7 +260,7 @@ class RunbookTest {
       Application application, String lane, Map<String, Long> acknowledged, AtomicBoolean ended) {
     EventStore store = application.store();
     for (int i = 0; !ended.get(); i++) {
-      String stream = "Order|%s-%d".formatted(lane, i % 3 == 0 ? i : i % 30);
+      String stream = "Order|%s-%s".formatted(lane, i % 3 == 0 ? i : i % 30);
       try {
         long version = application.append(stream, 1 + i % 3);
         acknowledged.put(stream, version);

@@ -37,7 +37,7 @@ final class CassandraJars {
       List<Path> jars = files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
       long versions = jars.stream().filter(CassandraJars::isCassandra).count();
       if (versions != 1) {
-        throw new IOException("it has %d versions of Cassandra".formatted(versions));
+        throw new IOException("it has %s versions of Cassandra".formatted(versions));
       }
       return jars;
     } catch (IOException e) {

@@ -14,6 +14,7 @@ import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -28,7 +29,8 @@ import org.apache.pekko.stream.javadsl.Source;
 final class InMemoryFeed {
   private static final long FIRST = 1;
 
-  private final String id = "%016x".formatted(UUID.randomUUID().getMostSignificantBits());
+  private final String id =
+      String.format(Locale.ROOT, "%016x", UUID.randomUUID().getMostSignificantBits());
 
   /** The events by position, beginning at {@link #FIRST}. */
   private final List<FeedItem> items = new ArrayList<>();
@@ -102,8 +104,11 @@ final class InMemoryFeed {
       if (known.getAsLong() > end) {
         throw new ForeignOffsetException(
             from,
-            "goes on after event %,d, but this feed has only %,d"
-                .formatted(known.getAsLong() - 1, items.size()));
+            String.format(
+                Locale.ROOT,
+                "goes on after event %,d, but this feed has only %,d",
+                known.getAsLong() - 1,
+                items.size()));
       }
       return known.getAsLong();
     } else if (from.time().isEmpty()) {

@@ -145,7 +145,7 @@ public final class StreamAssert {
       text.append("\n  … ").append(hidden).append(" earlier events");
     }
     for (StreamDomainEvent<?> event : events.subList(hidden, events.size())) {
-      text.append("\n  %d %s %s".formatted(event.version(), event.type(), event.payload()));
+      text.append("\n  %s %s %s".formatted(event.version(), event.type(), event.payload()));
     }
     return text.toString();
   }

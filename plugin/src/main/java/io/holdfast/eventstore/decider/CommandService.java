@@ -135,7 +135,7 @@ public final class CommandService<C, S, E> {
   public CommandService<C, S, E> withMaxAttempts(int attempts) {
     if (attempts < 1) {
       throw new IllegalArgumentException(
-          "maxAttempts is %d; a command is decided at least once".formatted(attempts));
+          "maxAttempts is %s; a command is decided at least once".formatted(attempts));
     }
     return new CommandService<>(store, decider, attempts, states, snapshots, streamIds);
   }
@@ -150,7 +150,7 @@ public final class CommandService<C, S, E> {
   public CommandService<C, S, E> withCachedStates(int streams) {
     if (streams < 0) {
       throw new IllegalArgumentException(
-          "the number of cached states is %d; it is at least 0".formatted(streams));
+          "the number of cached states is %s; it is at least 0".formatted(streams));
     }
     return new CommandService<>(
         store, wholeStream(), maxAttempts, new StateCache<>(streams), snapshots, streamIds);

@@ -23,11 +23,11 @@ public record StateSnapshots<S>(String name, int schemaVersion, Class<S> stateTy
     requireNonNull(stateType, "stateType");
     if (schemaVersion < 1) {
       throw new IllegalArgumentException(
-          "schemaVersion is %d; versions begin at 1".formatted(schemaVersion));
+          "schemaVersion is %s; versions begin at 1".formatted(schemaVersion));
     }
     if (interval < 1) {
       throw new IllegalArgumentException(
-          "interval is %d; there is at least 1 event between two snapshots".formatted(interval));
+          "interval is %s; there is at least 1 event between two snapshots".formatted(interval));
     }
   }
 

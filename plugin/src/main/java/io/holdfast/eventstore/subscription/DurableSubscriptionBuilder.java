@@ -13,6 +13,7 @@ import io.holdfast.internal.serialization.Utf8;
 import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.EventHandling;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -32,7 +33,7 @@ public final class DurableSubscriptionBuilder {
     requireNonNull(name, "name");
     if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
       throw new IllegalArgumentException(
-          "subscription name '%s' of %d characters: must have from 1 to %d"
+          "subscription name '%s' of %s characters: must have from 1 to %s"
               .formatted(
                   name.substring(0, Math.min(name.length(), 50)), name.length(), MAX_NAME_LENGTH));
     }
@@ -73,7 +74,7 @@ public final class DurableSubscriptionBuilder {
   static int checkedInstances(String name, int instances) {
     if (instances < 1 || FeedFilter.NUMBER_OF_SLICES % instances != 0) {
       throw new IllegalArgumentException(
-          "subscription '%s' with %d instances: must be positive and a divisor of %d, the number of slices"
+          "subscription '%s' with %s instances: must be positive and a divisor of %s, the number of slices"
               .formatted(name, instances, FeedFilter.NUMBER_OF_SLICES));
     }
     return instances;
@@ -152,8 +153,12 @@ public final class DurableSubscriptionBuilder {
   private int checked(int maxEvents) {
     if (maxEvents < 1 || maxEvents > MAX_BATCH) {
       throw new IllegalArgumentException(
-          "subscription '%s' with batches of %,d events: must be from 1 to %,d"
-              .formatted(name, maxEvents, MAX_BATCH));
+          String.format(
+              Locale.ROOT,
+              "subscription '%s' with batches of %,d events: must be from 1 to %,d",
+              name,
+              maxEvents,
+              MAX_BATCH));
     }
     return maxEvents;
   }

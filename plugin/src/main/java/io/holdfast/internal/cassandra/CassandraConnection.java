@@ -249,8 +249,8 @@ final class CassandraConnection {
     String error = contactPoints.explain(failure);
     Duration passed = Duration.ofNanos(System.nanoTime() - beganNanos);
     String message =
-        ("Cassandra at %s is not ready, after %d s (attempt %d; others follow): %s.%s How long"
-                + " requests wait at start for Cassandra says %s (%d s)")
+        ("Cassandra at %s is not ready, after %s s (attempt %s; others follow): %s.%s How long"
+                + " requests wait at start for Cassandra says %s (%s s)")
             .formatted(
                 contactPoints,
                 passed.toSeconds(),
@@ -292,7 +292,7 @@ final class CassandraConnection {
 
   private StorageException silence() {
     String message =
-        ("Cassandra at %s has not answered for %d s (%s); attempts go on. Check"
+        ("Cassandra at %s has not answered for %s s (%s); attempts go on. Check"
                 + " datastax-java-driver.basic.contact-points, and whether the nodes are frozen or"
                 + " overloaded")
             .formatted(

@@ -496,7 +496,7 @@ public final class CommitLog {
       Duration delay = Duration.ofNanos(clocks.nanosSince(row.made));
       if (!row.stored && failure != null && delay.compareTo(MAX_DELAY) >= 0) {
         return Optional.of(
-            "row %d of the log of writer %s could not be stored for %d s: %s"
+            "row %s of the log of writer %s could not be stored for %s s: %s"
                 .formatted(row.row.position(), writer, delay.toSeconds(), failure.getMessage()));
       }
     }

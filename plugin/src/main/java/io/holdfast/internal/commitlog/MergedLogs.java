@@ -128,7 +128,7 @@ public final class MergedLogs {
     for (LogRow row : rows) {
       if (row.position() != nextToRead(writer)) {
         throw new IllegalArgumentException(
-            "row %d of log %s instead of %d".formatted(row.position(), writer, nextToRead(writer)));
+            "row %s of log %s instead of %s".formatted(row.position(), writer, nextToRead(writer)));
       }
       log.rows.add(row);
       log.settledTo = Math.max(log.settledTo, row.settledTo());

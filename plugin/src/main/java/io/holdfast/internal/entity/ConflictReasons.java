@@ -20,7 +20,7 @@ public final class ConflictReasons {
 
   /** A stored event has the id of an appended one, but another type or payload. */
   static String differs(String id, long version) {
-    return "event id '%s' stands at version %d already, with another type or payload"
+    return "event id '%s' stands at version %s already, with another type or payload"
         .formatted(id, version);
   }
 
@@ -31,7 +31,7 @@ public final class ConflictReasons {
 
   /** A stored event matches the query of an append's condition. */
   public static String matches(long version, String type, String id) {
-    return "event %d of type '%s' matches, with the id '%s'".formatted(version, type, id);
+    return "event %s of type '%s' matches, with the id '%s'".formatted(version, type, id);
   }
 
   /** The version in a reason of {@link #matches}; empty for other reasons. */
@@ -43,7 +43,7 @@ public final class ConflictReasons {
   public static @Nullable String of(ConcurrencyException conflict) {
     String message = String.valueOf(conflict.getMessage());
     String before =
-        "%s, and is at version %d: ".formatted(conflict.expected(), conflict.actualVersion());
+        "%s, and is at version %s: ".formatted(conflict.expected(), conflict.actualVersion());
     int index = message.indexOf(before);
     return index < 0 ? null : message.substring(index + before.length());
   }

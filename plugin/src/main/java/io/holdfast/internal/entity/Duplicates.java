@@ -63,7 +63,7 @@ public final class Duplicates {
       return conflict(
           expected,
           version,
-          "%d of the %d events stand in the stream already, from version %d on"
+          "%s of the %s events stand in the stream already, from version %s on"
               .formatted(same, events.size(), stored.get(0).version()));
     }
     return difference == null ? otherwise : difference;
@@ -117,7 +117,7 @@ public final class Duplicates {
     return conflict(
         expected,
         version,
-        "event id '%s' stands at version %d already, which is not where this append would put it"
+        "event id '%s' stands at version %s already, which is not where this append would put it"
             .formatted(id, at));
   }
 

@@ -68,7 +68,7 @@ public final class PartAnswers {
     return new StreamReply.Conflict(
         part.expectedVersion(),
         version,
-        "it has the events already, up to version %d, but other streams of this append have not"
+        "it has the events already, up to version %s, but other streams of this append have not"
             .formatted(version));
   }
 

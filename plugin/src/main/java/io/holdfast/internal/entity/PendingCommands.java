@@ -4,6 +4,7 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.protocol.StreamReply;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -54,13 +55,21 @@ final class PendingCommands {
   Optional<String> offer(Pending command) {
     if (queue.size() + deferred.size() >= maxAppends) {
       return Optional.of(
-          "%,d appends wait in this stream, the limit (%s.max-pending-appends); try again with backoff, or append in batches"
-              .formatted(maxAppends, section));
+          String.format(
+              Locale.ROOT,
+              "%,d appends wait in this stream, the limit (%s.max-pending-appends); try again with backoff, or append in batches",
+              maxAppends,
+              section));
     }
     if (bytes > 0 && bytes + command.bytes() > maxBytes) {
       return Optional.of(
-          "appends of %,d bytes wait in this stream, and %,d more are above the limit of %,d (%s.max-pending-bytes); try again with backoff"
-              .formatted(bytes, command.bytes(), maxBytes, section));
+          String.format(
+              Locale.ROOT,
+              "appends of %,d bytes wait in this stream, and %,d more are above the limit of %,d (%s.max-pending-bytes); try again with backoff",
+              bytes,
+              command.bytes(),
+              maxBytes,
+              section));
     }
     queue.add(command);
     bytes += command.bytes();

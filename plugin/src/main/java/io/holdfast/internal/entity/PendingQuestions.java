@@ -6,6 +6,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -76,8 +77,11 @@ final class PendingQuestions {
           .replyTo()
           .tell(
               new StreamReply.Overloaded(
-                  "%,d queries wait in this stream, the limit (%s.max-pending-appends); try again with backoff"
-                      .formatted(questions.size(), section)));
+                  String.format(
+                      Locale.ROOT,
+                      "%,d queries wait in this stream, the limit (%s.max-pending-appends); try again with backoff",
+                      questions.size(),
+                      section)));
     }
   }
 

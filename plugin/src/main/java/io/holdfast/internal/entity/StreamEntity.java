@@ -492,7 +492,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return this;
     }
     String reason =
-        "the journal gave no answer within %d s"
+        "the journal gave no answer within %s s"
             .formatted(environment.settings().journalTimeout().toSeconds());
     if (state == State.READING) {
       refuseWaiting(

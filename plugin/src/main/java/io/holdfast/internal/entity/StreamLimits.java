@@ -15,6 +15,7 @@ import io.holdfast.serialization.SerializationException;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -71,8 +72,11 @@ public record StreamLimits(
   public static Optional<String> checkStreams(List<String> streamIds) {
     if (streamIds.isEmpty() || streamIds.size() > AppendToStreams.MAX_STREAMS) {
       return Optional.of(
-          "an append to %,d streams; it must name 1 to %d"
-              .formatted(streamIds.size(), AppendToStreams.MAX_STREAMS));
+          String.format(
+              Locale.ROOT,
+              "an append to %,d streams; it must name 1 to %d",
+              streamIds.size(),
+              AppendToStreams.MAX_STREAMS));
     }
     Set<String> different = new HashSet<>();
     for (String streamId : streamIds) {
@@ -99,7 +103,7 @@ public record StreamLimits(
     }
     return expectedVersion instanceof ExpectedVersion.Exactly exactly && exactly.version() < 0
         ? Optional.of(
-            "expected version %d is negative; it is 0 for a new stream, and ExpectedVersion.any() for any version"
+            "expected version %s is negative; it is 0 for a new stream, and ExpectedVersion.any() for any version"
                 .formatted(exactly.version()))
         : Optional.empty();
   }
@@ -107,7 +111,7 @@ public record StreamLimits(
   private static Optional<String> checkCondition(ExpectedVersion.NoneMatching condition) {
     if (condition.afterVersion() < 0) {
       return Optional.of(
-          "afterVersion %d is negative; it is 0 if no event of the stream may match"
+          "afterVersion %s is negative; it is 0 if no event of the stream may match"
               .formatted(condition.afterVersion()));
     }
     long bytes = 0;
@@ -116,8 +120,11 @@ public record StreamLimits(
     }
     return bytes > MAX_QUERY_BYTES
         ? Optional.of(
-            "the query of an expected version has %,d bytes, above the limit of %,d; use fewer or shorter types and tags"
-                .formatted(bytes, MAX_QUERY_BYTES))
+            String.format(
+                Locale.ROOT,
+                "the query of an expected version has %,d bytes, above the limit of %,d; use fewer or shorter types and tags",
+                bytes,
+                MAX_QUERY_BYTES))
         : Optional.empty();
   }
 
@@ -128,7 +135,7 @@ public record StreamLimits(
     }
     return change instanceof StreamChange.Truncate truncate && truncate.beforeVersion() < 1
         ? Optional.of(
-            "beforeVersion %d is below 1; versions begin at 1".formatted(truncate.beforeVersion()))
+            "beforeVersion %s is below 1; versions begin at 1".formatted(truncate.beforeVersion()))
         : Optional.empty();
   }
 
@@ -145,8 +152,12 @@ public record StreamLimits(
   public Optional<String> checkNamesAndSizes(List<EventData> events) {
     if (events.size() > maxBatchEvents) {
       return Optional.of(
-          "a batch of %,d events is above the limit of %,d (%s); append it in parts"
-              .formatted(events.size(), maxBatchEvents, maxBatchEventsSetting));
+          String.format(
+              Locale.ROOT,
+              "a batch of %,d events is above the limit of %,d (%s); append it in parts",
+              events.size(),
+              maxBatchEvents,
+              maxBatchEventsSetting));
     }
     long batchBytes = 0;
     Set<String> ids = new HashSet<>();
@@ -166,15 +177,26 @@ public record StreamLimits(
       int bytes = event.sizeInBytes();
       if (bytes > maxEventBytes) {
         return Optional.of(
-            "event '%s' of type '%s' has %,d bytes, above the limit of %,d; make it smaller, or raise %s"
-                .formatted(event.id(), event.type(), bytes, maxEventBytes, sizeRemedy));
+            String.format(
+                Locale.ROOT,
+                "event '%s' of type '%s' has %,d bytes, above the limit of %,d; make it smaller, or raise %s",
+                event.id(),
+                event.type(),
+                bytes,
+                maxEventBytes,
+                sizeRemedy));
       }
       batchBytes += bytes;
     }
     return batchBytes > maxBatchBytes
         ? Optional.of(
-            "a batch of %,d events has %,d bytes, above the limit of %,d; append it in parts, or raise %s"
-                .formatted(events.size(), batchBytes, maxBatchBytes, sizeRemedy))
+            String.format(
+                Locale.ROOT,
+                "a batch of %,d events has %,d bytes, above the limit of %,d; append it in parts, or raise %s",
+                events.size(),
+                batchBytes,
+                maxBatchBytes,
+                sizeRemedy))
         : checkTagBytes(events);
   }
 
@@ -198,8 +220,12 @@ public record StreamLimits(
     return bytes <= MAX_TAG_BYTES
         ? Optional.empty()
         : Optional.of(
-            "a batch of %,d events has %,d bytes of different tags, above the limit of %,d; use fewer or shorter tags, or append it in parts"
-                .formatted(events.size(), bytes, MAX_TAG_BYTES));
+            String.format(
+                Locale.ROOT,
+                "a batch of %,d events has %,d bytes of different tags, above the limit of %,d; use fewer or shorter tags, or append it in parts",
+                events.size(),
+                bytes,
+                MAX_TAG_BYTES));
   }
 
   /** The size of the types and tags of the events, each counted as often as it occurs. */
@@ -237,8 +263,12 @@ public record StreamLimits(
             () ->
                 bytes > MAX_SNAPSHOT_BYTES
                     ? Optional.of(
-                        "the snapshot '%s' has %,d bytes, above the limit of %,d; keep less in the state"
-                            .formatted(snapshot.key().name(), bytes, MAX_SNAPSHOT_BYTES))
+                        String.format(
+                            Locale.ROOT,
+                            "the snapshot '%s' has %,d bytes, above the limit of %,d; keep less in the state",
+                            snapshot.key().name(),
+                            bytes,
+                            MAX_SNAPSHOT_BYTES))
                     : Optional.empty());
   }
 
@@ -246,16 +276,16 @@ public record StreamLimits(
     return first >= 1 && first <= last && last <= MAX_SNAPSHOT_VERSION
         ? Optional.empty()
         : Optional.of(
-            "a snapshot of the events %d to %d: must be a range within 1 to %d"
+            "a snapshot of the events %s to %s: must be a range within 1 to %s"
                 .formatted(first, last, MAX_SNAPSHOT_VERSION));
   }
 
   public Optional<String> checkRange(long fromVersion, OptionalLong limit) {
     if (fromVersion < 1) {
-      return Optional.of("fromVersion %d is below 1; versions begin at 1".formatted(fromVersion));
+      return Optional.of("fromVersion %s is below 1; versions begin at 1".formatted(fromVersion));
     }
     return limit.isPresent() && limit.getAsLong() < 1
-        ? Optional.of("limit %d is below 1".formatted(limit.getAsLong()))
+        ? Optional.of("limit %s is below 1".formatted(limit.getAsLong()))
         : Optional.empty();
   }
 
@@ -269,13 +299,14 @@ public record StreamLimits(
     }
     return name.length() > maxIdLength
         ? Optional.of(
-            "%s '%s…' has %,d characters, above the limit of %,d (%s.max-id-length)"
-                .formatted(
-                    what,
-                    name.substring(0, Math.min(40, maxIdLength)),
-                    name.length(),
-                    maxIdLength,
-                    section))
+            String.format(
+                Locale.ROOT,
+                "%s '%s…' has %,d characters, above the limit of %,d (%s.max-id-length)",
+                what,
+                name.substring(0, Math.min(40, maxIdLength)),
+                name.length(),
+                maxIdLength,
+                section))
         : Optional.empty();
   }
 
@@ -287,7 +318,7 @@ public record StreamLimits(
       int levels = StoredJson.check(metadata).levels();
       if (levels > MAX_METADATA_LEVELS) {
         return Optional.of(
-            "its metadata is nested %d levels deep, above the limit of %d"
+            "its metadata is nested %s levels deep, above the limit of %s"
                 .formatted(levels, MAX_METADATA_LEVELS));
       }
       return metadata.stripLeading().startsWith("{")

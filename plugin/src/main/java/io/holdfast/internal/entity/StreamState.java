@@ -147,7 +147,7 @@ public final class StreamState {
     boolean hasVersion =
         expected instanceof ExpectedVersion.Exactly exactly && exactly.version() == version;
     return new StreamReply.Conflict(
-        expected, version, hasVersion ? "its first version is %d".formatted(firstKept()) : null);
+        expected, version, hasVersion ? "its first version is %s".formatted(firstKept()) : null);
   }
 
   /**
@@ -190,7 +190,7 @@ public final class StreamState {
   /** Decides an append that no event may match. */
   private Decision decide(ExpectedVersion.NoneMatching condition, EventSearch.Result searched) {
     if (condition.afterVersion() > version) {
-      return conflict(condition, "the stream has no event %d".formatted(condition.afterVersion()));
+      return conflict(condition, "the stream has no event %s".formatted(condition.afterVersion()));
     }
     long unseen = Math.max(condition.afterVersion(), firstKept() - 1);
     if (searched.last() != null && searched.last().version() > unseen) {
@@ -306,7 +306,7 @@ public final class StreamState {
           new StreamReply.Conflict(
               expected,
               version,
-              "the stream's metadata is at revision %d, not %d"
+              "the stream's metadata is at revision %s, not %s"
                   .formatted(properties.metadataRevision(), set.atRevision().getAsLong())));
     }
     return Optional.empty();

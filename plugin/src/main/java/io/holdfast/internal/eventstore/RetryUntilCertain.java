@@ -7,6 +7,7 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -83,11 +84,13 @@ final class RetryUntilCertain<R extends StreamReply> {
               sending.cancel(false)
                   ? unsent.apply(
                       new StreamReply.Unavailable(
-                          "the request was not sent, because this node has not reached the cluster's streams within %,d ms"
-                              .formatted(limitMillis)))
+                          String.format(
+                              Locale.ROOT,
+                              "the request was not sent, because this node has not reached the cluster's streams within %,d ms",
+                              limitMillis)))
                   : unknown.apply(
                       new StreamReply.Unknown(
-                          "no answer came within %,d ms".formatted(limitMillis)));
+                          String.format(Locale.ROOT, "no answer came within %,d ms", limitMillis)));
           result.complete(new Answer<>(late, false));
         });
     var unused = sending.thenRun(() -> send(1));

@@ -180,7 +180,7 @@ record SeveralAppends(StreamAppends appends) {
             conflict.streamId(),
             conflict.expected(),
             conflict.actualVersion(),
-            "%d streams do not fit: %s".formatted(all.size(), String.join("; ", all))),
+            "%s streams do not fit: %s".formatted(all.size(), String.join("; ", all))),
         streams);
   }
 

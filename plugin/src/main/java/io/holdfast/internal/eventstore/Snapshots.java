@@ -156,7 +156,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
           ErrorsAsExceptions.call(
               () -> serializer.deserialize(data.type(), SnapshotFields.unmarked(data.state())));
       if (read.size() != 1) {
-        reason = "it is read as %d objects".formatted(read.size());
+        reason = "it is read as %s objects".formatted(read.size());
       } else if (read.get(0).payload() instanceof ErasedPayload erased) {
         reason = "its subject '%s' was erased".formatted(erased.subject());
       } else {

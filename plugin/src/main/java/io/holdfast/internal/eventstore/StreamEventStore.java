@@ -58,6 +58,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -411,7 +412,7 @@ final class StreamEventStore implements EventStore {
     if (events < 1) {
       return CompletableFuture.failedFuture(
           new RejectedException(
-              ALL_STREAMS, "events is %d; it must be 1 or more".formatted(events)));
+              ALL_STREAMS, "events is %s; it must be 1 or more".formatted(events)));
     }
     return answered(
         ALL_STREAMS,
@@ -571,7 +572,7 @@ final class StreamEventStore implements EventStore {
             appendTimeout,
             limit == null
                 ? settings.section() + ".append-timeout"
-                : "%,d ms".formatted(appendTimeout.toMillis()));
+                : String.format(Locale.ROOT, "%,d ms", appendTimeout.toMillis()));
     SubjectEncryption encryption = codec.encryption();
     return encryption == null
         ? ready
@@ -629,8 +630,11 @@ final class StreamEventStore implements EventStore {
                   .completeExceptionally(
                       late.apply(
                           streamId,
-                          "stream '%s' gave no answer within %,d ms"
-                              .formatted(streamId, limitMillis))));
+                          String.format(
+                              Locale.ROOT,
+                              "stream '%s' gave no answer within %,d ms",
+                              streamId,
+                              limitMillis))));
     }
     return stage;
   }

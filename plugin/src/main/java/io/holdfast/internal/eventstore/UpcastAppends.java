@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -187,8 +188,11 @@ record UpcastAppends(
     private EventStoreException late(String streamId) {
       return new UnavailableException(
           streamId,
-          "the events of stream '%s' that upcasters may turn into matching ones were not read within %,d ms; fewer are read if each upcaster declares which types it produces"
-              .formatted(streamId, timeout.toMillis()));
+          String.format(
+              Locale.ROOT,
+              "the events of stream '%s' that upcasters may turn into matching ones were not read within %,d ms; fewer are read if each upcaster declares which types it produces",
+              streamId,
+              timeout.toMillis()));
     }
   }
 }

@@ -161,7 +161,7 @@ final class UpcastCondition {
         .anyMatch(part -> part.payload() instanceof ErasedPayload)) {
       throw new RejectedException(
           streamId,
-          "event %d of stream '%s' (type '%s') is erased, so it is not known whether it would become an event %s; %s"
+          "event %s of stream '%s' (type '%s') is erased, so it is not known whether it would become an event %s; %s"
               .formatted(
                   event.version(),
                   streamId,

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -491,7 +492,7 @@ final class LogReader extends GraphStage<SourceShape<List<WantedRow>>> {
               failStage(
                   new DamageException(
                       null,
-                      "row %d of the log of writer %s is not in the table 'commit_log' any more; run 'holdfast verify' for the remedy, or begin with FeedOffset.streamsFirst, which needs no earlier rows, or later, with FeedOffset.since"
+                      "row %s of the log of writer %s is not in the table 'commit_log' any more; run 'holdfast verify' for the remedy, or begin with FeedOffset.streamsFirst, which needs no earlier rows, or later, with FeedOffset.since"
                           .formatted(next, id)));
               return;
             }
@@ -559,13 +560,14 @@ final class LogReader extends GraphStage<SourceShape<List<WantedRow>>> {
         return;
       }
       String problem =
-          "row %d of the log of writer %s is the last one, and one of its streams (of %s) has been claimed by another writer for more than %,d ms (%s); whether its last events are part of its history is not decided. It is when its persistent actor recovers the next time"
-              .formatted(
-                  row.position(),
-                  id,
-                  row.entries().stream().map(LogEntry::persistenceId).limit(10).toList(),
-                  settings.settleTimeout().toMillis(),
-                  settings.settleTimeoutPath());
+          String.format(
+              Locale.ROOT,
+              "row %d of the log of writer %s is the last one, and one of its streams (of %s) has been claimed by another writer for more than %,d ms (%s); whether its last events are part of its history is not decided. It is when its persistent actor recovers the next time",
+              row.position(),
+              id,
+              row.entries().stream().map(LogEntry::persistenceId).limit(10).toList(),
+              settings.settleTimeout().toMillis(),
+              settings.settleTimeoutPath());
       if (range.end().isPresent()) {
         failStage(new StorageException(problem, Effect.NONE));
         return;

@@ -10,6 +10,7 @@ import io.holdfast.internal.commitlog.LogRow;
 import io.holdfast.internal.commitlog.RegisteredWriter;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -42,8 +43,11 @@ final class PositionChecks {
               if (named > known.last()) {
                 throw new ForeignOffsetException(
                     FeedPosition.of(positions),
-                    "names %,d writers, but this feed has had only %,d"
-                        .formatted(named, known.last()));
+                    String.format(
+                        Locale.ROOT,
+                        "names %,d writers, but this feed has had only %,d",
+                        named,
+                        known.last()));
               }
               return requireRows(known, positions).thenApply(checked -> known);
             });
@@ -81,8 +85,11 @@ final class PositionChecks {
               if (next > begin.position()) {
                 throw new ForeignOffsetException(
                     FeedPosition.of(positions),
-                    "goes on after row %,d of writer %d, but this feed has no such row"
-                        .formatted(last, number));
+                    String.format(
+                        Locale.ROOT,
+                        "goes on after row %,d of writer %d, but this feed has no such row",
+                        last,
+                        number));
               }
               // A row before the beginning is kept while a subscription needs it.
               return next == begin.position()
@@ -132,7 +139,8 @@ final class PositionChecks {
   static void requireKept(UUID writer, long position, long begin) {
     if (position < begin) {
       throw new ExpiredOffsetException(
-          "row %,d of the log of writer %s is deleted".formatted(position, writer));
+          String.format(
+              Locale.ROOT, "row %,d of the log of writer %s is deleted", position, writer));
     }
   }
 }

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -167,9 +168,12 @@ final class StreamReads {
 
   private StorageException unsettled(String persistenceId) {
     return new StorageException(
-        "stream '%s' has been claimed by another writer for more than %,d ms (%s), and no log says whether its last events are part of its history. It is decided when the stream is next used: ask for its version, or let its persistent actor recover"
-            .formatted(
-                persistenceId, settings.settleTimeout().toMillis(), settings.settleTimeoutPath()),
+        String.format(
+            Locale.ROOT,
+            "stream '%s' has been claimed by another writer for more than %,d ms (%s), and no log says whether its last events are part of its history. It is decided when the stream is next used: ask for its version, or let its persistent actor recover",
+            persistenceId,
+            settings.settleTimeout().toMillis(),
+            settings.settleTimeoutPath()),
         Effect.NONE);
   }
 

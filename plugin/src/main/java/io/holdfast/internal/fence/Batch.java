@@ -31,7 +31,7 @@ public record Batch<R>(
     rows = List.copyOf(rows);
     if (firstSequenceNr < 1 || lastSequenceNr < firstSequenceNr) {
       throw new IllegalArgumentException(
-          "batch of '%s' with %d rows, from %d to %d"
+          "batch of '%s' with %s rows, from %s to %s"
               .formatted(persistenceId, rows.size(), firstSequenceNr, lastSequenceNr));
     }
   }

@@ -13,6 +13,7 @@ import io.holdfast.internal.commitlog.CopyPlace;
 import io.holdfast.internal.commitlog.LogEntry;
 import io.holdfast.internal.commitlog.StoredBatch;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -115,8 +116,10 @@ final class BatchWrite<R> {
       return misplaced(
           stream,
           batch,
-          "at most %,d sequence numbers may be missing between two events. If a snapshot has the state, delete the earlier events first (deleteMessages)"
-              .formatted(MAX_GAP));
+          String.format(
+              Locale.ROOT,
+              "at most %,d sequence numbers may be missing between two events. If a snapshot has the state, delete the earlier events first (deleteMessages)",
+              MAX_GAP));
     }
     stream.inDoubt = true;
     CompletionStage<Long> epoch =
@@ -143,7 +146,7 @@ final class BatchWrite<R> {
   private static <T> CompletionStage<T> misplaced(CachedStream stream, Batch<?> batch, String why) {
     return failedFuture(
         new StorageException(
-            "stream '%s' stands at %d, but a write begins at %d: %s"
+            "stream '%s' stands at %s, but a write begins at %s: %s"
                 .formatted(
                     stream.persistenceId, stream.highestSequenceNr, batch.firstSequenceNr(), why),
             Effect.NONE));

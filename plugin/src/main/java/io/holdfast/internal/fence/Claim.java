@@ -255,7 +255,7 @@ final class Claim {
     if (attempt == MAX_ATTEMPTS) {
       return CompletableFuture.failedFuture(
           new StorageException(
-              "stream '%s' was taken by other writers %d times while this one claimed it; try again later"
+              "stream '%s' was taken by other writers %s times while this one claimed it; try again later"
                   .formatted(stream.persistenceId, MAX_ATTEMPTS),
               StorageException.Effect.NONE));
     }

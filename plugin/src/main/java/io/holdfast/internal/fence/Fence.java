@@ -112,12 +112,12 @@ final class Fence {
     }
     if (clocks.hasPassed(MAX_DELAY, since)) {
       return Optional.of(
-          "the request to stream '%s' was in flight for more than %d minutes, as when a process was stopped; recover the stream first"
+          "the request to stream '%s' was in flight for more than %s minutes, as when a process was stopped; recover the stream first"
               .formatted(id, MAX_DELAY.toMinutes()));
     }
     if (isExpired()) {
       return Optional.of(
-          "this writer did not reach Cassandra for more than %d hours and has lost its streams; recover stream '%s' first"
+          "this writer did not reach Cassandra for more than %s hours and has lost its streams; recover stream '%s' first"
               .formatted(MAX_SILENCE.toHours(), id));
     }
     return Optional.empty();

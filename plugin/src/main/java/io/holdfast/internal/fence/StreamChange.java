@@ -106,7 +106,7 @@ final class StreamChange {
         || !stream.isErased()) {
       return failedFuture(
           new StorageException(
-              "stream '%s' cannot go on after %d, since it has events up to %d"
+              "stream '%s' cannot go on after %s, since it has events up to %s"
                   .formatted(stream.persistenceId, sequenceNr, stream.highestSequenceNr),
               Effect.NONE));
     }

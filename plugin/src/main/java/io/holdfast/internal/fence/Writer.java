@@ -240,7 +240,7 @@ public final class Writer<R> {
                                 .thenCompose(own -> hold(own, transaction, prepared))
                             : failedFuture(
                                 new StorageException(
-                                    "stream '%s' stands at %d, but a transaction depends on %d: another actor wrote to this stream; recover it first"
+                                    "stream '%s' stands at %s, but a transaction depends on %s: another actor wrote to this stream; recover it first"
                                         .formatted(
                                             persistenceId, known.highestSequenceNr, sequenceNr),
                                     Effect.NONE))));

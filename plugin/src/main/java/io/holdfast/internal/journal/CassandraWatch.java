@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,8 +66,11 @@ public final class CassandraWatch {
     report(
         Problem.CLOCK_WRONG,
         difference.compareTo(MAX_DIFFERENCE) > 0
-            ? "The clock of this node is %,d s %s that of Cassandra"
-                .formatted(difference.toSeconds(), isAhead ? "ahead of" : "behind")
+            ? String.format(
+                Locale.ROOT,
+                "The clock of this node is %,d s %s that of Cassandra",
+                difference.toSeconds(),
+                isAhead ? "ahead of" : "behind")
             : null);
   }
 

@@ -183,8 +183,8 @@ public final class WritePlan {
     }
     if (loggedBytes > BatchSettings.MAX_LOGGED_BYTES) {
       throw new BatchRejectedException(
-          ("events %d to %d of '%s', written together, have %d bytes of persistence id, event types"
-                  + " and tags, all different; a batch takes at most %d, because the log that the feed"
+          ("events %s to %s of '%s', written together, have %s bytes of persistence id, event types"
+                  + " and tags, all different; a batch takes at most %s, because the log that the feed"
                   + " is read from has them too. Use fewer or shorter tags, or persist fewer events at"
                   + " once")
               .formatted(
@@ -196,8 +196,8 @@ public final class WritePlan {
     }
     if (rows.size() > settings.maxBatchSize() || bytes > settings.maxBatchBytes()) {
       throw new BatchRejectedException(
-          ("events %d to %d of '%s' are %d events of %d bytes, with their tags, manifests and ids,"
-                  + " written together; a batch takes at most %d events (%s) and %d bytes (%s)."
+          ("events %s to %s of '%s' are %s events of %s bytes, with their tags, manifests and ids,"
+                  + " written together; a batch takes at most %s events (%s) and %s bytes (%s)."
                   + " Persist fewer or smaller events at once")
               .formatted(
                   first.sequenceNr(),

@@ -148,7 +148,7 @@ public final class WriteRequests {
           .outcome()
           .completeExceptionally(
               new TimeoutException(
-                  "the write has had no answer for %d s (%s)"
+                  "the write has had no answer for %s s (%s)"
                       .formatted(callTimeout.toSeconds(), callTimeoutPath)));
     }
   }

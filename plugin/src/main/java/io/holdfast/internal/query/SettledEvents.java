@@ -14,6 +14,7 @@ import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.query.QueryUnavailableException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -204,14 +205,15 @@ public final class SettledEvents {
 
   private QueryUnavailableException unsettled(String persistenceId, SettledStream settled) {
     return new QueryUnavailableException(
-        ("'%s' has been claimed by another writer for more than %,d ms (%s), and whether its events"
+        String.format(
+            Locale.ROOT,
+            "'%s' has been claimed by another writer for more than %,d ms (%s), and whether its events"
                 + " after %d are part of its history is not decided. It is when its persistent actor"
-                + " recovers the next time")
-            .formatted(
-                persistenceId,
-                settings.settleTimeout().toMillis(),
-                settings.settleTimeoutPath(),
-                settled.sequenceNr()));
+                + " recovers the next time",
+            persistenceId,
+            settings.settleTimeout().toMillis(),
+            settings.settleTimeoutPath(),
+            settled.sequenceNr()));
   }
 
   private CompletionStage<SettledStream> settle(String persistenceId, long to) {

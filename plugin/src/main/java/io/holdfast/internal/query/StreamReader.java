@@ -329,7 +329,7 @@ public final class StreamReader implements StoredStreams {
           new RecordedEvent(stream.data(), row.timestampMillis(), stream.transaction()));
     }
     throw new IllegalArgumentException(
-        "event %d of '%s' was written by a persistent actor of its own, not by an event store; give streams other ids than persistent actors"
+        "event %s of '%s' was written by a persistent actor of its own, not by an event store; give streams other ids than persistent actors"
             .formatted(row.sequenceNr(), streamId));
   }
 }

@@ -107,7 +107,7 @@ public final class ObjectSerialization {
             result,
             late ->
                 new SerializationException(
-                    "its serializer has not answered for %d s".formatted(limit.toSeconds()), late));
+                    "its serializer has not answered for %s s".formatted(limit.toSeconds()), late));
   }
 
   /** Scala's futures wrap errors in an exception without any information. */

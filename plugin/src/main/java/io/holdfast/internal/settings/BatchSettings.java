@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.settings;
 
+import java.util.Locale;
+
 /** The journal's limits for batches. Other parts read them too, and need the same ranges. */
 public final class BatchSettings {
   /**
@@ -19,8 +21,12 @@ public final class BatchSettings {
     int given = journal.integer("max-batch-size", Integer.MIN_VALUE, Integer.MAX_VALUE);
     if (given > MAX_ROWS && given <= FORMER_MAX_ROWS) {
       FormerSettings.warn(
-          "%s = %,d: counts as %,d, the most rows of a request; set it to that or less"
-              .formatted(journal.pathOf("max-batch-size"), given, MAX_ROWS));
+          String.format(
+              Locale.ROOT,
+              "%s = %,d: counts as %,d, the most rows of a request; set it to that or less",
+              journal.pathOf("max-batch-size"),
+              given,
+              MAX_ROWS));
       return MAX_ROWS;
     }
     return journal.integer("max-batch-size", 1, MAX_ROWS);

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigObject;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -187,7 +188,10 @@ public final class Section {
 
   private int within(String key, long value, int low, int high) {
     if (value < low || value > high) {
-      throw refused(key, "%,d".formatted(value), "from %,d to %,d".formatted(low, high));
+      throw refused(
+          key,
+          String.format(Locale.ROOT, "%,d", value),
+          String.format(Locale.ROOT, "from %,d to %,d", low, high));
     }
     return (int) value;
   }
@@ -217,10 +221,10 @@ public final class Section {
   public Duration time(String key) {
     Duration value = value(Config::getDuration, key);
     if (value.isNegative()) {
-      throw refused(key, text(key), "from 0 to %d days".formatted(LONGEST.toDays()));
+      throw refused(key, text(key), "from 0 to %s days".formatted(LONGEST.toDays()));
     } else if (value.compareTo(LONGEST) > 0) {
       FormerSettings.warn(
-          "%s = %s: counts as %d days, the longest time of a timer; set it to that or less"
+          "%s = %s: counts as %s days, the longest time of a timer; set it to that or less"
               .formatted(pathOf(key), text(key), LONGEST.toDays()));
       return LONGEST;
     }

@@ -43,7 +43,7 @@ public record EventConsumer(
         filter.slices(slices.min(), slices.max());
       } catch (IllegalArgumentException none) {
         throw new IllegalArgumentException(
-            "subscription '%s' with %d instances: the filter leaves nothing to the one with slices %d to %d. Start fewer instances, or leave slices(…) out of the filter"
+            "subscription '%s' with %s instances: the filter leaves nothing to the one with slices %s to %s. Start fewer instances, or leave slices(…) out of the filter"
                 .formatted(name, instances, slices.min(), slices.max()),
             none);
       }

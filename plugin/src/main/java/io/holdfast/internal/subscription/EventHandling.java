@@ -60,7 +60,7 @@ public record EventHandling(
     return from / to <= MAX_MERGED
         ? Optional.empty()
         : Optional.of(
-            "from %d to %d instances, the offsets would be too long for its handler. Divide the number by at most %d at a time"
+            "from %s to %s instances, the offsets would be too long for its handler. Divide the number by at most %s at a time"
                 .formatted(from, to, MAX_MERGED));
   }
 

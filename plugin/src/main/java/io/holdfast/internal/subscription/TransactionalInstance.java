@@ -38,7 +38,7 @@ public final class TransactionalInstance implements InstanceHandler {
     private static final long serialVersionUID = 1L;
 
     OffsetMovedException(int instance) {
-      super("the stored offset of instance %d was changed by somebody else".formatted(instance));
+      super("the stored offset of instance %s was changed by somebody else".formatted(instance));
     }
   }
 

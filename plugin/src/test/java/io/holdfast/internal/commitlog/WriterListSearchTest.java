@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -41,7 +42,7 @@ class WriterListSearchTest {
         }
       }
     }
-    System.out.printf("%,d states%n", known.size());
+    System.out.printf(Locale.ROOT, "%,d states%n", known.size());
     assertThat(known).as("states, or the search saw nothing").hasSizeGreaterThan(500);
     return Optional.empty();
   }

@@ -10,6 +10,7 @@ import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializedPayload;
 import java.nio.charset.Charset;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.util.ByteString;
@@ -108,13 +109,13 @@ class StreamLimitsTest {
             check(
                 "application/json",
                 new byte[] {'1'},
-                nested.formatted("[".repeat(500), "]".repeat(500))))
+                String.format(Locale.ROOT, nested, "[".repeat(500), "]".repeat(500))))
         .isEmpty();
     assertThat(
             check(
                 "application/json",
                 new byte[] {'1'},
-                nested.formatted("[".repeat(501), "]".repeat(501))))
+                String.format(Locale.ROOT, nested, "[".repeat(501), "]".repeat(501))))
         .hasValueSatisfying(problem -> assertThat(problem).contains("502 levels", "501"));
   }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,7 +46,7 @@ class CopiesSearchTest {
         }
       }
     }
-    System.out.printf("%s: %,d states%n", bounds, known.size());
+    System.out.printf(Locale.ROOT, "%s: %,d states%n", bounds, known.size());
     assertThat(usedCopy).as("a reader used a copy").isEqualTo(bounds.readers() > 0);
     return Optional.empty();
   }

@@ -58,7 +58,7 @@ final class Bounds {
    */
   static Bounds of(int writers, int activations, int writes) {
     String description =
-        "%d writers, %d activations, %d writes".formatted(writers, activations, writes);
+        "%s writers, %s activations, %s writes".formatted(writers, activations, writes);
     return new Bounds(writers, activations, writes, description);
   }
 

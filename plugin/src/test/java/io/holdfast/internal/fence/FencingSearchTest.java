@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ class FencingSearchTest {
     long start = System.nanoTime();
     Search.Result result = Search.dive(bounds, Fault.NONE);
     long seconds = (System.nanoTime() - start) / 1_000_000_000;
-    System.out.printf("%s: %,d states, %d s%n", bounds, result.states(), seconds);
+    System.out.printf(Locale.ROOT, "%s: %,d states, %d s%n", bounds, result.states(), seconds);
     assertThat(result.violation()).isEmpty();
     assertThat(result.states()).as("states, or the search saw nothing").isGreaterThan(1_000);
   }
@@ -287,7 +288,7 @@ class FencingSearchTest {
   @Tag("slow")
   void findsThePlantedBug(Fault fault, Bounds bounds) {
     Search.Result result = Search.dive(bounds, fault);
-    System.out.printf("%s, after %,d states:%n", fault, result.states());
+    System.out.printf(Locale.ROOT, "%s, after %,d states:%n", fault, result.states());
     System.out.println(result.violation().orElse("nothing found") + "\n");
     assertThat(result.violation()).isPresent();
   }

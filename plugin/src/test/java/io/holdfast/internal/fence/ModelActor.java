@@ -479,7 +479,7 @@ final class ModelActor {
           asking = false;
           if (failure == null && known < acknowledged) {
             world.violate(
-                "W%d answers %d after %d were stored".formatted(index, known, acknowledged));
+                "W%s answers %s after %s were stored".formatted(index, known, acknowledged));
           }
         });
   }

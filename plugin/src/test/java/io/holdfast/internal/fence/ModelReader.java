@@ -68,7 +68,7 @@ final class ModelReader {
       SettledStream settled, Supplier<CompletionStage<List<Row>>> read) {
     if (settled.complete() && settled.sequenceNr() < acknowledgedBefore) {
       world.violate(
-          "a reader was told of events up to %d, but %d were acknowledged before"
+          "a reader was told of events up to %s, but %s were acknowledged before"
               .formatted(settled.sequenceNr(), acknowledgedBefore));
     }
     return settled.sequenceNr() <= emitted.size()
@@ -83,7 +83,7 @@ final class ModelReader {
       }
     }
     if (emitted.size() < to) {
-      world.violate("a reader was told of events up to %d, but finds %s".formatted(to, emitted));
+      world.violate("a reader was told of events up to %s, but finds %s".formatted(to, emitted));
     }
   }
 

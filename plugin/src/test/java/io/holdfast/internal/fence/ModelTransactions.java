@@ -93,7 +93,7 @@ final class ModelTransactions {
     if (part.events.isEmpty()) {
       if (world.acknowledged() > part.version) {
         world.violate(
-            "a transaction that depends on version %d is committed after %d events were acknowledged"
+            "a transaction that depends on version %s is committed after %s events were acknowledged"
                 .formatted(part.version, world.acknowledged()));
       }
       return;

@@ -81,7 +81,7 @@ class WriteRequestsTest {
     return new WriteRequests(
         Section.at(
             ConfigFactory.parseString(
-                "max-failures = %d, call-timeout = %s, reset-timeout = %s"
+                "max-failures = %s, call-timeout = %s, reset-timeout = %s"
                     .formatted(maxFailures, callTimeout, resetTimeout)),
             "journal.circuit-breaker"),
         system.scheduler(),

@@ -134,7 +134,7 @@ final class CloudEventParser {
       throw new BrokenLineException(
           "no JSON%s: %s"
               .formatted(
-                  line > 1 ? " in line %d of this object".formatted(line) : "",
+                  line > 1 ? " in line %s of this object".formatted(line) : "",
                   Json.reason(e).lines().findFirst().orElse("")));
     } catch (NumberFormatException e) {
       throw new BrokenLineException("a number is out of range: " + e.getMessage());

@@ -51,7 +51,7 @@ public record EventLimits(
     long bytes = ROW_BYTES + jsonBytes(event);
     if (bytes > maxEventBytes) {
       throw new BrokenLineException(
-          "the event has %d bytes; the most is %d (holdfast.event-store.max-event-bytes)"
+          "the event has %s bytes; the most is %s (holdfast.event-store.max-event-bytes)"
               .formatted(bytes, maxEventBytes));
     }
   }
@@ -62,7 +62,7 @@ public record EventLimits(
     }
     if (id.length() > maxIdLength) {
       throw new BrokenLineException(
-          "'%s' has %d characters; the most is %d (holdfast.event-store.max-id-length)"
+          "'%s' has %s characters; the most is %s (holdfast.event-store.max-id-length)"
               .formatted(attribute, id.length(), maxIdLength));
     }
   }

@@ -87,7 +87,8 @@ final class JsonSplitter {
     long bytes = offset() - pieceStart;
     if (!keepsPiece) {
       String problem = "the text has %d bytes; the most for one event is %d";
-      return new Piece(place, bytes, new byte[0], problem.formatted(bytes, maxPieceBytes));
+      return new Piece(
+          place, bytes, new byte[0], String.format(Locale.ROOT, problem, bytes, maxPieceBytes));
     }
     keepsPiece = false;
     int from = (int) (pieceStart - dropped);
@@ -217,7 +218,7 @@ final class JsonSplitter {
 
   private static UnreadableLogException endless(String what) {
     return new UnreadableLogException(
-        "has more than %d MiB of %s; write each event as a JSON object of its own"
+        "has more than %s MiB of %s; write each event as a JSON object of its own"
             .formatted(MAX_SKIPPED >> 20, what));
   }
 

@@ -10,6 +10,6 @@ package io.holdfast.sample.cloudevents;
 public record Place(long line, int number) {
   @Override
   public String toString() {
-    return number == 1 ? "line " + line : "line %d, object %d".formatted(line, number);
+    return number == 1 ? "line " + line : "line %s, object %s".formatted(line, number);
   }
 }

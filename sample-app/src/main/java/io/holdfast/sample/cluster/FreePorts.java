@@ -30,7 +30,7 @@ final class FreePorts {
     }
     if (ports.size() < count) {
       throw new IllegalStateException(
-          "127.0.0.1 has no %d free ports from %d to %d".formatted(count, LOWEST, HIGHEST));
+          "127.0.0.1 has no %s free ports from %s to %s".formatted(count, LOWEST, HIGHEST));
     }
     return ports;
   }

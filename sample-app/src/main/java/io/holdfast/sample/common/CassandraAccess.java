@@ -50,7 +50,7 @@ public final class CassandraAccess implements AutoCloseable {
     EmbeddedCassandra node = builder.start();
     InetSocketAddress address = node.contactPoint();
     String contactPoint =
-        "%s:%d".formatted(address.getAddress().getHostAddress(), address.getPort());
+        "%s:%s".formatted(address.getAddress().getHostAddress(), address.getPort());
     return new CassandraAccess(List.of(contactPoint), node.datacenter(), node);
   }
 

@@ -19,7 +19,7 @@ public final class ExitStatus {
     String reason =
         status == OUT_OF_MEMORY
             ? ", out of memory"
-            : signal > 0 && signal <= MAX_SIGNAL ? ", signal %d".formatted(signal) : "";
+            : signal > 0 && signal <= MAX_SIGNAL ? ", signal %s".formatted(signal) : "";
     return "exit code " + status + reason;
   }
 }

@@ -48,7 +48,7 @@ public final class Stages {
       } catch (TimeoutException e) {
         if (progress.getAsLong() == before) {
           throw new TimeoutException(
-              "nothing has happened for %d s".formatted(patience.toSeconds()));
+              "nothing has happened for %s s".formatted(patience.toSeconds()));
         }
       }
     }

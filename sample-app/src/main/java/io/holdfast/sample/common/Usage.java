@@ -22,6 +22,6 @@ public final class Usage {
     check(
         spec,
         value >= min && value <= max,
-        "%s is %d; it must be %d to %d".formatted(option, value, min, max));
+        "%s is %s; it must be %s to %s".formatted(option, value, min, max));
   }
 }

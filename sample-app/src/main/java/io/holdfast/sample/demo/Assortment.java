@@ -3,6 +3,7 @@ package io.holdfast.sample.demo;
 
 import io.holdfast.sample.orders.OrderEvent;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 
 /** The products, customers and carriers of the invented shop in the generated log. */
@@ -56,13 +57,17 @@ final class Assortment {
   }
 
   OrderEvent.Address address(String name) {
-    String street = "%s %d".formatted(any(STREETS), 1 + random.nextInt(120));
+    String street = "%s %s".formatted(any(STREETS), 1 + random.nextInt(120));
     return new OrderEvent.Address(
-        name, street, "%05d".formatted(10_000 + random.nextInt(80_000)), any(CITIES));
+        name,
+        street,
+        String.format(Locale.ROOT, "%05d", 10_000 + random.nextInt(80_000)),
+        any(CITIES));
   }
 
   String shelf() {
-    return "%c-%02d".formatted((char) ('A' + random.nextInt(8)), 1 + random.nextInt(40));
+    return String.format(
+        Locale.ROOT, "%c-%02d", (char) ('A' + random.nextInt(8)), 1 + random.nextInt(40));
   }
 
   String paymentMethod() {

@@ -118,7 +118,7 @@ final class FiveOperations {
             AppendBatchInput.of(streamId, List.of(events)).withExpectedVersion(expectedVersion))
         .thenApply(
             result ->
-                "stored, versions %d to %d"
+                "stored, versions %s to %s"
                     .formatted(result.events().get(0).version(), result.currentVersion()));
   }
 

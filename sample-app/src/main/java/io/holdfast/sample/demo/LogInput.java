@@ -43,7 +43,7 @@ final class LogInput {
         "Event log   %s in %s, %s",
         Console.count(log.eventCount(), "event"),
         Console.count(log.streams().size(), "stream"),
-        file == null ? "generated with --seed %d".formatted(options.seed()) : "from " + file);
+        file == null ? "generated with --seed %s".formatted(options.seed()) : "from " + file);
     return log;
   }
 
@@ -83,7 +83,7 @@ final class LogInput {
     }
     for (LogEntry.Broken broken : shown) {
       Place place = broken.place();
-      String object = place.number() == 1 ? "" : "object %d: ".formatted(place.number());
+      String object = place.number() == 1 ? "" : "object %s: ".formatted(place.number());
       console.line("%s:%d: %s%s", file, place.line(), object, broken.reason());
     }
     if (tally.broken() > shown.size()) {

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 
 /**
@@ -26,7 +27,7 @@ final class OrderLogGenerator {
     List<OrderStory.Told> told = new ArrayList<>();
     Instant start = OPENING;
     for (int order = 1; told.size() < events; order++) {
-      told.addAll(OrderStory.of(random, "order-%06d".formatted(order), start));
+      told.addAll(OrderStory.of(random, String.format(Locale.ROOT, "order-%06d", order), start));
       start = start.plusMillis(random.nextLong(2 * BETWEEN_ORDERS.toMillis()));
     }
     told.sort(Comparator.comparing(OrderStory.Told::time));

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -72,10 +73,10 @@ final class OrderStory {
     }
     int parcels = items.size() > 2 && chance(40) ? 2 : 1;
     for (int parcel = 1; parcel <= parcels; parcel++) {
-      ship("%s-P%d".formatted(orderId, parcel));
+      ship("%s-P%s".formatted(orderId, parcel));
     }
     for (int parcel = 1; parcel <= parcels; parcel++) {
-      deliver("%s-P%d".formatted(orderId, parcel));
+      deliver("%s-P%s".formatted(orderId, parcel));
     }
     for (Item item : items) {
       if (chance(7)) {
@@ -106,7 +107,7 @@ final class OrderStory {
 
   private void pay(int total) {
     later(Duration.ofMinutes(90));
-    String reference = "PAY-%08X".formatted(random.nextInt());
+    String reference = String.format(Locale.ROOT, "PAY-%08X", random.nextInt());
     tell(
         new OrderPaid(total, CURRENCY, assortment.paymentMethod(), reference),
         "payment-service",

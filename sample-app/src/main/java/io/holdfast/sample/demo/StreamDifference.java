@@ -37,8 +37,8 @@ record StreamDifference(String streamId, String what) {
 
   private static String lengths(int expected, int stored, int equal) {
     return stored > expected
-        ? "the stream has more events than the log, which has %d".formatted(expected)
-        : "the stream has %d events, the log has %d; the first %d are equal"
+        ? "the stream has more events than the log, which has %s".formatted(expected)
+        : "the stream has %s events, the log has %s; the first %s are equal"
             .formatted(stored, expected, equal);
   }
 
@@ -55,7 +55,7 @@ record StreamDifference(String streamId, String what) {
                 Reimport.difference(expected, stored)
                     .map(
                         what ->
-                            "the metadata of event %d is different: %s".formatted(version, what)));
+                            "the metadata of event %s is different: %s".formatted(version, what)));
   }
 
   private static Optional<String> content(
@@ -70,7 +70,7 @@ record StreamDifference(String streamId, String what) {
     return Objects.equals(expected, stored)
         ? Optional.empty()
         : Optional.of(
-            "the %s of event %d is %s, in the log %s"
+            "the %s of event %s is %s, in the log %s"
                 .formatted(part, version, shown(stored), shown(expected)));
   }
 

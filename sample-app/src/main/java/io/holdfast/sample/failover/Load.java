@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -109,14 +110,15 @@ final class Load implements AutoCloseable {
 
   String counts() {
     long unavailable = count(429) + count(503);
-    return "%,d acknowledged, %,d conflicts, %,d unknown, %,d unavailable, %,d retried (%,d were stored already)"
-        .formatted(
-            acknowledged(),
-            count(409) + count(412),
-            count(504),
-            unavailable,
-            count(504) + unavailable,
-            count(200));
+    return String.format(
+        Locale.ROOT,
+        "%,d acknowledged, %,d conflicts, %,d unknown, %,d unavailable, %,d retried (%,d were stored already)",
+        acknowledged(),
+        count(409) + count(412),
+        count(504),
+        unavailable,
+        count(504) + unavailable,
+        count(200));
   }
 
   private long count(int status) {
@@ -144,7 +146,7 @@ final class Load implements AutoCloseable {
       Event wanted = i < told.size() ? told.get(i) : null;
       Event found = i < stored.size() ? stored.get(i) : null;
       if (found == null || !found.equals(wanted) || found.version() != i + 1) {
-        return Optional.of("place %d has %s; acknowledged was %s".formatted(i + 1, found, wanted));
+        return Optional.of("place %s has %s; acknowledged was %s".formatted(i + 1, found, wanted));
       }
     }
     return Optional.empty();

@@ -123,7 +123,7 @@ final class Rounds {
     long begin = System.nanoTime();
     while (!condition.call()) {
       if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
-        throw new TimeoutException("waited %d s until %s".formatted(TIMEOUT.toSeconds(), what));
+        throw new TimeoutException("waited %s s until %s".formatted(TIMEOUT.toSeconds(), what));
       }
       Thread.sleep(POLL_MILLIS);
     }

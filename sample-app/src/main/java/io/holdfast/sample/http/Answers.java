@@ -139,6 +139,6 @@ final class Answers {
 
   /** Adds the stream's version to a response. */
   static HttpResponse at(long version, HttpResponse response) {
-    return response.addHeader(RawHeader.create("ETag", "\"%d\"".formatted(version)));
+    return response.addHeader(RawHeader.create("ETag", "\"%s\"".formatted(version)));
   }
 }

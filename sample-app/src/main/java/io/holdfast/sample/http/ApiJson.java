@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -73,8 +74,10 @@ final class ApiJson {
         tokens++;
         if (tokens > MAX_TOKENS) {
           throw Problem.badRequest(
-                  "the body has more than %,d brackets, names and values; send it in parts"
-                      .formatted(MAX_TOKENS))
+                  String.format(
+                      Locale.ROOT,
+                      "the body has more than %,d brackets, names and values; send it in parts",
+                      MAX_TOKENS))
               .with("limit", MAX_TOKENS);
         }
       }

@@ -59,7 +59,7 @@ final class AppendAllRoute extends Responder {
     ApiJson.requireOnly(List.of("streams"), body, "the body");
     List<AppendBatchInput> batches = new ArrayList<>();
     for (JsonNode stream : streams) {
-      batches.add(readStream(stream, "streams[%d]".formatted(batches.size())));
+      batches.add(readStream(stream, "streams[%s]".formatted(batches.size())));
     }
     return new AppendToStreams(batches, Map.of());
   }

@@ -149,7 +149,7 @@ final class Bodies {
         whole.completeExceptionally(
             failure instanceof TimeoutException
                 ? Failures.slowBody(
-                    "the body did not arrive within %d s"
+                    "the body did not arrive within %s s"
                         .formatted(settings.bodyTimeout().toSeconds()))
                 : failure);
       }

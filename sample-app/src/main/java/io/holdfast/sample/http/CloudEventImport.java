@@ -10,6 +10,7 @@ import io.holdfast.sample.cloudevents.Place;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -119,8 +120,11 @@ final class CloudEventImport {
     } else if (!kept.add(event)) {
       fail(
           event.place(),
-          "a strict import takes at most %,d events and %,d bytes of a stream, which fit one batch"
-              .formatted(limits.maxBatchEvents(), limits.maxBatchBytes()),
+          String.format(
+              Locale.ROOT,
+              "a strict import takes at most %,d events and %,d bytes of a stream, which fit one batch",
+              limits.maxBatchEvents(),
+              limits.maxBatchBytes()),
           streamId);
     }
   }
@@ -150,7 +154,10 @@ final class CloudEventImport {
     versions.put(hash(streamId), version);
     if (versions.size() > MAX_STREAMS) {
       throw Problem.badRequest(
-              "the log has more than %,d streams; import it in parts".formatted(MAX_STREAMS))
+              String.format(
+                  Locale.ROOT,
+                  "the log has more than %,d streams; import it in parts",
+                  MAX_STREAMS))
           .with("limit", MAX_STREAMS);
     }
   }

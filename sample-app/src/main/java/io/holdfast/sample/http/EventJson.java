@@ -96,7 +96,7 @@ final class EventJson {
     if (body instanceof ArrayNode array) {
       List<NewEvent<JsonNode>> events = new ArrayList<>();
       for (JsonNode element : array) {
-        events.add(readEvent(element, "[%d]".formatted(events.size())));
+        events.add(readEvent(element, "[%s]".formatted(events.size())));
       }
       return events;
     }

@@ -16,6 +16,7 @@ import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.query.QueryUnavailableException;
 import io.holdfast.sample.common.Stages;
 import io.holdfast.serialization.SerializationException;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -100,7 +101,7 @@ final class Failures {
     return Problem.rejected(
             413,
             "body-too-large",
-            "the body has more than %,d bytes; send it in parts".formatted(limit))
+            String.format(Locale.ROOT, "the body has more than %,d bytes; send it in parts", limit))
         .with("limit", limit);
   }
 

@@ -12,6 +12,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.sample.http.UnreadableEvents.Unreadable;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -121,8 +122,10 @@ final class FeedParts {
     return Problem.of(
             503,
             "unavailable",
-            "the events were not read within %,d ms (holdfast.sample.http.search-time); the node or Cassandra is busy: try again"
-                .formatted(maxTime.toMillis()))
+            String.format(
+                Locale.ROOT,
+                "the events were not read within %,d ms (holdfast.sample.http.search-time); the node or Cassandra is busy: try again",
+                maxTime.toMillis()))
         .retryAfter(1);
   }
 

@@ -95,7 +95,7 @@ public record HttpSettings(
 
   private URI address(String name, int port) {
     return URI.create(
-        "%s://%s:%d"
+        "%s://%s:%s"
             .formatted(
                 hasTls() ? "https" : "http", name.contains(":") ? "[" + name + "]" : name, port));
   }

@@ -85,7 +85,7 @@ final class ImportWindow {
                 return completed(
                     fail(
                         events,
-                        "the events of stream '%s' were deleted, up to version %d"
+                        "the events of stream '%s' were deleted, up to version %s"
                             .formatted(streamId, stream.version())));
               }
               // Deleted events cannot be compared. Those after them can.
@@ -169,7 +169,7 @@ final class ImportWindow {
         areSame = false;
         fail(
             events.subList(i, i + 1),
-            "stream '%s' has this event at version %d, but %s; a stored event cannot be changed"
+            "stream '%s' has this event at version %s, but %s; a stored event cannot be changed"
                 .formatted(streamId, stored.get(i).version(), difference.get()));
       }
     }
@@ -186,7 +186,7 @@ final class ImportWindow {
     return fail(
         events,
         isTaken(version, outcome)
-            ? "stream '%s' has another event at version %d".formatted(streamId, version + 1)
+            ? "stream '%s' has another event at version %s".formatted(streamId, version + 1)
             : String.valueOf(
                 Failures.problem(((AppendOutcome.Refused) outcome).exception()).getMessage()));
   }

@@ -9,6 +9,7 @@ import io.holdfast.sample.cloudevents.Place;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -60,8 +61,10 @@ final class KeptLines {
       throw Problem.rejected(
               413,
               "body-too-large",
-              "a strict import can have %,d bytes; import the log in parts, each with all events of its streams"
-                  .formatted(MAX_BYTES))
+              String.format(
+                  Locale.ROOT,
+                  "a strict import can have %,d bytes; import the log in parts, each with all events of its streams",
+                  MAX_BYTES))
           .with("limit", MAX_BYTES);
     }
     return true;

@@ -100,7 +100,7 @@ final class LatestEvents extends Responder {
   }
 
   private static String placeOf(StreamDomainEvent<?> event) {
-    return "%s/%d/%s"
+    return "%s/%s/%s"
         .formatted(Instant.ofEpochMilli(event.timestamp()), event.version(), event.streamId());
   }
 

@@ -2,6 +2,7 @@
 package io.holdfast.sample.http;
 
 import java.time.Duration;
+import java.util.Locale;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -78,8 +79,11 @@ final class Pace extends GraphStage<FlowShape<ByteString, ByteString>> {
       if (hasBeenPulled(in) && System.nanoTime() - waitsSinceNanos > leftNanos) {
         failStage(
             Failures.slowBody(
-                "the body arrives too slowly: nothing came for %d s, or less than %,d bytes a second"
-                    .formatted(patience.toSeconds(), BYTES_PER_SECOND)));
+                String.format(
+                    Locale.ROOT,
+                    "the body arrives too slowly: nothing came for %d s, or less than %,d bytes a second",
+                    patience.toSeconds(),
+                    BYTES_PER_SECOND)));
       }
     }
   }

@@ -2,6 +2,7 @@
 package io.holdfast.sample.http;
 
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -69,7 +70,8 @@ final class Parameters {
     } catch (NumberFormatException e) {
       // The check below refuses this like a number that is out of bounds.
     }
-    throw Problem.badRequest("%s is no whole number from %,d to %,d".formatted(name, min, max))
+    throw Problem.badRequest(
+            String.format(Locale.ROOT, "%s is no whole number from %,d to %,d", name, min, max))
         .with("value", value)
         .with("min", min)
         .with("limit", max);

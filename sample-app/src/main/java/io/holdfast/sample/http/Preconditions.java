@@ -68,7 +68,7 @@ final class Preconditions {
       return Optional.empty();
     }
     if (ApiJson.isVersion(value)) {
-      return Optional.of("\"%d\"".formatted(value.longValue()));
+      return Optional.of("\"%s\"".formatted(value.longValue()));
     } else if (!"*".equals(value.textValue())) {
       throw Problem.badRequest("%s is neither a version, such as 3, nor \"*\"".formatted(name))
           .with("value", value);
@@ -108,7 +108,7 @@ final class Preconditions {
     return Arrays.stream(etags.split(",", -1))
         .map(etag -> etag.strip().replaceFirst("^W/", ""))
         .anyMatch(
-            etag -> etag.equals("\"%d\"".formatted(version)) || (etag.equals("*") && version > 0));
+            etag -> etag.equals("\"%s\"".formatted(version)) || (etag.equals("*") && version > 0));
   }
 
   private static ExpectedVersion ofIfMatch(String header) {

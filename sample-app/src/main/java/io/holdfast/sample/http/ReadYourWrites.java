@@ -76,7 +76,7 @@ final class ReadYourWrites {
             Problem.of(
                     503,
                     "read-model-behind",
-                    "the events are stored, but the read model does not have them yet; read again, or let the request wait for up to %d s with the header Prefer: wait=%d"
+                    "the events are stored, but the read model does not have them yet; read again, or let the request wait for up to %s s with the header Prefer: wait=%s"
                         .formatted(MAX_SECONDS, MAX_SECONDS))
                 .retryAfter(1)
                 .with("state", late.state().name());

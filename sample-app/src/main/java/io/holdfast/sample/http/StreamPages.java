@@ -109,7 +109,7 @@ final class StreamPages {
 
   private ByteString begin() {
     return ByteString.fromString(
-        "{\"streamId\":%s,\"currentVersion\":%d,\"events\":["
+        "{\"streamId\":%s,\"currentVersion\":%s,\"events\":["
             .formatted(
                 JsonNodeFactory.instance.textNode(stream.streamId()).toString(), stream.version()));
   }

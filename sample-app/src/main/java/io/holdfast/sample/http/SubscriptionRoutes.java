@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -117,7 +118,7 @@ final class SubscriptionRoutes extends Responder {
   private static ObjectNode json(InstanceStatus instance) {
     ObjectNode json = ApiJson.MAPPER.createObjectNode();
     json.put("instance", instance.instance())
-        .put("slices", "%d-%d".formatted(instance.slices().min(), instance.slices().max()))
+        .put("slices", "%s-%s".formatted(instance.slices().min(), instance.slices().max()))
         .put("state", instance.state().name())
         .put("attempts", instance.attempts())
         .put("error", instance.error().map(SubscriptionRoutes::withoutClass).orElse(null))
@@ -242,7 +243,9 @@ final class SubscriptionRoutes extends Responder {
           new EventPosition(event.path("streamId").textValue(), event.path("version").longValue()));
     }
     if (!events.isArray() || positions.isEmpty() || positions.size() > MAX_PARKED) {
-      throw Problem.badRequest("events is no array of 1 to %,d parked events".formatted(MAX_PARKED))
+      throw Problem.badRequest(
+              String.format(
+                  Locale.ROOT, "events is no array of 1 to %,d parked events", MAX_PARKED))
           .with("limit", MAX_PARKED);
     }
     return positions;

@@ -135,7 +135,7 @@ final class TransferRoutes extends Responder {
     String streamId = parameters.text(DEFAULT_STREAM);
     if (streamId.length() > limits.maxIdLength() || RequestTarget.isRefusedId(streamId)) {
       throw Problem.badRequest(
-              "%s must have at most %d characters and no control character, and must not be . or .."
+              "%s must have at most %s characters and no control character, and must not be . or .."
                   .formatted(DEFAULT_STREAM, limits.maxIdLength()))
           .with("value", streamId);
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -103,8 +104,12 @@ final class UploadedLog {
     return Problem.badRequest(
         tally.events() == 0
             ? "none of the first lines is an event that can be imported; " + firstFailure
-            : "%,d of the first %,d lines are broken, so nothing is imported; %s"
-                .formatted(tally.broken(), tally.events() + tally.broken(), firstFailure));
+            : String.format(
+                Locale.ROOT,
+                "%,d of the first %,d lines are broken, so nothing is imported; %s",
+                tally.broken(),
+                tally.events() + tally.broken(),
+                firstFailure));
   }
 
   private List<LogEntry> window() throws IOException {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,7 +29,7 @@ public final class PrintableJsonEncoder extends JsonEncoder {
     return found
         .group()
         .chars()
-        .mapToObj(unit -> "\\\\u%04x".formatted(unit))
+        .mapToObj(unit -> String.format(Locale.ROOT, "\\\\u%04x", unit))
         .collect(Collectors.joining());
   }
 }

@@ -51,7 +51,7 @@ public final class Order implements Decider<OrderCommand, OrderState, OrderEvent
       check(order.isPicked(), "not all items are picked yet");
       check(
           ship.grams() >= 1 && ship.grams() <= MAX_GRAMS,
-          "a parcel of %d grams; it must have 1 to %d".formatted(ship.grams(), MAX_GRAMS));
+          "a parcel of %s grams; it must have 1 to %s".formatted(ship.grams(), MAX_GRAMS));
       return List.of(new OrderShipped(ship.parcel(), ship.carrier(), ship.grams()));
     }
     return giveBack((Return) command, order);
@@ -62,18 +62,18 @@ public final class Order implements Decider<OrderCommand, OrderState, OrderEvent
     List<Item> items = place.items();
     check(
         !items.isEmpty() && items.size() <= MAX_ITEMS,
-        "%d items; an order has 1 to %d".formatted(items.size(), MAX_ITEMS));
+        "%s items; an order has 1 to %s".formatted(items.size(), MAX_ITEMS));
     check(
         items.stream().map(Item::sku).distinct().count() == items.size(),
         "an item stands there twice; give it once, with its quantity");
     for (Item item : items) {
       check(
           item.quantity() >= 1 && item.quantity() <= MAX_QUANTITY,
-          "quantity %d of '%s'; it must be 1 to %d"
+          "quantity %s of '%s'; it must be 1 to %s"
               .formatted(item.quantity(), item.sku(), MAX_QUANTITY));
       check(
           item.unitPrice() >= 0 && item.unitPrice() <= MAX_UNIT_PRICE,
-          "unit price %d of '%s'; it must be 0 to %d cents"
+          "unit price %s of '%s'; it must be 0 to %s cents"
               .formatted(item.unitPrice(), item.sku(), MAX_UNIT_PRICE));
     }
     int goods = items.stream().mapToInt(Item::price).sum();
@@ -98,7 +98,7 @@ public final class Order implements Decider<OrderCommand, OrderState, OrderEvent
     int left = line.quantity() - line.returned();
     check(
         back.quantity() >= 1 && back.quantity() <= left,
-        "%d of '%s' cannot come back; %d are with the customer"
+        "%s of '%s' cannot come back; %s are with the customer"
             .formatted(back.quantity(), line.sku(), left));
     return List.of(
         new ItemReturned(

@@ -75,7 +75,7 @@ final class OrderTable {
 
   private CompletionStage<AsyncResultSet> execute(String cql, Object... values) {
     SimpleStatement statement =
-        SimpleStatement.newInstance(cql.formatted(name), values)
+        SimpleStatement.newInstance(String.format(Locale.ROOT, cql, name), values)
             .setExecutionProfileName(profile)
             .setConsistencyLevel(consistency)
             .setIdempotent(true);

@@ -15,6 +15,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.sample.common.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,7 +108,12 @@ class CloudEventParserTest {
   })
   void keepsValueAndSignOfNumbers(String number, String exported) throws Exception {
     NewEvent<JsonNode> event =
-        event("{%s,'data':[%s],'holdfastmetadata':'{\\'n\\':%2$s}'}".formatted(REQUIRED, number));
+        event(
+            String.format(
+                Locale.ROOT,
+                "{%s,'data':[%s],'holdfastmetadata':'{\\'n\\':%2$s}'}",
+                REQUIRED,
+                number));
 
     ObjectNode json = Reimport.exported(event.payload(), event.metadata(), Set.of(), 0);
     assertThat(json.get("data")).hasToString("[" + exported + "]");
@@ -253,10 +259,10 @@ class CloudEventParserTest {
   void refusesIdsThatTheStoreWouldRefuse() {
     String line = "{'specversion':'1.0','id':'e1','source':'shop','type':'Placed','subject':'%s'}";
 
-    assertThatThrownBy(() -> parse(line.formatted("x".repeat(21))))
+    assertThatThrownBy(() -> parse(String.format(Locale.ROOT, line, "x".repeat(21))))
         .isInstanceOf(BrokenLineException.class)
         .hasMessageContaining("'subject' has 21 characters; the most is 20");
-    assertThatThrownBy(() -> parse(line.formatted("")))
+    assertThatThrownBy(() -> parse(String.format(Locale.ROOT, line, "")))
         .isInstanceOf(BrokenLineException.class)
         .hasMessageContaining("no 'subject'");
     assertThatThrownBy(() -> parse("{" + REQUIRED + ",'holdfasttags':'[\\'\\']'}"))

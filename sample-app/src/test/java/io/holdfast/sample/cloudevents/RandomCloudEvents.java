@@ -56,7 +56,7 @@ public final class RandomCloudEvents {
           random.nextBoolean() ? "x" + i : "anameofmorethantwentycharacters" + i, extension());
     }
     if (random.nextInt(4) == 0) {
-      event.put("holdfasttags", "[\"a:1\",\"b:%d\"]".formatted(random.nextInt(9)));
+      event.put("holdfasttags", "[\"a:1\",\"b:%s\"]".formatted(random.nextInt(9)));
     }
     addData(event);
     return event;

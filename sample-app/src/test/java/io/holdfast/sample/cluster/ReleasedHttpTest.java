@@ -47,11 +47,11 @@ class ReleasedHttpTest {
     silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     String settings =
         """
-        datastax-java-driver.basic.contact-points = ["127.0.0.1:%d"]
+        datastax-java-driver.basic.contact-points = ["127.0.0.1:%s"]
         holdfast.sample.http { port = 0, token = "" }
         pekko {
           remote.artery.canonical.port = 0
-          management.http.port = %d
+          management.http.port = %s
           coordinated-shutdown { exit-jvm = off, run-by-actor-system-terminate = off, run-by-jvm-shutdown-hook = off }
         }
         """

@@ -75,7 +75,7 @@ class ServeTest {
       ProcessHandle cassandra =
           serve
               .children()
-              .filter(child -> !started.contains("(process %d)".formatted(child.pid())))
+              .filter(child -> !started.contains("(process %s)".formatted(child.pid())))
               .findFirst()
               .orElseThrow(() -> new AssertionError(started));
 
@@ -95,7 +95,7 @@ class ServeTest {
     return serve(
         output,
         "--nodes=" + size,
-        "--contact-points=%s:%d"
+        "--contact-points=%s:%s"
             .formatted(
                 CASSANDRA.contactPoint().getHostString(), CASSANDRA.contactPoint().getPort()),
         "--local-datacenter=" + CASSANDRA.localDatacenter(),

@@ -85,7 +85,7 @@ class DemoTest {
     List<String> all = new ArrayList<>();
     Collections.addAll(all, arguments);
     all.add(
-        "--contact-points=%s:%d"
+        "--contact-points=%s:%s"
             .formatted(
                 CASSANDRA.contactPoint().getHostString(), CASSANDRA.contactPoint().getPort()));
     all.add("--local-datacenter=" + CASSANDRA.localDatacenter());

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -121,7 +122,7 @@ class ApiTest {
   void appendsToSeveralStreamsOrToNone() {
     assertThat(api.post(0, path + "-customer", "{\"type\":\"A\"}").status()).isEqualTo(201);
 
-    Answer conflict = api.post(0, "/api/streams", TRANSFER.formatted(id, 2));
+    Answer conflict = api.post(0, "/api/streams", String.format(Locale.ROOT, TRANSFER, id, 2));
     assertThat(conflict.status()).isEqualTo(412);
     assertThat(conflict.json().path("outcome").asText()).isEqualTo("conflict");
     assertThat(conflict.json().path("streams"))
@@ -130,7 +131,7 @@ class ApiTest {
                 .formatted(id));
     assertThat(api.get(1, path + "/exists").json().path("exists").asBoolean()).isFalse();
 
-    Answer first = api.post(0, "/api/streams", TRANSFER.formatted(id, 1));
+    Answer first = api.post(0, "/api/streams", String.format(Locale.ROOT, TRANSFER, id, 1));
     assertThat(first.status()).as(first::toString).isEqualTo(201);
     assertThat(first.json().path("repeated").asBoolean(true)).isFalse();
     assertThat(first.json().path("streams").findValuesAsText("streamId"))
@@ -144,7 +145,7 @@ class ApiTest {
         .hasSize(3)
         .containsOnly(api.get(1, path).json().at("/events/1/transactionId").asText());
 
-    Answer second = api.post(1, "/api/streams", TRANSFER.formatted(id, 1));
+    Answer second = api.post(1, "/api/streams", String.format(Locale.ROOT, TRANSFER, id, 1));
     assertThat(second.status()).isEqualTo(200);
     assertThat(second.json().path("repeated").asBoolean()).isTrue();
     assertThat(second.json().path("streams")).isEqualTo(first.json().path("streams"));
@@ -156,20 +157,23 @@ class ApiTest {
     String checks =
         "{\"streams\":[{\"streamId\":\"%1$s\",\"ifMatch\":1},{\"streamId\":\"%1$s-new\",\"ifMatch\":%2$s}]}";
 
-    Answer valid = api.post(1, "/api/streams", checks.formatted(id, 0));
+    Answer valid = api.post(1, "/api/streams", String.format(Locale.ROOT, checks, id, 0));
     assertThat(valid.status()).isEqualTo(200);
     assertThat(valid.json()).hasToString("{\"streams\":[],\"repeated\":false}");
-    assertThat(api.post(1, "/api/streams", checks.formatted(id, "\"*\"")).status()).isEqualTo(412);
+    assertThat(
+            api.post(1, "/api/streams", String.format(Locale.ROOT, checks, id, "\"*\"")).status())
+        .isEqualTo(412);
 
     String otherEvent =
         "{\"streams\":[{\"streamId\":\"%s\",\"events\":{\"id\":\"a\",\"type\":\"B\"}}]}";
-    Answer withoutCondition = api.post(1, "/api/streams", otherEvent.formatted(id));
+    Answer withoutCondition =
+        api.post(1, "/api/streams", String.format(Locale.ROOT, otherEvent, id));
     assertThat(withoutCondition.status()).isEqualTo(409);
     assertThat(withoutCondition.json().path("detail").asText()).contains("'a'");
   }
 
   private static String noneMatching(String tag, long afterVersion) {
-    return "\"noneMatching\":{\"query\":[{\"types\":[\"A\"],\"tags\":[\"%s\"]}],\"afterVersion\":%d}"
+    return "\"noneMatching\":{\"query\":[{\"types\":[\"A\"],\"tags\":[\"%s\"]}],\"afterVersion\":%s}"
         .formatted(tag, afterVersion);
   }
 
@@ -177,11 +181,12 @@ class ApiTest {
   void appendsUnlessAnEventMatches() {
     String conditional = "{\"events\":{\"id\":\"%1$s\",\"type\":\"A\",\"tags\":[\"red\"]},%2$s}";
     api.post(0, path, "[{\"type\":\"A\",\"tags\":[\"blue\"]},{\"type\":\"B\",\"tags\":[\"red\"]}]");
-    String first = conditional.formatted("r1", noneMatching("red", 0));
+    String first = String.format(Locale.ROOT, conditional, "r1", noneMatching("red", 0));
     assertThat(api.post(0, path, first).status()).isEqualTo(201);
     assertThat(api.post(1, path, first).json().path("repeated").asBoolean()).isTrue();
 
-    Answer conflict = api.post(1, path, conditional.formatted("r2", noneMatching("red", 2)));
+    Answer conflict =
+        api.post(1, path, String.format(Locale.ROOT, conditional, "r2", noneMatching("red", 2)));
     assertThat(conflict.status()).isEqualTo(412);
     assertThat(conflict.json().path("outcome").asText()).isEqualTo("conflict");
     assertThat(conflict.json().path("actualVersion").asLong()).isEqualTo(3);
@@ -191,8 +196,11 @@ class ApiTest {
         api.post(
             0,
             "/api/streams",
-            "{\"streams\":[{\"streamId\":\"%1$s\",%2$s},{\"streamId\":\"%1$s-new\",\"events\":{\"type\":\"A\"}}]}"
-                .formatted(id, noneMatching("red", 2)));
+            String.format(
+                Locale.ROOT,
+                "{\"streams\":[{\"streamId\":\"%1$s\",%2$s},{\"streamId\":\"%1$s-new\",\"events\":{\"type\":\"A\"}}]}",
+                id,
+                noneMatching("red", 2)));
     assertThat(together.status()).isEqualTo(412);
     assertThat(together.json().path("detail").asText()).contains("event 3 of type 'A'", "'r1'");
 
@@ -201,7 +209,12 @@ class ApiTest {
     assertThat(read.path("events").findValuesAsText("id")).containsExactly("r1");
     assertThat(read.path("continueFrom").isNull()).isTrue();
     long known = read.path("currentVersion").asLong();
-    assertThat(api.post(0, path, conditional.formatted("r2", noneMatching("red", known))).status())
+    assertThat(
+            api.post(
+                    0,
+                    path,
+                    String.format(Locale.ROOT, conditional, "r2", noneMatching("red", known)))
+                .status())
         .isEqualTo(201);
   }
 
@@ -341,7 +354,9 @@ class ApiTest {
     String event =
         "{\"specversion\":\"1.0\",\"id\":\"e1\",\"source\":\"%s\",\"subject\":\"%s\",\"type\":\"T\",%s}";
     List<String> log =
-        List.of(event.formatted("shop", id, numbers), event.formatted("billing", id, numbers));
+        List.of(
+            String.format(Locale.ROOT, event, "shop", id, numbers),
+            String.format(Locale.ROOT, event, "billing", id, numbers));
 
     assertThat(importLog(0, "", gzip(log.toString())).path("appended").asInt()).isEqualTo(2);
     assertThat(importLog(1, "", gzip(log.toString())).path("repeated").asInt()).isEqualTo(2);

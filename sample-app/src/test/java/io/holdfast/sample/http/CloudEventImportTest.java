@@ -262,7 +262,7 @@ class CloudEventImportTest {
     CloudEventImport events = new CloudEventImport(SYSTEM, store, LIMITS, PLOT, PLAIN);
     long before = usedBytes();
     for (int i = 0; i < 100; i++) {
-      String line = "{\"subject\":\"%d%s\"}".formatted(i, "x".repeat(1_000_000));
+      String line = "{\"subject\":\"%s%s\"}".formatted(i, "x".repeat(1_000_000));
       Patience.get(events.window(Logs.read(line.getBytes(UTF_8), LIMITS)));
     }
     assertThat(usedBytes() - before).isLessThan(50_000_000);

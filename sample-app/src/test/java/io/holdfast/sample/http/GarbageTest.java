@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -172,27 +173,58 @@ class GarbageTest {
     String item = "{\"sku\":\"a\",\"name\":\"n\",\"quantity\":%s,\"unitPrice\":%s}";
     String place =
         "{\"customer\":\"c\",\"items\":[%s],\"shipTo\":{\"name\":\"n\",\"street\":\"s\",\"postcode\":\"p\",\"city\":\"c\"}}";
-    String one = item.formatted(1, 1);
+    String one = String.format(Locale.ROOT, item, 1, 1);
     return Stream.of(
         Arguments.of("place", "", 400),
         Arguments.of("place", "{}", 400),
         Arguments.of("place", "[]", 400),
         Arguments.of("place", "null", 400),
-        Arguments.of("place", place.formatted("null"), 400),
-        Arguments.of("place", place.formatted(""), 422),
-        Arguments.of("place", place.formatted(one + "," + one), 422),
-        Arguments.of("place", place.formatted(item.formatted(0, 1)), 422),
-        Arguments.of("place", place.formatted(item.formatted(-1, 1)), 422),
-        Arguments.of("place", place.formatted(item.formatted(1_001, 1)), 422),
-        Arguments.of("place", place.formatted(item.formatted(1L << 40, 1)), 400),
-        Arguments.of("place", place.formatted(item.formatted("null", 1)), 400),
-        Arguments.of("place", place.formatted(item.formatted("\"x\"", 1)), 400),
-        Arguments.of("place", place.formatted(item.formatted(1, -1)), 422),
-        Arguments.of("place", place.formatted(item.formatted(1, 10_001)), 422),
-        Arguments.of("place", place.formatted(one).replace("\"c\",\"items", "1,\"more"), 400),
-        Arguments.of("place", place.formatted(one).replace("\"n\"", "\"\\ud800\""), 400),
+        Arguments.of("place", String.format(Locale.ROOT, place, "null"), 400),
+        Arguments.of("place", String.format(Locale.ROOT, place, ""), 422),
+        Arguments.of("place", String.format(Locale.ROOT, place, one + "," + one), 422),
         Arguments.of(
-            "place", place.formatted(one).replace("\"n\"", "\"" + "n".repeat(2 << 20) + "\""), 400),
+            "place",
+            String.format(Locale.ROOT, place, String.format(Locale.ROOT, item, 0, 1)),
+            422),
+        Arguments.of(
+            "place",
+            String.format(Locale.ROOT, place, String.format(Locale.ROOT, item, -1, 1)),
+            422),
+        Arguments.of(
+            "place",
+            String.format(Locale.ROOT, place, String.format(Locale.ROOT, item, 1_001, 1)),
+            422),
+        Arguments.of(
+            "place",
+            String.format(Locale.ROOT, place, String.format(Locale.ROOT, item, 1L << 40, 1)),
+            400),
+        Arguments.of(
+            "place",
+            String.format(Locale.ROOT, place, String.format(Locale.ROOT, item, "null", 1)),
+            400),
+        Arguments.of(
+            "place",
+            String.format(Locale.ROOT, place, String.format(Locale.ROOT, item, "\"x\"", 1)),
+            400),
+        Arguments.of(
+            "place",
+            String.format(Locale.ROOT, place, String.format(Locale.ROOT, item, 1, -1)),
+            422),
+        Arguments.of(
+            "place",
+            String.format(Locale.ROOT, place, String.format(Locale.ROOT, item, 1, 10_001)),
+            422),
+        Arguments.of(
+            "place",
+            String.format(Locale.ROOT, place, one).replace("\"c\",\"items", "1,\"more"),
+            400),
+        Arguments.of(
+            "place", String.format(Locale.ROOT, place, one).replace("\"n\"", "\"\\ud800\""), 400),
+        Arguments.of(
+            "place",
+            String.format(Locale.ROOT, place, one)
+                .replace("\"n\"", "\"" + "n".repeat(2 << 20) + "\""),
+            400),
         Arguments.of("pay", "{\"method\":\"m\"}", 400),
         Arguments.of("pay", "{\"method\":\"m\",\"reference\":\"r\"}", 422),
         Arguments.of("ship", "{\"parcel\":\"p\",\"carrier\":\"c\",\"grams\":1.5e300}", 400),
@@ -334,7 +366,7 @@ class GarbageTest {
     String imported = "entries-" + UUID.randomUUID();
     String path = "/api/streams/" + appended;
     String entries =
-        IntStream.range(0, 40_000).mapToObj("\"x%d\":0"::formatted).collect(joining(","));
+        IntStream.range(0, 40_000).mapToObj("\"x%s\":0"::formatted).collect(joining(","));
     assertThat(api.post(0, path, "{\"type\":\"A\",\"metadata\":{" + entries + "}}").status())
         .isEqualTo(201);
     assertThat(api.get(1, path).json().at("/events/0/metadata")).hasSize(40_000);
@@ -474,7 +506,7 @@ class GarbageTest {
           || answer.status() >= 500
           || (refused && !answer.head().contains("application/problem+json"))) {
         wrong.add(
-            "request %d: %s%n%s"
+            "request %s: %s%n%s"
                 .formatted(i, new String(request, StandardCharsets.ISO_8859_1), answer));
       }
     }
@@ -493,7 +525,7 @@ class GarbageTest {
   private static RawHttp.Answer send(String line, String contentType, byte[] body)
       throws IOException {
     String head =
-        "%s\r\nHost: localhost\r\nConnection: close\r\nAuthorization: Bearer %s\r\nContent-Type: %s\r\nContent-Length: %d"
+        "%s\r\nHost: localhost\r\nConnection: close\r\nAuthorization: Bearer %s\r\nContent-Type: %s\r\nContent-Length: %s"
             .formatted(line, ApiCluster.TOKEN, contentType, body.length);
     return RawHttp.send(api.node(0), RawHttp.request(head, body));
   }

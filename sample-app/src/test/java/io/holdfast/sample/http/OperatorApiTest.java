@@ -11,6 +11,7 @@ import io.holdfast.testkit.CassandraExtension;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -87,7 +88,7 @@ class OperatorApiTest {
     String shipped =
         "{\"type\":\"OrderShipped\",\"data\":{\"parcel\":\"%s\",\"carrier\":\"c\",\"grams\":1}}"
             .formatted("p".repeat(10_000));
-    append(order, "[%1$s,%1$s]".formatted(shipped));
+    append(order, String.format(Locale.ROOT, "[%1$s,%1$s]", shipped));
     await()
         .untilAsserted(
             () ->
@@ -245,10 +246,14 @@ class OperatorApiTest {
   void findsCausesAndEffectsInOtherStreams() {
     String event = "{\"id\":\"%s\",\"type\":\"T\",\"metadata\":%s}";
     String metadata = "{\"causationId\":\"%s\",\"correlationId\":\"" + unique + "\"}";
-    append("cause-" + unique, event.formatted(unique, "{}"));
-    append("itself-" + unique, event.formatted("b", metadata.formatted(unique)));
-    append("effect-" + unique, event.formatted("c", metadata.formatted("b")));
-    append("other-" + unique, event.formatted("d", "{}"));
+    append("cause-" + unique, String.format(Locale.ROOT, event, unique, "{}"));
+    append(
+        "itself-" + unique,
+        String.format(Locale.ROOT, event, "b", String.format(Locale.ROOT, metadata, unique)));
+    append(
+        "effect-" + unique,
+        String.format(Locale.ROOT, event, "c", String.format(Locale.ROOT, metadata, "b")));
+    append("other-" + unique, String.format(Locale.ROOT, event, "d", "{}"));
 
     JsonNode found = get("/api/streams/itself-" + unique + "/related?version=1");
     assertThat(texts(found.path("events"), "streamId"))
@@ -266,7 +271,7 @@ class OperatorApiTest {
   void findsTheEventsOfATransaction() {
     String streams =
         "{\"streams\":[{\"streamId\":\"from-%1$s\",\"events\":{\"type\":\"A\"}},{\"streamId\":\"to-%1$s\",\"events\":{\"type\":\"B\"}}]}";
-    Answer stored = api.post(0, "/api/streams", streams.formatted(unique));
+    Answer stored = api.post(0, "/api/streams", String.format(Locale.ROOT, streams, unique));
     String id = stored.json().at("/streams/0/events/0/transactionId").asText();
     assertThat(texts(get("/api/related-events?id=" + id).path("events"), "streamId"))
         .containsExactlyInAnyOrder("from-" + unique, "to-" + unique);

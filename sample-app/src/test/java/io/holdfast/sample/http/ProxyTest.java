@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -97,7 +98,7 @@ class ProxyTest {
   private String configuration() throws IOException {
     String text =
         Files.readString(CONFIGURATION)
-            .replace("listen 443 ", "listen 127.0.0.1:%d ".formatted(port))
+            .replace("listen 443 ", "listen 127.0.0.1:%s ".formatted(port))
             .replace("127.0.0.1:8080", node.getAuthority())
             .replaceAll("\n.*(:8081|:8082);", "")
             .replaceAll(
@@ -105,7 +106,7 @@ class ProxyTest {
             .replace("/etc/nginx/", folder + "/");
     StringBuilder folders = new StringBuilder("access_log off;");
     for (String kind : List.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")) {
-      folders.append(" %1$s_temp_path %2$s/%1$s;".formatted(kind, folder));
+      folders.append(String.format(Locale.ROOT, " %1$s_temp_path %2$s/%1$s;", kind, folder));
     }
     return text.replace("http {", "http { " + folders);
   }

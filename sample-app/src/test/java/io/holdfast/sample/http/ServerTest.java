@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -80,7 +81,7 @@ class ServerTest {
     return RawHttp.send(
         node,
         RawHttp.request(
-            "%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %d"
+            "%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %s"
                 .formatted(head, body.length()),
             body.getBytes(ISO_8859_1)));
   }
@@ -110,11 +111,12 @@ class ServerTest {
   private RawHttp.Answer importLog(String query, String type, byte[] log) throws IOException {
     String head =
         "POST /import%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: %s\r\nContent-Length: %d";
-    return RawHttp.send(node, RawHttp.request(head.formatted(query, type, log.length), log));
+    return RawHttp.send(
+        node, RawHttp.request(String.format(Locale.ROOT, head, query, type, log.length), log));
   }
 
   private static String cloudEvent(int id) {
-    return "{\"specversion\":\"1.0\",\"id\":\"%d\",\"source\":\"s\",\"type\":\"T\"}\n"
+    return "{\"specversion\":\"1.0\",\"id\":\"%s\",\"source\":\"s\",\"type\":\"T\"}\n"
         .formatted(id);
   }
 
@@ -191,8 +193,11 @@ class ServerTest {
   private URI bindWithTls(Path folder, String more) throws Exception {
     return server.bind(
         server.settings(
-            "certificate-file = \"%1$s/tls.crt\", key-file = \"%1$s/tls.key\", %2$s"
-                .formatted(folder, more)));
+            String.format(
+                Locale.ROOT,
+                "certificate-file = \"%1$s/tls.crt\", key-file = \"%1$s/tls.key\", %2$s",
+                folder,
+                more)));
   }
 
   @Test
@@ -230,7 +235,7 @@ class ServerTest {
             .send(
                 java.net.http.HttpRequest.newBuilder(
                         URI.create(
-                            "https://localhost:%d/streams/a/version".formatted(secure.getPort())))
+                            "https://localhost:%s/streams/a/version".formatted(secure.getPort())))
                     .build(),
                 BodyHandlers.ofString());
     assertThat(answer.statusCode()).isEqualTo(200);

@@ -23,6 +23,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -98,7 +99,7 @@ class SlowReadersTest {
                 new LocalCluster.Settings(
                     1,
                     0,
-                    "%s:%d"
+                    "%s:%s"
                         .formatted(
                             cassandra.contactPoint().getHostString(),
                             cassandra.contactPoint().getPort()),
@@ -117,7 +118,7 @@ class SlowReadersTest {
       assertThat(cassandra.isRunning()).isTrue();
       // All are gone: whatever they held is free again.
       for (int i = 0; i < STREAMS; i++) {
-        assertThat(get(node, "/api/streams/large-%d?limit=60".formatted(i))).isEqualTo(200);
+        assertThat(get(node, "/api/streams/large-%s?limit=60".formatted(i))).isEqualTo(200);
       }
     }
   }
@@ -127,7 +128,7 @@ class SlowReadersTest {
     List<Integer> answers =
         IntStream.range(0, STREAMS)
             .parallel()
-            .mapToObj(i -> get(node, "/api/streams/large-%d?limit=60".formatted(i)))
+            .mapToObj(i -> get(node, "/api/streams/large-%s?limit=60".formatted(i)))
             .toList();
     assertThat(answers).allMatch(status -> status == 200);
   }
@@ -182,7 +183,10 @@ class SlowReadersTest {
     Map<String, Long> byStatus = new TreeMap<>();
     readers.forEach(reader -> byStatus.merge(reader.status, 1L, Long::sum));
     System.out.printf(
-        "%s, %,d bytes%n", byStatus, readers.stream().mapToLong(reader -> reader.bytes).sum());
+        Locale.ROOT,
+        "%s, %,d bytes%n",
+        byStatus,
+        readers.stream().mapToLong(reader -> reader.bytes).sum());
   }
 
   private static int post(URI node, String path, String json) {

@@ -147,7 +147,7 @@ class StreamReadsTest {
     int pages = (events.length() + limit - 1) / limit;
     for (String reverse : List.of("false", "true")) {
       List<Integer> versions = new ArrayList<>();
-      String query = "/%s?limit=%d&reverse=%s".formatted(id, limit, reverse);
+      String query = "/%s?limit=%s&reverse=%s".formatted(id, limit, reverse);
       String from = reverse.equals("true") ? "&toVersion=" : "&fromVersion=";
       JsonNode page = page(query);
       for (int i = 1; i <= pages; i++) {
@@ -274,7 +274,7 @@ class StreamReadsTest {
     String before = "";
     while (!before.endsWith("=null")) {
       HttpRequest request =
-          HttpRequest.GET("/latest-events?limit=%d%s%s".formatted(limit, filter, before));
+          HttpRequest.GET("/latest-events?limit=%s%s%s".formatted(limit, filter, before));
       JsonNode page = json(Patience.get(route.handler(system).apply(request)));
       page.path("events").forEach(event -> found.add(event.path("id").asText()));
       before = "&before=" + URLEncoder.encode(page.path("next").asText(), UTF_8);
@@ -335,10 +335,10 @@ class StreamReadsTest {
 
     for (int run = 1; run <= 2; run++) {
       for (int i = 0; i < 60; i++) {
-        append(past, "run%d.%d".formatted(run, i), 1, 100);
+        append(past, "run%s.%s".formatted(run, i), 1, 100);
         clock.advance(Duration.ofMillis(10));
       }
-      String last = "run%d.59-0".formatted(run);
+      String last = "run%s.59-0".formatted(run);
       JsonNode streams = json(get(recent, "/recent-streams"));
       assertThat(streams.at("/streams/0/streamId").asText()).isEqualTo(last);
       assertThat(streams.path("since").isTextual()).isTrue();

@@ -4,6 +4,7 @@ package io.holdfast.sample.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.sample.http.ApiCluster;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ class OperatorPageTest extends PageFixture {
   @Test
   void changesAStreamAfterSayingWhatIsLost() {
     String event = "{\"type\":\"Measured\",\"data\":{\"value\":3}}";
-    post("/api/streams/kept-1", "[%1$s,%1$s,%1$s,%1$s,%1$s]".formatted(event));
+    post("/api/streams/kept-1", String.format(Locale.ROOT, "[%1$s,%1$s,%1$s,%1$s,%1$s]", event));
     show("/streams/kept-1");
     tab.fill("main [name=at]", "2");
     tab.clickButton("Open event");

@@ -75,9 +75,9 @@ class PageAccessTest extends PageFixture {
     append(LONG_ID, "Noted".repeat(80), "{\"by\":{\"name\":\"Ada\"}}");
     for (int i = 1; i <= 12; i++) {
       post(
-          "/api/orders/order-shown-%d/place".formatted(i),
+          "/api/orders/order-shown-%s/place".formatted(i),
           """
-          {"customer":"Grace Hopper","items":[{"sku":"BK-0417","name":"Notebook","quantity":%d,"unitPrice":1290}],
+          {"customer":"Grace Hopper","items":[{"sku":"BK-0417","name":"Notebook","quantity":%s,"unitPrice":1290}],
            "shipTo":{"name":"Grace Hopper","street":"1 Navy Yard","postcode":"20374","city":"Washington"}}\
           """
               .formatted(i));

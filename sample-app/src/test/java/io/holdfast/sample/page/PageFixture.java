@@ -99,7 +99,7 @@ abstract class PageFixture {
 
   private static void screenshot(String name, int width, String colours) {
     tab.screenshot(
-        Path.of("target", "screenshots", "%s-%s-%d.png".formatted(name, colours, width)));
+        Path.of("target", "screenshots", "%s-%s-%s.png".formatted(name, colours, width)));
   }
 
   /**

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -161,9 +162,10 @@ class PageTest extends PageFixture {
   void showsTheCausesAndEffectsOfAnEvent() {
     post("/api/streams/basket-1", "{\"id\":\"click\",\"type\":\"CheckedOut\"}");
     String caused = "{\"id\":\"%s\",\"type\":\"%s\",\"metadata\":{\"causationId\":\"%s\"}}";
-    post("/api/streams/invoice-1", caused.formatted("invoice", "Issued", "click"));
-    post("/api/streams/parcel-1", caused.formatted("parcel", "Packed", "click"));
-    post("/api/streams/parcel-1", caused.formatted("sent", "Sent", "parcel"));
+    post(
+        "/api/streams/invoice-1", String.format(Locale.ROOT, caused, "invoice", "Issued", "click"));
+    post("/api/streams/parcel-1", String.format(Locale.ROOT, caused, "parcel", "Packed", "click"));
+    post("/api/streams/parcel-1", String.format(Locale.ROOT, caused, "sent", "Sent", "parcel"));
 
     show("/streams/basket-1");
     tab.clickLink("Causes and effects");
@@ -375,7 +377,7 @@ class PageTest extends PageFixture {
       for (int i = 1; i <= 300; i++) {
         String line =
             "{\"specversion\":\"1.0\",\"id\":\"import-%d\",\"source\":\"test\",\"subject\":\"imported-%d\",\"type\":\"Noted\",\"data\":{\"n\":%d}}\n";
-        out.write(line.formatted(i, i % 10, i).getBytes(StandardCharsets.UTF_8));
+        out.write(String.format(Locale.ROOT, line, i, i % 10, i).getBytes(StandardCharsets.UTF_8));
       }
     }
 
@@ -436,7 +438,7 @@ class PageTest extends PageFixture {
     InetSocketAddress same =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.on("127.0.0.1"));
     TcpRelay relay = TcpRelay.start(same, node, client -> TcpRelay.Connection.plain());
-    URI site = URI.create("http://127.0.0.1:%d/".formatted(relay.port()));
+    URI site = URI.create("http://127.0.0.1:%s/".formatted(relay.port()));
     try {
       tab.remember(site, "token", ApiCluster.TOKEN);
       load(site, "/live?category=busy");

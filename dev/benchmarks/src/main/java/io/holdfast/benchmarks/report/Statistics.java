@@ -32,7 +32,7 @@ public final class Statistics {
   public static double ratio(List<Double> values, List<Double> base) {
     if (values.size() != base.size()) {
       throw new IllegalArgumentException(
-          "%d rounds have no ratio to %d".formatted(values.size(), base.size()));
+          "%s rounds have no ratio to %s".formatted(values.size(), base.size()));
     }
     return median(
         IntStream.range(0, values.size()).mapToObj(i -> values.get(i) / base.get(i)).toList());

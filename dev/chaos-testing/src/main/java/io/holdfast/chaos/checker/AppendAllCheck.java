@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -179,7 +180,8 @@ final class AppendAllCheck {
       add(
           ViolationKind.TOTAL_CHANGED,
           balances.keySet().iterator().next(),
-          "the balances of %,d streams add up to %,d".formatted(balances.size(), total),
+          String.format(
+              Locale.ROOT, "the balances of %,d streams add up to %,d", balances.size(), total),
           balances.values().toArray(Evidence[]::new));
     }
   }

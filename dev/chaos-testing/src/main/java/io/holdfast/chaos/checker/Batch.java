@@ -49,7 +49,7 @@ final class Batch {
 
   private static UnusableHistoryException notUnique(Op op, String id) {
     return new UnusableHistoryException(
-        "operation %d on stream '%s' uses event id '%s' of another append; retries must have all its ids, others none"
+        "operation %s on stream '%s' uses event id '%s' of another append; retries must have all its ids, others none"
             .formatted(op.number(), op.stream(), id));
   }
 

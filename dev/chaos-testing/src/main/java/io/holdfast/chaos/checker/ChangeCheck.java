@@ -91,7 +91,7 @@ final class ChangeCheck {
     } else if (first <= deletedTo(op, info)) {
       findings.add(
           ViolationKind.UNEXPLAINED_ANSWER,
-          "%s: version %d was there before, and is not deleted".formatted(op.text(), first),
+          "%s: version %s was there before, and is not deleted".formatted(op.text(), first),
           op,
           model.order().witness(first));
     } else if (!op.mayBeOld()) {
@@ -130,7 +130,7 @@ final class ChangeCheck {
     if (time != null && time.maxCount() > 0 && lowest <= version - time.maxCount()) {
       findings.add(
           ViolationKind.DELETED_BUT_READ,
-          "%s: with maxCount %d, version %d is not kept"
+          "%s: with maxCount %s, version %s is not kept"
               .formatted(op.text(), time.maxCount(), lowest),
           op,
           time.by());
@@ -142,7 +142,7 @@ final class ChangeCheck {
     if (time != null && time.maxCount() != maxCount) {
       findings.add(
           ViolationKind.STALE_READ,
-          "%s: maxCount was %d".formatted(op.text(), time.maxCount()),
+          "%s: maxCount was %s".formatted(op.text(), time.maxCount()),
           op,
           time.by());
     }

@@ -26,6 +26,6 @@ public record Delivered(
 
   @Override
   public String text() {
-    return "%s %s was given %s@%d".formatted(consumer.kind(), consumer.name(), id, version);
+    return "%s %s was given %s@%s".formatted(consumer.kind(), consumer.name(), id, version);
   }
 }

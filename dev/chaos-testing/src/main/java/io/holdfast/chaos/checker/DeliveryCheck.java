@@ -96,7 +96,7 @@ final class DeliveryCheck {
     }
     model.findings.add(
         late == null ? ViolationKind.DELIVERY_GAP : ViolationKind.DELIVERY_OUT_OF_ORDER,
-        "%s, and was not given version %d before".formatted(delivered.text(), missing),
+        "%s, and was not given version %s before".formatted(delivered.text(), missing),
         delivered,
         late == null ? model.order().witness(missing) : late);
   }
@@ -118,7 +118,7 @@ final class DeliveryCheck {
     if (missing <= model.order().highest()) {
       model.findings.add(
           ViolationKind.DELIVERY_MISSING,
-          "%s %s has come to the end, and was not given version %d"
+          "%s %s has come to the end, and was not given version %s"
               .formatted(consumer.kind(), consumer.name(), missing),
           model.order().witness(missing),
           deliveries.isEmpty() ? null : deliveries.get(deliveries.size() - 1));

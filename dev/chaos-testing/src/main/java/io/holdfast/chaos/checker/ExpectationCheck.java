@@ -55,7 +55,7 @@ final class ExpectationCheck {
     Sighting before = model.order().at(first.version() - 1);
     findings.add(
         ViolationKind.EXPECTATION_BROKEN,
-        "event %s stands at version %d, and its append expected version %s"
+        "event %s stands at version %s, and its append expected version %s"
             .formatted(first.id(), first.version(), Appends.expectation(candidates.get(0))),
         candidates.get(0),
         first.by(),
@@ -74,7 +74,7 @@ final class ExpectationCheck {
         if (other != null) {
           findings.add(
               ViolationKind.DOUBLED,
-              "two attempts were told that they have appended %s at version %d"
+              "two attempts were told that they have appended %s at version %s"
                   .formatted(batch.ids().get(0), appended.first()),
               other,
               op);
@@ -138,7 +138,7 @@ final class ExpectationCheck {
     if (version != expected.version()) {
       findings.add(
           ViolationKind.EXPECTATION_BROKEN,
-          "%s: the stream was at version %d".formatted(op.text(), version),
+          "%s: the stream was at version %s".formatted(op.text(), version),
           op);
     }
   }

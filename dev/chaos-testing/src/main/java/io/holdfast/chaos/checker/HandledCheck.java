@@ -88,8 +88,8 @@ final class HandledCheck {
       model.findings.add(
           ViolationKind.HANDLED_TOO_EARLY,
           first == null
-              ? "%s: it was never given version %d".formatted(op.text(), version)
-              : "%s: it was given version %d only then".formatted(op.text(), version),
+              ? "%s: it was never given version %s".formatted(op.text(), version)
+              : "%s: it was given version %s only then".formatted(op.text(), version),
           op,
           first);
     }

@@ -54,7 +54,7 @@ final class HistoryLoader {
       HistoryRecord.FaultBegin begin = openFaults.remove(end.fault());
       if (begin == null) {
         throw new UnusableHistoryException(
-            "%s: fault %d ends, but has not begun".formatted(place, end.fault()));
+            "%s: fault %s ends, but has not begun".formatted(place, end.fault()));
       }
       faults.add(fault(begin, end.at()));
     } else {
@@ -66,7 +66,7 @@ final class HistoryLoader {
     // Numbers rise but for threads that overtake each other, so most need no look into the map.
     if (invocation.op() <= highestOp && open.containsKey(invocation.op())) {
       throw new UnusableHistoryException(
-          "%s: operation %d is invoked twice".formatted(place, invocation.op()));
+          "%s: operation %s is invoked twice".formatted(place, invocation.op()));
     }
     highestOp = Math.max(highestOp, invocation.op());
     open.put(invocation.op(), invocation);
@@ -76,17 +76,17 @@ final class HistoryLoader {
     HistoryRecord.Invocation invocation = open.remove(completion.op());
     if (invocation == null) {
       throw new UnusableHistoryException(
-          "%s: operation %d completes, but is not in flight".formatted(place, completion.op()));
+          "%s: operation %s completes, but is not in flight".formatted(place, completion.op()));
     }
     if (completion.at() < invocation.at()) {
       throw new UnusableHistoryException(
-          "%s: operation %d completes at %d, before its invocation at %d"
+          "%s: operation %s completes at %s, before its invocation at %s"
               .formatted(place, completion.op(), completion.at(), invocation.at()));
     }
     if (completion.outcome() instanceof Outcome.Ok ok
         && !invocation.operation().isAnsweredBy(ok.result())) {
       throw new UnusableHistoryException(
-          "%s: operation %d, %s, cannot be answered with %s"
+          "%s: operation %s, %s, cannot be answered with %s"
               .formatted(place, completion.op(), invocation.operation(), ok.result()));
     }
     add(invocation, completion.at(), shared(completion.outcome()));

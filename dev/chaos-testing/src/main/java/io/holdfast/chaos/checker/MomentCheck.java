@@ -63,13 +63,13 @@ final class MomentCheck {
     Evidence high = upper.by();
     if (low == null || high == null) {
       Evidence told = low == null ? high : low;
-      return "%s: nothing explains that the stream's %s is %d"
+      return "%s: nothing explains that the stream's %s is %s"
           .formatted(
               told == null ? "" : told.text(),
               register.name(),
               low == null ? upper.value() : lower.value());
     }
-    return "the %s was at least %d by the end of %s; %s, %s, shows at most %d"
+    return "the %s was at least %s by the end of %s; %s, %s, shows at most %s"
         .formatted(
             register.name(),
             lower.value(),
@@ -170,7 +170,7 @@ final class MomentCheck {
       if (inside != null) {
         findings.add(
             ViolationKind.TORN_BATCH,
-            "%s: version %d is inside of the batch of event %s"
+            "%s: version %s is inside of the batch of event %s"
                 .formatted(answer.answered().text(), bound.least(), inside.id()),
             answer.answered(),
             inside.by());

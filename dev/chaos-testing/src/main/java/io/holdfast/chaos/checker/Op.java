@@ -105,6 +105,6 @@ public record Op(
 
   @Override
   public String text() {
-    return "#%d %s → %s".formatted(number, OpText.of(operation), OpText.of(outcome));
+    return "#%s %s → %s".formatted(number, OpText.of(operation), OpText.of(outcome));
   }
 }

@@ -18,9 +18,9 @@ final class OpText {
     if (operation instanceof Operation.Append append) {
       return "append %s expecting %s".formatted(some(append.ids()), append.expected());
     } else if (operation instanceof Operation.Persist persist) {
-      return "persist %s after %d".formatted(some(persist.ids()), persist.after());
+      return "persist %s after %s".formatted(some(persist.ids()), persist.after());
     } else if (operation instanceof Operation.Read read) {
-      return "%s%s read from %d%s%s"
+      return "%s%s read from %s%s%s"
           .formatted(
               read.last() ? "last " : "",
               read.consistency().name().toLowerCase(Locale.ROOT),
@@ -42,18 +42,18 @@ final class OpText {
     } else if (operation instanceof Operation.SetMaxCount set) {
       return "set maxCount " + set.maxCount();
     } else if (operation instanceof Operation.AppendAll all) {
-      return "append to %d streams".formatted(all.parts().size());
+      return "append to %s streams".formatted(all.parts().size());
     } else if (operation instanceof Operation.Part part) {
       return "append %s expecting %s, with other streams".formatted(part.ids(), part.expected());
     } else if (operation instanceof Operation.AppendUnless append) {
-      return "append %s with tags %s unless %s after %d"
+      return "append %s with tags %s unless %s after %s"
           .formatted(append.ids(), append.tags(), append.query(), append.after());
     } else if (operation instanceof Operation.Find find) {
       return "find " + find.query();
     } else if (operation instanceof Operation.GetBalance) {
       return "balance";
     } else if (operation instanceof Operation.AwaitHandled await) {
-      return "wait until %s has handled version %d".formatted(await.consumer(), await.version());
+      return "wait until %s has handled version %s".formatted(await.consumer(), await.version());
     } else if (operation instanceof Operation.AwaitCaughtUp await) {
       return "wait until %s has handled all that is stored".formatted(await.consumer());
     }
@@ -81,18 +81,18 @@ final class OpText {
     if (result instanceof Result.Appended appended) {
       String versions =
           appended.first() < appended.last()
-              ? "versions %d–%d".formatted(appended.first(), appended.last())
+              ? "versions %s–%s".formatted(appended.first(), appended.last())
               : "version " + appended.last();
       return (appended.already() ? "already at " : "appended at ") + versions;
     } else if (result instanceof Result.Events read) {
-      return (read.version() < 0 ? "" : "at version %d: ".formatted(read.version()))
+      return (read.version() < 0 ? "" : "at version %s: ".formatted(read.version()))
           + some(read.events());
     } else if (result instanceof Result.Version version) {
       return "version " + version.version();
     } else if (result instanceof Result.Existence existence) {
       return existence.exists() ? "exists" : "does not exist";
     } else if (result instanceof Result.Info info) {
-      return "version %d, first version %d%s%s"
+      return "version %s, first version %s%s%s"
           .formatted(
               info.version(),
               info.firstVersion(),
@@ -107,7 +107,7 @@ final class OpText {
       return "handled";
     }
     Result.Recovered recovered = (Result.Recovered) result;
-    return "recovered to %d%s: %s"
+    return "recovered to %s%s: %s"
         .formatted(
             recovered.version(),
             recovered.snapshotAt() > 0 ? ", snapshot at " + recovered.snapshotAt() : "",
@@ -120,7 +120,7 @@ final class OpText {
     }
     Object last = values.get(values.size() - 1);
     boolean events = last instanceof Event;
-    return "[%s, %s, … %s; %d %s]"
+    return "[%s, %s, … %s; %s %s]"
         .formatted(values.get(0), values.get(1), last, values.size(), events ? "events" : "ids");
   }
 }

@@ -70,7 +70,7 @@ final class OrderCheck {
     if (appended.last() - appended.first() + 1 != adding.ids().size()) {
       findings.add(
           ViolationKind.TORN_BATCH,
-          "%d events were appended, and the answer tells of versions %d to %d"
+          "%s events were appended, and the answer tells of versions %s to %s"
               .formatted(adding.ids().size(), appended.first(), appended.last()),
           op);
       return;
@@ -87,13 +87,13 @@ final class OrderCheck {
       boolean delivered = sighting.by() instanceof Delivered;
       findings.add(
           delivered ? ViolationKind.DELIVERY_PHANTOM : ViolationKind.PHANTOM,
-          "event %s at version %d was never appended to the stream"
+          "event %s at version %s was never appended to the stream"
               .formatted(sighting.id(), sighting.version()),
           sighting.by());
     } else if (before != null) {
       findings.add(
           kindOf(sighting, before),
-          "version %d is event %s for %s, and event %s for %s"
+          "version %s is event %s for %s, and event %s for %s"
               .formatted(
                   sighting.version(),
                   before.id(),
@@ -147,7 +147,7 @@ final class OrderCheck {
   private void addDoubled(Sighting one, Sighting other) {
     findings.add(
         ViolationKind.DOUBLED,
-        "event %s stands at version %d and at version %d"
+        "event %s stands at version %s and at version %s"
             .formatted(one.id(), one.version(), other.version()),
         one.by(),
         other.by());
@@ -180,7 +180,7 @@ final class OrderCheck {
     }
     findings.add(
         ViolationKind.REFUSED_BUT_STORED,
-        "every append of event %s was refused, and it stands at version %d"
+        "every append of event %s was refused, and it stands at version %s"
             .formatted(found.id(), found.version()),
         batch.attempts().get(0),
         found.by());
@@ -199,7 +199,7 @@ final class OrderCheck {
       if (wrong != null) {
         findings.add(
             ViolationKind.TORN_BATCH,
-            "event %s of a batch stands at version %d, so event %s belongs to version %d, where it is not"
+            "event %s of a batch stands at version %s, so event %s belongs to version %s, where it is not"
                 .formatted(found.id(), found.version(), id, version),
             found.by(),
             wrong.by(),

@@ -52,7 +52,7 @@ final class QueryCheck {
     if (match != NONE) {
       findings.add(
           ViolationKind.EXPECTATION_BROKEN,
-          "event %s stands at version %d, and its append expected no event such as version %d"
+          "event %s stands at version %s, and its append expected no event such as version %s"
               .formatted(first.id(), first.version(), match),
           attempt,
           first.by(),
@@ -72,7 +72,7 @@ final class QueryCheck {
     }
     findings.add(
         ViolationKind.UNEXPLAINED_CONFLICT,
-        "%s: no event up to version %d matches".formatted(op.text(), version),
+        "%s: no event up to version %s matches".formatted(op.text(), version),
         op);
   }
 
@@ -86,7 +86,7 @@ final class QueryCheck {
           || !matches(event.id(), find.query())) {
         findings.add(
             ViolationKind.UNORDERED_READ,
-            "%s: event %s at version %d is out of order or range, or does not match"
+            "%s: event %s at version %s is out of order or range, or does not match"
                 .formatted(op.text(), event.id(), event.version()),
             op);
         return;
@@ -106,7 +106,7 @@ final class QueryCheck {
   private void addGap(Op op, long version) {
     findings.add(
         ViolationKind.GAP,
-        "%s: version %d matches, and is missing".formatted(op.text(), version),
+        "%s: version %s matches, and is missing".formatted(op.text(), version),
         op,
         model.order().witness(version));
   }

@@ -65,7 +65,7 @@ final class ReadCheck {
       if (event.version() <= before || event.version() > to) {
         findings.add(
             ViolationKind.UNORDERED_READ,
-            "%s: event %s at version %d is out of order or range"
+            "%s: event %s at version %s is out of order or range"
                 .formatted(op.text(), event.id(), event.version()),
             op);
         return false;
@@ -99,7 +99,7 @@ final class ReadCheck {
     Evidence known = model.order().witness(missing);
     findings.add(
         kindOf(op, missing, known),
-        "%s: version %d is missing".formatted(op.text(), missing),
+        "%s: version %s is missing".formatted(op.text(), missing),
         op,
         known);
   }

@@ -7,6 +7,7 @@ import io.holdfast.chaos.history.Operation;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -52,7 +53,7 @@ public record RecordedHistory(
     try (HistoryReader reader = HistoryReader.open(file)) {
       HistoryLoader loader = new HistoryLoader();
       for (HistoryRecord record = reader.next(); record != null; record = reader.next()) {
-        loader.add(record, "line %,d".formatted(reader.lineNumber()));
+        loader.add(record, String.format(Locale.ROOT, "line %,d", reader.lineNumber()));
       }
       return loader.end(reader.header(), reader.wasCutOff());
     }

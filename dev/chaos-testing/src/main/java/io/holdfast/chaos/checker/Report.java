@@ -4,6 +4,7 @@ package io.holdfast.chaos.checker;
 import io.holdfast.chaos.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -77,9 +78,14 @@ public record Report(
         .findFirst()
         .map(
             example ->
-                "%,d of %,d streams have no last %s, such as '%s': whether %s could not be checked."
-                    .formatted(
-                        streams.size(), history.streams().size(), what, example.id(), property));
+                String.format(
+                    Locale.ROOT,
+                    "%,d of %,d streams have no last %s, such as '%s': whether %s could not be checked.",
+                    streams.size(),
+                    history.streams().size(),
+                    what,
+                    example.id(),
+                    property));
   }
 
   /** How many operations there are, or how many with an outcome such as {@code ok}. */

@@ -25,7 +25,7 @@ public final class Timeline {
     for (Evidence evidence : violation.evidence()) {
       number++;
       rows.append(
-          "<tr><td>%d</td><td>%s</td><td>%s</td><td>%s</td><td>%s</td></tr>%n"
+          "<tr><td>%s</td><td>%s</td><td>%s</td><td>%s</td><td>%s</td></tr>%n"
               .formatted(
                   number,
                   Html.escape(evidence.who()),
@@ -44,7 +44,7 @@ public final class Timeline {
             Html.escape(violation.text()),
             "run",
             Html.escape(
-                "Seed %d, started %s, %s"
+                "Seed %s, started %s, %s"
                     .formatted(
                         history.header().seed(),
                         history.header().startedAt(),

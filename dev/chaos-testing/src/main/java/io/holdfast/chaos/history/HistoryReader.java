@@ -10,6 +10,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ public final class HistoryReader implements AutoCloseable {
     }
     if (first.format() != HistoryRecord.FORMAT) {
       throw new UnusableHistoryException(
-          "'%s' has format %d, and this build reads %d; use the build that has written it"
+          "'%s' has format %s, and this build reads %s; use the build that has written it"
               .formatted(file, first.format(), HistoryRecord.FORMAT));
     }
     this.header = first;
@@ -100,8 +101,12 @@ public final class HistoryReader implements AutoCloseable {
         return null;
       }
       throw new UnusableHistoryException(
-          "'%s' line %,d is no record of a history: %s"
-              .formatted(file, lineNumber, e.getOriginalMessage()),
+          String.format(
+              Locale.ROOT,
+              "'%s' line %,d is no record of a history: %s",
+              file,
+              lineNumber,
+              e.getOriginalMessage()),
           e);
     }
   }

@@ -163,10 +163,10 @@ public final class ReliabilityPage {
         missed.add(" No run has tried `%s`.".formatted(name));
       } else if (misses > 0) {
         missed.add(
-            " It missed `%s` in %d of %s.".formatted(name, misses, some(ofBug.size(), "run")));
+            " It missed `%s` in %s of %s.".formatted(name, misses, some(ofBug.size(), "run")));
       }
     }
-    return "In %s, the checker found %d of the %d bugs.%s\n"
+    return "In %s, the checker found %s of the %s bugs.%s\n"
         .formatted(some(planted.size(), "kept run"), found, bugs.size(), String.join("", missed));
   }
 }

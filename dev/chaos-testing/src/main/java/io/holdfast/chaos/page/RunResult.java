@@ -139,7 +139,7 @@ public record RunResult(
 
   private Path fileIn(Path folder) {
     String name = hasBug() ? bug().toLowerCase(Locale.ROOT) : "seed";
-    return folder.resolve("%s-%d.json".formatted(name, seed));
+    return folder.resolve("%s-%s.json".formatted(name, seed));
   }
 
   /** How many operations have one of these outcomes, such as {@code ok}. */

@@ -101,7 +101,7 @@ public final class Waits {
 
   private static String row(String name, List<Affected> waits) {
     List<Long> sorted = waits.stream().map(Affected::millis).sorted().toList();
-    return "| %s | %d | %d | %s | %s%s | %s |\n"
+    return "| %s | %s | %s | %s | %s%s | %s |\n"
         .formatted(
             name,
             waits.size(),

@@ -44,7 +44,7 @@ final class ActorClient extends Client {
   }
 
   private String actor() {
-    return "%s-actor-%d".formatted(name(), actors);
+    return "%s-actor-%s".formatted(name(), actors);
   }
 
   @Override

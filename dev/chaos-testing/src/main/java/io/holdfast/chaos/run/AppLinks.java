@@ -48,28 +48,28 @@ final class AppLinks implements AutoCloseable {
   }
 
   private String address() {
-    return "127.1.%d.%d".formatted(number / ADDRESSES, number % ADDRESSES);
+    return "127.1.%s.%s".formatted(number / ADDRESSES, number % ADDRESSES);
   }
 
   /** The settings of the application, as HOCON. */
   String settings() {
     String contactPoints =
         toReplicas.stream()
-            .map(relay -> "\"127.0.0.1:%d\"".formatted(relay.port()))
+            .map(relay -> "\"127.0.0.1:%s\"".formatted(relay.port()))
             .collect(Collectors.joining(", "));
     String translated =
         IntStream.range(0, replicas.size())
             .mapToObj(
                 i ->
-                    "\"%s/32\" = \"127.0.0.1:%d\""
+                    "\"%s/32\" = \"127.0.0.1:%s\""
                         .formatted(
                             replicas.get(i).getAddress().getHostAddress(),
                             toReplicas.get(i).port()))
             .collect(Collectors.joining("\n"));
     return """
         pekko.remote.artery {
-          canonical { hostname = "127.0.0.1", port = %d }
-          bind { hostname = "127.0.0.1", port = %d }
+          canonical { hostname = "127.0.0.1", port = %s }
+          bind { hostname = "127.0.0.1", port = %s }
           advanced.tcp.outbound-client-hostname = "%s"
         }
         datastax-java-driver {

@@ -5,6 +5,7 @@ import io.holdfast.test.Valve;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -214,8 +215,9 @@ final class ApplicationFaults implements Nemesis.Faults {
             "clock",
             victim.name(),
             jumps
-                ? "jumps %,d s %s".formatted(seconds, ahead > 0 ? "ahead" : "back")
-                : "runs at %d %% of its speed".formatted(percent));
+                ? String.format(
+                    Locale.ROOT, "jumps %,d s %s", seconds, ahead > 0 ? "ahead" : "back")
+                : "runs at %s %% of its speed".formatted(percent));
     victim.moveClock(ahead, percent);
     nemesis.hold(random);
     victim.moveClock(0, 100);

@@ -21,7 +21,7 @@ record ChangedMethod(String className, String method, Class<?> code) implements 
     int found = type.getDeclaredMethods().filter(named(method)).size();
     if (found != 1) {
       throw new IllegalStateException(
-          "class %s has %d methods '%s' to plant a bug in, not one"
+          "class %s has %s methods '%s' to plant a bug in, not one"
               .formatted(className, found, method));
     }
     ChangedClass.write(type, Advice.to(code).on(named(method)), folder);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -74,7 +75,7 @@ public final class ChaosRun {
     Path logs = Files.createDirectories(settings.folder());
     Path file = logs.resolve("history.jsonl");
     settings.planted().writeClasses(logs);
-    progress.say("starting %d Cassandra nodes".formatted(settings.replicas()));
+    progress.say("starting %s Cassandra nodes".formatted(settings.replicas()));
     try (Replicas replicas = Replicas.start(settings, links);
         HistoryWriter history = HistoryWriter.create(file, settings.seed(), described(replicas))) {
       run(replicas, history, file);
@@ -101,7 +102,7 @@ public final class ChaosRun {
                 progress);
         consumers) {
       progress.say(
-          "starting %d applications; their logs are in %s"
+          "starting %s applications; their logs are in %s"
               .formatted(settings.applications(), logs));
       applications.start(settings.applications());
       awaitOfUse(applications);
@@ -123,7 +124,7 @@ public final class ChaosRun {
         return;
       }
       progress.say(
-          "all faults are repaired; waiting %d s for the last requests"
+          "all faults are repaired; waiting %s s for the last requests"
               .formatted(settings.calm().toSeconds()));
       Thread.sleep(settings.calm().toMillis());
       awaitOfUse(applications);
@@ -135,7 +136,7 @@ public final class ChaosRun {
       all.addAll(actors);
       consumers.awaitShown(
           FinalQueries.run(all, applications, new Random(settings.seed()), progress), progress);
-      progress.say("reading all %,d streams once more".formatted(all.size()));
+      progress.say(String.format(Locale.ROOT, "reading all %,d streams once more", all.size()));
       Map<String, Long> last =
           new FinalReads(progress)
               .run(
@@ -174,7 +175,7 @@ public final class ChaosRun {
     while (!applications.allAreOfUse()) {
       if (System.nanoTime() - since > START_TIMEOUT.toNanos()) {
         throw new IllegalStateException(
-            "the applications have not started within %d minutes; their logs are in %s"
+            "the applications have not started within %s minutes; their logs are in %s"
                 .formatted(START_TIMEOUT.toMinutes(), settings.folder()));
       }
       Thread.sleep(200);
@@ -235,8 +236,10 @@ public final class ChaosRun {
         }
       }
       progress.say(
-          "%,d operations/s on average; repairing the remaining faults while the clients go on"
-              .formatted(Progress.perSecond(tally.acknowledged(), System.nanoTime() - begin)));
+          String.format(
+              Locale.ROOT,
+              "%,d operations/s on average; repairing the remaining faults while the clients go on",
+              Progress.perSecond(tally.acknowledged(), System.nanoTime() - begin)));
     } finally {
       nemesis.end();
     }

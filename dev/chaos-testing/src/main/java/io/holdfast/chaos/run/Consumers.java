@@ -5,6 +5,7 @@ import io.holdfast.chaos.app.DurableConsumers;
 import io.holdfast.chaos.history.HistoryWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -85,7 +86,7 @@ final class Consumers implements AutoCloseable {
       Thread.sleep(POLL_MILLIS);
       history.flush();
       long now = all.stream().mapToLong(ConsumerLog::received).sum();
-      progress.sayIfSilent("%,d events delivered so far".formatted(now));
+      progress.sayIfSilent(String.format(Locale.ROOT, "%,d events delivered so far", now));
       if (now > received) {
         received = now;
         since = System.nanoTime();

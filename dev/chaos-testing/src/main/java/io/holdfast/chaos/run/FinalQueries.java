@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -58,7 +59,7 @@ final class FinalQueries {
       } else {
         Thread.sleep(PAUSE_MILLIS);
       }
-      progress.sayIfSilent("%,d queries are left".formatted(left.size()));
+      progress.sayIfSilent(String.format(Locale.ROOT, "%,d queries are left", left.size()));
     }
     if (!left.isEmpty()) {
       progress.say("no query has an answer for these streams: " + left);

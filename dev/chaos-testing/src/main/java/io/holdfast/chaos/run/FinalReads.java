@@ -8,6 +8,7 @@ import io.holdfast.chaos.history.Result;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
@@ -88,7 +89,7 @@ final class FinalReads {
     readers.keySet().forEach(Thread::start);
     for (Thread thread : readers.keySet()) {
       while (thread.isAlive()) {
-        progress.sayIfSilent("%,d reads are left".formatted(reads.size()));
+        progress.sayIfSilent(String.format(Locale.ROOT, "%,d reads are left", reads.size()));
         thread.join(POLL_MILLIS);
       }
     }

@@ -153,7 +153,7 @@ final class LinkFaults implements Nemesis.Faults {
   private void slow(String victim, List<String> others, String to, Random random)
       throws InterruptedException {
     int millis = 1 + random.nextInt(LONGEST_DELAY_MILLIS);
-    long fault = nemesis.breaking("slow", victim, "%d ms to %s".formatted(millis, to));
+    long fault = nemesis.breaking("slow", victim, "%s ms to %s".formatted(millis, to));
     others.forEach(other -> links.valve(victim, other).slow(millis));
     nemesis.hold(random);
     others.forEach(other -> links.valve(victim, other).slow(0));

@@ -21,6 +21,6 @@ final class Machine {
             .orElse(System.getProperty("os.arch"));
     long bytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    return "%s, %d GiB".formatted(model, Math.round(bytes / (double) (1 << 30)));
+    return "%s, %s GiB".formatted(model, Math.round(bytes / (double) (1 << 30)));
   }
 }

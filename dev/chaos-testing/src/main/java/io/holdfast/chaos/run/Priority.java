@@ -4,6 +4,7 @@ package io.holdfast.chaos.run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.util.Locale;
 
 /**
  * Lets processes that start have the CPU before those that are of use already. Otherwise, a few
@@ -21,7 +22,7 @@ final class Priority {
    */
   static void lower(long pid) {
     try {
-      new ProcessBuilder("/bin/sh", "-c", RENICE.formatted(pid))
+      new ProcessBuilder("/bin/sh", "-c", String.format(Locale.ROOT, RENICE, pid))
           .redirectOutput(Redirect.DISCARD)
           .redirectError(Redirect.DISCARD)
           .start();

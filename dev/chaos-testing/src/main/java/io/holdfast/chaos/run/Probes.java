@@ -69,7 +69,7 @@ final class Probes {
       Predicate<String> inShard = stream -> shards.shardId(stream).equals(shard);
       String busy = streams.busy(inShard);
       String fresh = streams.fresh(inShard);
-      String name = "probe-%d-%s-".formatted(fault, shard);
+      String name = "probe-%s-%s-".formatted(fault, shard);
       probes.put(name + "append", id -> new Operation.Append(busy, List.of(id), Expected.any()));
       probes.put(name + "read", id -> new Operation.GetVersion(busy, Consistency.LINEARIZABLE));
       probes.put(name + "new", id -> new Operation.Append(fresh, List.of(id), Expected.any()));

@@ -3,6 +3,7 @@ package io.holdfast.chaos.run;
 
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Locale;
 
 /** Prints how a run goes. Any thread may call {@link #say}; only one may call the other methods. */
 final class Progress {
@@ -23,7 +24,7 @@ final class Progress {
   void say(String message) {
     saidAt = System.nanoTime();
     long seconds = (saidAt - startNanos) / 1_000_000_000;
-    out.printf("%02d:%02d  %s%n", seconds / 60, seconds % 60, message);
+    out.printf(Locale.ROOT, "%02d:%02d  %s%n", seconds / 60, seconds % 60, message);
     out.flush();
   }
 
@@ -37,7 +38,7 @@ final class Progress {
   /** Explains the lines that follow. The first rate counts from now. */
   void sayBegin(Duration length) {
     say(
-        "clients and faults run for %d s; then the history is checked"
+        "clients and faults run for %s s; then the history is checked"
             .formatted(length.toSeconds()));
     say("all outcomes are normal, and all are checked:");
     say("  acknowledged: succeeded; refused or in conflict: rejected, e.g. for a wrong version");
@@ -51,8 +52,12 @@ final class Progress {
     long acknowledged = tally.acknowledged();
     long now = System.nanoTime();
     say(
-        "%,d operations/s; so far %s; faults: %s"
-            .formatted(perSecond(acknowledged - counted, now - countedAt), tally, faults));
+        String.format(
+            Locale.ROOT,
+            "%,d operations/s; so far %s; faults: %s",
+            perSecond(acknowledged - counted, now - countedAt),
+            tally,
+            faults));
     counted = acknowledged;
     countedAt = now;
   }

@@ -12,6 +12,7 @@ import io.holdfast.embedded.EmbeddedCassandraException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -100,7 +101,8 @@ final class Replicas implements AutoCloseable {
       PROJECTION_TABLES.forEach(
           statement ->
               session.execute(
-                  SimpleStatement.newInstance(statement.formatted(cluster.datacenter(), count()))
+                  SimpleStatement.newInstance(
+                          String.format(Locale.ROOT, statement, cluster.datacenter(), count()))
                       .setTimeout(Duration.ofMinutes(1))));
     }
   }
@@ -182,7 +184,7 @@ final class Replicas implements AutoCloseable {
   /** The settings that all applications need, but for where the nodes are. */
   String settings() {
     return """
-        holdfast.cassandra.schema.replication."%s" = %d
+        holdfast.cassandra.schema.replication."%s" = %s
         datastax-java-driver.basic.load-balancing-policy.local-datacenter = "%s"
         """
         .formatted(cluster.datacenter(), count(), cluster.datacenter());

@@ -77,7 +77,7 @@ public record RunSettings(
           folder);
     } catch (RuntimeException e) {
       throw new UnusableHistoryException(
-          "the settings of the history's run cannot be read (%s); repeat it with ./chaos run --seed %d"
+          "the settings of the history's run cannot be read (%s); repeat it with ./chaos run --seed %s"
               .formatted(e.getMessage(), header.seed()),
           e);
     }

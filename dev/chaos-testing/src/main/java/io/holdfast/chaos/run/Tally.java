@@ -3,6 +3,7 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -40,7 +41,12 @@ final class Tally {
 
   @Override
   public String toString() {
-    return "%,d acknowledged, %,d refused or in conflict, %,d unavailable, %,d unknown"
-        .formatted(ok.sum(), refused.sum(), unavailable.sum(), unknown.sum());
+    return String.format(
+        Locale.ROOT,
+        "%,d acknowledged, %,d refused or in conflict, %,d unavailable, %,d unknown",
+        ok.sum(),
+        refused.sum(),
+        unavailable.sum(),
+        unknown.sum());
   }
 }

@@ -35,7 +35,7 @@ class CheckerPropertyTest {
             violation.stream(),
             violation.text(),
             violation.evidence().stream()
-                .map(one -> "%s [%d, %d] %s".formatted(one.who(), one.from(), one.to(), one.text()))
+                .map(one -> "%s [%s, %s] %s".formatted(one.who(), one.from(), one.to(), one.text()))
                 .collect(Collectors.joining("\n  ")));
   }
 

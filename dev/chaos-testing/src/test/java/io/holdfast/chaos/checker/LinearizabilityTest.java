@@ -14,6 +14,7 @@ import io.holdfast.chaos.history.Result;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -170,7 +171,7 @@ class LinearizabilityTest {
   private static String text(List<Op> ops) {
     StringBuilder text = new StringBuilder();
     for (Op op : ops) {
-      text.append("%n  [%d, %d] %s".formatted(op.invokedAt(), op.completedAt(), op.text()));
+      text.append("%n  [%s, %s] %s".formatted(op.invokedAt(), op.completedAt(), op.text()));
     }
     return text.toString();
   }
@@ -208,7 +209,7 @@ class LinearizabilityTest {
       }
     }
     System.out.printf(
-        "%,d of %,d histories are wrong; %,d were missed%n", wrong, HISTORIES, missed);
+        Locale.ROOT, "%,d of %,d histories are wrong; %,d were missed%n", wrong, HISTORIES, missed);
     assertThat(missed).as("of %d", wrong).isLessThan(wrong / 10);
   }
 }

@@ -125,7 +125,7 @@ final class ModelHistory {
       later(200, () -> records.add(new HistoryRecord.FaultEnd(now, fault)));
     }
     consumers.get(random.nextInt(consumers.size())).readSome(now);
-    String name = "%s.%d".formatted(client, generation);
+    String name = "%s.%s".formatted(client, generation);
     Operation operation = choose();
     long op = ++nextOp;
     records.add(new HistoryRecord.Invocation(now, op, name, operation));

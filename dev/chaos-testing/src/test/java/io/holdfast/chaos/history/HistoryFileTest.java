@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -180,10 +181,10 @@ class HistoryFileTest {
         .hasMessageContaining("cannot be read");
     String header =
         "{\"type\":\"history\",\"at\":0,\"format\":%d,\"startedAt\":\"\",\"seed\":1,\"settings\":{}}\n";
-    Files.writeString(file(), header.formatted(2));
+    Files.writeString(file(), String.format(Locale.ROOT, header, 2));
     assertThatThrownBy(this::read).hasMessageContaining("has format 2, and this build reads 1");
     String unknownKind = "{\"type\":\"later\",\"at\":1}\n";
-    Files.writeString(file(), header.formatted(1) + unknownKind + unknownKind);
+    Files.writeString(file(), String.format(Locale.ROOT, header, 1) + unknownKind + unknownKind);
     assertThatThrownBy(this::read).hasMessageContaining("line 2 is no record");
   }
 }

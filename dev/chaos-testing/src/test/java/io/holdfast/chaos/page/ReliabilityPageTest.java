@@ -37,7 +37,7 @@ class ReliabilityPageTest {
   private static RunResult run(long seed, String bug, List<FaultTime> faults, Found... found) {
     return new RunResult(
         seed,
-        "2026-12-0%dT10:00:00Z".formatted(seed),
+        "2026-12-0%sT10:00:00Z".formatted(seed),
         Map.of(
             "planted",
             bug,

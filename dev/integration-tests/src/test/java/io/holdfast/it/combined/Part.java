@@ -16,6 +16,6 @@ record Part(String stream, long version, int part, String type, Object payload) 
 
   @Override
   public String toString() {
-    return "%s@%d.%d %s %s".formatted(stream, version, part, type, payload);
+    return "%s@%s.%s %s %s".formatted(stream, version, part, type, payload);
   }
 }

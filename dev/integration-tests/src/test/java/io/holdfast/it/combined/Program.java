@@ -30,7 +30,7 @@ record Program(
 
   @Override
   public String toString() {
-    return "%d steps with %s upcasters, %s, %s, %d instances:%s"
+    return "%s steps with %s upcasters, %s, %s, %s instances:%s"
         .formatted(
             steps.size(),
             upcasters,

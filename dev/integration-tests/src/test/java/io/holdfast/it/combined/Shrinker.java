@@ -27,7 +27,7 @@ final class Shrinker {
     Failure shrunk = shrinker.shortest;
     AssertionError report =
         new AssertionError(
-            "-Dholdfast.test.seed=%d fails at step %d. Shrunk to %s%n%s"
+            "-Dholdfast.test.seed=%s fails at step %s. Shrunk to %s%n%s"
                 .formatted(
                     seed, failure.program().steps().size(), shrunk.program(), shrunk.cause()),
             shrunk.cause());

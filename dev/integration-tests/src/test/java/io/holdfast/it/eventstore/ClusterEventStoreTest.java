@@ -53,8 +53,8 @@ class ClusterEventStoreTest extends EventStoreContract {
             holdfast.cassandra.partition-size = 5
             holdfast.query.refresh-interval = 100 ms
             holdfast.event-store {
-              deduplication-window = %d
-              append-timeout = %d s
+              deduplication-window = %s
+              append-timeout = %s s
             }
             holdfast.advanced.page-size = 3
             """

@@ -70,8 +70,8 @@ class ConcurrentAppendersTest {
             2,
             """
             holdfast.cassandra.partition-size = 64
-            holdfast.event-store.max-pending-appends = %d
-            datastax-java-driver.basic.contact-points = ["127.0.0.1:%d"]
+            holdfast.event-store.max-pending-appends = %s
+            datastax-java-driver.basic.contact-points = ["127.0.0.1:%s"]
             """
                 .formatted(MAX_PENDING, relay.port()));
   }

@@ -74,7 +74,7 @@ interface ConditionsContract extends StoreUnderTest {
     for (int version = 1; version <= last; version += 3) {
       forget(streamId());
       assertThat(conflict(appendIf(noneTagged("tag-" + version, 0), tagged("late"))))
-          .hasMessageContaining("event %d of type 'Told'".formatted(version));
+          .hasMessageContaining("event %s of type 'Told'".formatted(version));
     }
     forget(streamId());
     assertThat(appendIf(noneTagged("tag", 0))).isInstanceOf(AppendOutcome.Appended.class);

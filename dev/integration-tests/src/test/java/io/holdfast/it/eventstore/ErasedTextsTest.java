@@ -51,6 +51,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
@@ -235,7 +236,9 @@ class ErasedTextsTest {
                     Optional.ofNullable(
                             CASSANDRA
                                 .session()
-                                .execute(select.formatted(keyspace), subscription.name())
+                                .execute(
+                                    String.format(Locale.ROOT, select, keyspace),
+                                    subscription.name())
                                 .one())
                         .map(row -> row.getString(0)),
                 Optional::isPresent)

@@ -73,10 +73,10 @@ class FiveOperationsTest {
   void start() {
     String settings =
         """
-        holdfast.cassandra.partition-size = %d
+        holdfast.cassandra.partition-size = %s
         holdfast.advanced.page-size = 5
         holdfast.event-store {
-          max-read-events = %d
+          max-read-events = %s
           max-event-bytes = 20000
           max-batch-bytes = 50000
           max-id-length = 100

@@ -36,7 +36,7 @@ class InMemoryEventStoreTest extends EventStoreContract {
   private final EventStore store =
       InMemoryEventStore.builder(
               ConfigFactory.parseString(
-                      "holdfast.event-store { deduplication-window = %d, append-timeout = %d s }"
+                      "holdfast.event-store { deduplication-window = %s, append-timeout = %s s }"
                           .formatted(WINDOW, APPEND_TIMEOUT.toSeconds()))
                   .withFallback(ConfigFactory.load()))
           .clock(clock())

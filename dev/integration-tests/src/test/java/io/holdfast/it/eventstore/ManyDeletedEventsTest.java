@@ -16,6 +16,7 @@ import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -109,6 +110,7 @@ class ManyDeletedEventsTest {
     long began = System.nanoTime();
     T result = get(request.get());
     System.out.printf(
+        Locale.ROOT,
         "%s: %.1f ms; most tombstones in a read %d%n",
         what,
         (System.nanoTime() - began) / 1e6,

@@ -87,7 +87,7 @@ class ManyReadersTest {
             KEYSPACES.empty(),
             1,
             """
-            holdfast.cassandra.max-read-bytes = %d
+            holdfast.cassandra.max-read-bytes = %s
             holdfast.cassandra.read-queue-timeout = 3 s
             holdfast.event-store.max-read-bytes = 3 MiB
             holdfast.query.refresh-interval = 100 ms

@@ -173,7 +173,7 @@ class MutableStatesTest {
     }
 
     String describe() {
-      return "%s %s %s %d"
+      return "%s %s %s %s"
           .formatted(
               view.keySet(), view.values().stream().map(count -> count[0]).toList(), log, total);
     }

@@ -45,7 +45,7 @@ class SpringSessionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
   private static final String CONTACT_POINT =
-      "%s:%d"
+      "%s:%s"
           .formatted(CASSANDRA.contactPoint().getHostString(), CASSANDRA.contactPoint().getPort());
 
   private static final String KEYSPACE = CASSANDRA.newKeyspaceName();

@@ -64,7 +64,7 @@ final class AppendHistory {
   Outcome append(SingleTries store, int events) {
     List<String> ids = new ArrayList<>();
     for (int i = 0; i < events; i++) {
-      ids.add("%s/%d/%d".formatted(streamId, attempts.size(), i));
+      ids.add("%s/%s/%s".formatted(streamId, attempts.size(), i));
     }
     Attempt attempt = attempt(store, ids);
     attempts.add(attempt);
@@ -135,7 +135,7 @@ final class AppendHistory {
     List<String> rows = new ArrayList<>();
     for (long partitionNr = 0; partitionNr <= stored.size() / partitionSize + 1; partitionNr++) {
       String select =
-          "SELECT event_id FROM %s.events WHERE persistence_id = '%s' AND partition_nr = %d"
+          "SELECT event_id FROM %s.events WHERE persistence_id = '%s' AND partition_nr = %s"
               .formatted(keyspace, streamId, partitionNr);
       for (Row row : session.execute(select)) {
         rows.add(row.getString(0));
@@ -146,7 +146,7 @@ final class AppendHistory {
 
   @Override
   public String toString() {
-    return "%s: %d appended, %d unknown, %d unavailable"
+    return "%s: %s appended, %s unknown, %s unavailable"
         .formatted(
             streamId, count(Outcome.APPENDED), count(Outcome.UNKNOWN), count(Outcome.UNAVAILABLE));
   }

@@ -42,10 +42,10 @@ class ConnectionCutTest {
       String settings =
           """
           datastax-java-driver {
-            basic.contact-points = ["127.0.0.1:%d"]
+            basic.contact-points = ["127.0.0.1:%s"]
             advanced.reconnection-policy { class = ConstantReconnectionPolicy, base-delay = 50 ms }
           }
-          holdfast.cassandra.partition-size = %d
+          holdfast.cassandra.partition-size = %s
           holdfast.journal.circuit-breaker.max-failures = 1000000
           """
               .formatted(proxy.port(), PARTITION_SIZE);

@@ -11,7 +11,7 @@ final class EveryNode {
   static String settings(EmbeddedCassandraCluster cluster) {
     String contactPoints =
         cluster.contactPoints().stream()
-            .map(node -> "\"%s:%d\"".formatted(node.getAddress().getHostAddress(), node.getPort()))
+            .map(node -> "\"%s:%s\"".formatted(node.getAddress().getHostAddress(), node.getPort()))
             .collect(Collectors.joining(", "));
     return """
         datastax-java-driver.basic {

@@ -44,7 +44,7 @@ class HealthCheckTest {
                   }
                   holdfast.health-check.timeout = 30 s
                   datastax-java-driver {
-                    basic.contact-points = ["127.0.0.1:%d"]
+                    basic.contact-points = ["127.0.0.1:%s"]
                     advanced.reconnection-policy { class = ConstantReconnectionPolicy, base-delay = 50 ms }
                   }
                   """

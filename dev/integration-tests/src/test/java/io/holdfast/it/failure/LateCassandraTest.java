@@ -45,7 +45,7 @@ class LateCassandraTest {
   private static String contactPoint(int port) {
     return """
     datastax-java-driver.basic {
-      contact-points = ["127.0.0.1:%d"]
+      contact-points = ["127.0.0.1:%s"]
       load-balancing-policy.local-datacenter = datacenter1
     }
     """
@@ -163,7 +163,7 @@ class LateCassandraTest {
     int port = FreePort.on("127.0.0.1");
     String settings =
         """
-        datastax-java-driver.basic.contact-points = ["127.0.0.1:%d"]
+        datastax-java-driver.basic.contact-points = ["127.0.0.1:%s"]
         holdfast.cassandra.connect { timeout = 3 s, retry-interval = 200 ms }
         """
             .formatted(port);

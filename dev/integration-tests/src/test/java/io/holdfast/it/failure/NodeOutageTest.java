@@ -110,10 +110,10 @@ class NodeOutageTest {
   private String common() {
     return """
     datastax-java-driver.basic {
-      contact-points = ["127.0.0.1:%d"]
+      contact-points = ["127.0.0.1:%s"]
       load-balancing-policy.local-datacenter = "%s"
     }
-    holdfast.cassandra.partition-size = %d
+    holdfast.cassandra.partition-size = %s
     """
         .formatted(node.contactPoint().getPort(), node.datacenter(), PARTITION_SIZE);
   }

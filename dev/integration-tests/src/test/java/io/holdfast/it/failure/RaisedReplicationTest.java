@@ -84,14 +84,14 @@ class RaisedReplicationTest {
 
   private void replicate(int replicas) {
     session.execute(
-        "ALTER KEYSPACE %s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %d}"
+        "ALTER KEYSPACE %s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %s}"
             .formatted(keyspace, replicas));
     assertThat(session.checkSchemaAgreement()).isTrue();
   }
 
   private void recordReplication(int replicas) {
     session.execute(
-        "ALTER TABLE %s.settings WITH comment = 'replication: class=SimpleStrategy, replication_factor=%d'"
+        "ALTER TABLE %s.settings WITH comment = 'replication: class=SimpleStrategy, replication_factor=%s'"
             .formatted(keyspace, replicas));
     assertThat(session.checkSchemaAgreement()).isTrue();
   }

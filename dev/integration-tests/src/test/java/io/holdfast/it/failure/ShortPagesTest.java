@@ -56,7 +56,7 @@ class ShortPagesTest {
       """;
 
   private static final List<String> SMALL =
-      IntStream.range(0, 6).mapToObj("Small|%d"::formatted).toList();
+      IntStream.range(0, 6).mapToObj("Small|%s"::formatted).toList();
 
   record Sum(int n) {}
 

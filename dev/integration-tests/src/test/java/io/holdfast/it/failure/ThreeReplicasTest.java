@@ -275,7 +275,7 @@ class ThreeReplicasTest {
 
   private static void replicate(CqlSession session, String keyspace, int replicas) {
     session.execute(
-        "ALTER KEYSPACE %s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %d}"
+        "ALTER KEYSPACE %s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %s}"
             .formatted(keyspace, replicas));
     await().until(session::checkSchemaAgreement);
   }
@@ -348,7 +348,7 @@ class ThreeReplicasTest {
             .map(node -> "periodic on " + node.getAddress().getHostAddress() + ":" + node.getPort())
             .toArray(String[]::new);
     String settings =
-        "datastax-java-driver.basic.contact-points = [\"%s:%d\"]"
+        "datastax-java-driver.basic.contact-points = [\"%s:%s\"]"
                 .formatted(
                     a.contactPoint().getAddress().getHostAddress(), a.contactPoint().getPort())
             + CommitLogSyncTest.REQUIRED

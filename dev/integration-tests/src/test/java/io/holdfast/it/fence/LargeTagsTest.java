@@ -13,6 +13,7 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -95,7 +96,7 @@ class LargeTagsTest {
   private static Tagged event(int tags) {
     Set<String> all = new HashSet<>();
     for (int i = 0; i < tags; i++) {
-      all.add("tag %0316d".formatted(i));
+      all.add(String.format(Locale.ROOT, "tag %0316d", i));
     }
     return new Tagged(new TestEvent("event"), all);
   }
@@ -104,7 +105,7 @@ class LargeTagsTest {
     return CASSANDRA
             .session()
             .execute(
-                "SELECT seq_nr FROM %s.events WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %d"
+                "SELECT seq_nr FROM %s.events WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %s"
                     .formatted(keyspace, id, sequenceNr))
             .one()
         != null;

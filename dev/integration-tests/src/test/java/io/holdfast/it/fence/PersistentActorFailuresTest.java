@@ -77,7 +77,7 @@ class PersistentActorFailuresTest {
       CompletionStage<Answer> slow = actors.append(id, List.of("b"));
       await().until(() -> gate.heldAnswers() == 1);
       for (int i = 0; i < 20; i++) {
-        String other = "other-%d-than-%s".formatted(i, UUID.randomUUID());
+        String other = "other-%s-than-%s".formatted(i, UUID.randomUUID());
         assertThat(append(actors, other, "1", "2").outcome()).isEqualTo(Outcome.ACKNOWLEDGED);
         assertThat(append(actors, other, "3").outcome()).isEqualTo(Outcome.ACKNOWLEDGED);
       }
@@ -92,7 +92,7 @@ class PersistentActorFailuresTest {
   private List<String> someStreams(PersistentActors actors) {
     List<String> streams = new ArrayList<>();
     for (int i = 0; i < 1_000 && streams.size() < 60; i++) {
-      String stream = "busy-%d-%s".formatted(i, id);
+      String stream = "busy-%s-%s".formatted(i, id);
       if (append(actors, stream, "a").isAcknowledged()) {
         streams.add(stream);
       }

@@ -47,7 +47,7 @@ final class StreamHistory {
   Attempt begin(Contender contender, int events) {
     List<String> texts = new ArrayList<>();
     for (int event = 1; event <= events; event++) {
-      texts.add("%d.%d".formatted(attempts.size() + 1, event));
+      texts.add("%s.%s".formatted(attempts.size() + 1, event));
     }
     Attempt attempt = new Attempt(texts, contender.append(stream, texts));
     attempts.add(attempt);

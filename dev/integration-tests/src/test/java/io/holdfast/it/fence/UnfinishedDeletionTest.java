@@ -42,7 +42,7 @@ class UnfinishedDeletionTest {
     return CASSANDRA
         .session()
         .execute(
-            "SELECT seq_nr FROM %s.events WHERE persistence_id = '%s' AND partition_nr IN (0, 1, 2, 3) AND seq_nr <= %d"
+            "SELECT seq_nr FROM %s.events WHERE persistence_id = '%s' AND partition_nr IN (0, 1, 2, 3) AND seq_nr <= %s"
                 .formatted(keyspace, ID, sequenceNr))
         .all()
         .size();

@@ -45,7 +45,7 @@ class CommitLogTest {
             .session()
             .execute(
                 ("SELECT header FROM %s.events"
-                        + " WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %d")
+                        + " WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %s")
                     .formatted(KEYSPACE, persistenceId, sequenceNr))
             .one());
   }
@@ -172,7 +172,7 @@ class CommitLogTest {
     CASSANDRA
         .session()
         .execute(
-            "DELETE FROM %s.commit_log WHERE writer_id = %s AND bucket = 0 AND position > %d"
+            "DELETE FROM %s.commit_log WHERE writer_id = %s AND bucket = 0 AND position > %s"
                 .formatted(KEYSPACE, first, event(id, 2).logPosition()));
     try (JournalSystem journal = start()) {
       assertThat(journal.replay(id).texts()).containsExactly("1", "2", "3", "4");
@@ -198,7 +198,7 @@ class CommitLogTest {
       CASSANDRA
           .session()
           .execute(
-              "INSERT INTO %s.commit_log (writer_id, bucket, position, settled_to, voided, after, logged_at) VALUES (%s, 0, %d, 1, {}, {}, toTimestamp(now())) USING TIMESTAMP 1"
+              "INSERT INTO %s.commit_log (writer_id, bucket, position, settled_to, voided, after, logged_at) VALUES (%s, 0, %s, 1, {}, {}, toTimestamp(now())) USING TIMESTAMP 1"
                   .formatted(KEYSPACE, writer, rows + 1));
       assertThat(settledLog(journal, writer)).hasSize(rows);
       journal.store(id, 2, "2");

@@ -28,7 +28,7 @@ final class CrashableSystem implements AutoCloseable {
             + settings
             + """
 
-            datastax-java-driver.basic.contact-points = ["127.0.0.1:%d"]
+            datastax-java-driver.basic.contact-points = ["127.0.0.1:%s"]
             pekko.persistence.snapshot-store.plugin = "holdfast.snapshot-store"
             """
                 .formatted(relay.port());

@@ -177,7 +177,7 @@ class DurableStateChangesTest {
   }
 
   private static String text(String persistenceId, long revision, Object value) {
-    return "%s at %d: %s".formatted(persistenceId, revision, value);
+    return "%s at %s: %s".formatted(persistenceId, revision, value);
   }
 
   @Test
@@ -380,7 +380,7 @@ class DurableStateChangesTest {
       if (i == 20) {
         byTag(other).changes(red, Offset.noOffset()).runForeach(live::add, other.system());
       }
-      String one = "random-%s-%d".formatted(id, random.nextInt(12));
+      String one = "random-%s-%s".formatted(id, random.nextInt(12));
       boolean here = random.nextBoolean();
       if (!here && random.nextInt(3) == 0) {
         gate.timeOut(

@@ -27,6 +27,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -190,7 +191,7 @@ class DurableStateTest {
                 }
                 pekko.persistence.state.plugin = "%s"
                 pekko.persistence.typed.recurse-when-unstashing-read-only-commands = on
-                %s.max-bytes = %d
+                %s.max-bytes = %s
                 """
                     .formatted(PLUGIN, PLUGIN, MAX_BYTES)));
   }
@@ -414,7 +415,7 @@ class DurableStateTest {
   void listsTheIdsOfItsStates() {
     List<String> stored = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      stored.add("listed-%d-%s".formatted(i, id));
+      stored.add("listed-%s-%s".formatted(i, id));
       get(states.upsertObject(stored.get(i), 1, i, ""));
     }
     get(states.deleteObject(stored.get(0), 2));
@@ -444,7 +445,7 @@ class DurableStateTest {
     String changed = change + id;
     get(states.upsertObject(changed, 1, "100", "tag"));
     String update = "UPDATE %s.durable_states SET %s WHERE persistence_id = ? IF EXISTS";
-    CASSANDRA.session().execute(update.formatted(keyspace, change), changed);
+    CASSANDRA.session().execute(String.format(Locale.ROOT, update, keyspace, change), changed);
     assertThat(failure(states.getObject(changed), JournalException.class))
         .hasMessageContainingAll("revision 1 of the state of '" + changed, "was changed")
         .matches(JournalException::isDamage);
@@ -455,7 +456,11 @@ class DurableStateTest {
     CASSANDRA
         .session()
         .execute(
-            update.formatted(keyspace, "revision = 3, write_id = ?, payload = textAsBlob('300')"),
+            String.format(
+                Locale.ROOT,
+                update,
+                keyspace,
+                "revision = 3, write_id = ?, payload = textAsBlob('300')"),
             UUID.randomUUID(),
             changed);
     assertThat(get(states.getObject(changed))).isEqualTo(state("300", 3));

@@ -94,7 +94,7 @@ class GoldenRowsTest {
   }
 
   private static List<JsonNode> golden(int version) throws IOException {
-    String name = "/golden-rows-%d.jsonl".formatted(version);
+    String name = "/golden-rows-%s.jsonl".formatted(version);
     try (InputStream file =
         Objects.requireNonNull(GoldenRowsTest.class.getResourceAsStream(name))) {
       List<JsonNode> rows = new ArrayList<>();
@@ -144,7 +144,7 @@ class GoldenRowsTest {
       CASSANDRA
           .session()
           .execute(
-              "INSERT INTO %s.%s JSON ? USING TIMESTAMP %d"
+              "INSERT INTO %s.%s JSON ? USING TIMESTAMP %s"
                   .formatted(
                       keyspace, golden.get("table").asText(), golden.get("timestamp").asLong()),
               golden.get("row").toString());

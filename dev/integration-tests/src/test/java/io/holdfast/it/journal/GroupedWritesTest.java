@@ -46,7 +46,7 @@ class GroupedWritesTest {
   private static final String KEYSPACE = KEYSPACES.empty();
   private static final AtomicInteger TESTS = new AtomicInteger();
 
-  private final String idPrefix = "test%d-".formatted(TESTS.incrementAndGet());
+  private final String idPrefix = "test%s-".formatted(TESTS.incrementAndGet());
 
   @Test
   void shareRequestsBelowTheSizesThatCassandraWarnsOf() {

@@ -51,7 +51,7 @@ class HandOverTest {
             .session()
             .execute(
                 ("SELECT header, writetime(header) AS epoch FROM %s.events"
-                        + " WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %d")
+                        + " WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %s")
                     .formatted(KEYSPACE, id, sequenceNr))
             .one());
   }

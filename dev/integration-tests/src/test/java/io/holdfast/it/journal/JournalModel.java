@@ -146,7 +146,7 @@ final class JournalModel {
 
   @Override
   public String toString() {
-    return "events %s, snapshots %s, highest %d, last %d"
+    return "events %s, snapshots %s, highest %s, last %s"
         .formatted(events, snapshots, highest, last);
   }
 }

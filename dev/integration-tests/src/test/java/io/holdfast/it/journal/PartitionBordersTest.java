@@ -49,7 +49,7 @@ class PartitionBordersTest {
     // A batch may have more rows than the driver's pages, and is read in one all the same.
     String settings =
         """
-        holdfast.cassandra.partition-size = %d
+        holdfast.cassandra.partition-size = %s
         datastax-java-driver.basic.request.page-size = 2
         """
             .formatted(partitionSize);
@@ -57,7 +57,7 @@ class PartitionBordersTest {
     try (JournalSystem first = JournalSystem.start(CASSANDRA, keyspace, settings)) {
       for (int before = 0; before <= partitionSize; before++) {
         for (int batchSize = 1; batchSize <= partitionSize; batchSize++) {
-          String id = "%d events, then batches of %d".formatted(before, batchSize);
+          String id = "%s events, then batches of %s".formatted(before, batchSize);
           List<String> history = new ArrayList<>();
           for (int i = 0; i < before; i++) {
             append(first, id, history, 1);

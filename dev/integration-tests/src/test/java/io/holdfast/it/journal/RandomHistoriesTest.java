@@ -42,7 +42,7 @@ class RandomHistoriesTest {
       systems[1].close();
     }
     System.out.println(
-        "%d seeds in %d s".formatted(SEEDS, Duration.between(start, Instant.now()).toSeconds()));
+        "%s seeds in %s s".formatted(SEEDS, Duration.between(start, Instant.now()).toSeconds()));
   }
 
   private static CrashableSystem start(String keyspace) {
@@ -50,7 +50,7 @@ class RandomHistoriesTest {
         CASSANDRA,
         keyspace,
         """
-        holdfast.cassandra.partition-size = %d
+        holdfast.cassandra.partition-size = %s
         holdfast.advanced { page-size = 2, journal.max-remembered-streams = 2 }
         """
             .formatted(RandomHistory.PARTITION_SIZE));

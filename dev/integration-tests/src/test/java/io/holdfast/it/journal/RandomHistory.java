@@ -98,7 +98,7 @@ final class RandomHistory {
     this.systems = systems;
     this.random = new Random(seed);
     for (int i = 0; i < ACTORS; i++) {
-      subjects.add(new Subject("actor-%d-of-%d".formatted(i, seed)));
+      subjects.add(new Subject("actor-%s-of-%s".formatted(i, seed)));
     }
   }
 

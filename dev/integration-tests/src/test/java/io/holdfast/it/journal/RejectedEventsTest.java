@@ -242,7 +242,7 @@ class RejectedEventsTest {
   /** As a row without checksums, so that its serializer gets the bytes. */
   private static void overwrite(String keyspace, long sequenceNr) {
     String where =
-        "WHERE persistence_id = 'a' AND partition_nr = %d AND seq_nr = %d"
+        "WHERE persistence_id = 'a' AND partition_nr = %s AND seq_nr = %s"
             .formatted((sequenceNr - 1) / PARTITION_SIZE, sequenceNr);
     Row row =
         CASSANDRA

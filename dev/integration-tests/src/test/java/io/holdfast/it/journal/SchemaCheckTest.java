@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -72,12 +73,16 @@ class SchemaCheckTest {
   private String version() {
     String select = "SELECT value FROM %s.settings WHERE name = 'schema-version'";
     return String.valueOf(
-        CASSANDRA.session().execute(select.formatted(keyspace)).one().getString(0));
+        CASSANDRA
+            .session()
+            .execute(String.format(Locale.ROOT, select, keyspace))
+            .one()
+            .getString(0));
   }
 
   private void setVersion(String version) {
     String update = "UPDATE %s.settings SET value = ? WHERE name = 'schema-version'";
-    CASSANDRA.session().execute(update.formatted(keyspace), version);
+    CASSANDRA.session().execute(String.format(Locale.ROOT, update, keyspace), version);
   }
 
   @Test
@@ -140,7 +145,7 @@ class SchemaCheckTest {
             "ALTER TABLE %s.revocations WITH gc_grace_seconds = 0",
             "ALTER TABLE %s.commit_log WITH gc_grace_seconds = 0",
             "CREATE TABLE %s.sessions (id text PRIMARY KEY) WITH default_time_to_live = 100")) {
-      CASSANDRA.session().execute(change.formatted(keyspace));
+      CASSANDRA.session().execute(String.format(Locale.ROOT, change, keyspace));
     }
     assertStarts();
   }

@@ -68,8 +68,8 @@ class SnapshotStoreTest {
     String settings =
         TestEventSerializer.SETTINGS
             + """
-            holdfast.snapshot-store.max-bytes = %d
-            chunking = ${holdfast.snapshot-store} { chunk-size = %d }
+            holdfast.snapshot-store.max-bytes = %s
+            chunking = ${holdfast.snapshot-store} { chunk-size = %s }
             """
                 .formatted(MAX_BYTES, CHUNK);
     system =
@@ -348,7 +348,7 @@ class SnapshotStoreTest {
         id,
         half,
         "ser_id, ser_manifest, payload",
-        "%d, '%s', %s"
+        "%s, '%s', %s"
             .formatted(
                 whole.getInt("ser_id"),
                 whole.getString("ser_manifest"),

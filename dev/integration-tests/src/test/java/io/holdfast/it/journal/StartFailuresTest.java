@@ -188,7 +188,7 @@ class StartFailuresTest {
             .disposable()
             .start()) {
       String contact =
-          "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%d\"]\n"
+          "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%s\"]\n"
               .formatted(strict.contactPoint().getPort());
       String wrong =
           """
@@ -221,7 +221,7 @@ class StartFailuresTest {
                 """
                 holdfast.cassandra.connect.timeout = 1 s
                 datastax-java-driver {
-                  basic.contact-points = ["127.0.0.1:%d"]
+                  basic.contact-points = ["127.0.0.1:%s"]
                   advanced.connection.init-query-timeout = 1 h
                   advanced.control-connection.timeout = 1 h
                 }
@@ -247,7 +247,7 @@ class StartFailuresTest {
                 holdfast.cassandra.connect { timeout = 3 s, retry-interval = 200 ms }
                 holdfast.journal.circuit-breaker.max-failures = 1000000
                 datastax-java-driver {
-                  basic.contact-points = ["127.0.0.1:%d"]
+                  basic.contact-points = ["127.0.0.1:%s"]
                   advanced.connection.init-query-timeout = 1 h
                   advanced.control-connection.timeout = 1 h
                 }

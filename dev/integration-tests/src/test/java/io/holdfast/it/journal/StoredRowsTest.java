@@ -46,7 +46,7 @@ class StoredRowsTest {
     return CASSANDRA
         .session()
         .execute(
-            "SELECT seq_nr, header, event_id, writetime(header) AS epoch FROM %s.events WHERE persistence_id = '%s' AND partition_nr = %d"
+            "SELECT seq_nr, header, event_id, writetime(header) AS epoch FROM %s.events WHERE persistence_id = '%s' AND partition_nr = %s"
                 .formatted(keyspace, id, partitionNr))
         .all();
   }

@@ -33,13 +33,13 @@ record AcceptedRequest(int order, Socket socket) {
   static Optional<AcceptedRequest> send(int port, int order) throws IOException {
     String head =
         """
-        PUT /orders/%d HTTP/1.1
+        PUT /orders/%s HTTP/1.1
         Host: localhost
         Connection: close
         Expect: 100-continue
-        Idempotency-Key: key-%d
+        Idempotency-Key: key-%s
         Content-Type: application/json
-        Content-Length: %d
+        Content-Length: %s
 
         """
             .formatted(order, order, BODY.length)

@@ -56,7 +56,7 @@ record Answer(Outcome outcome, long version, String detail) {
 
   /** One line. */
   String encode() {
-    return "%s %d %s".formatted(outcome, version, detail.replaceAll("\\s+", " "));
+    return "%s %s %s".formatted(outcome, version, detail.replaceAll("\\s+", " "));
   }
 
   static Answer decode(String line) {

@@ -12,6 +12,7 @@ import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -73,7 +74,7 @@ class ManyStreamsMoveTest {
       await().until(() -> appended.get() >= before || load.isDone());
       clients.remove(victim);
       victim.kill();
-      System.out.printf("killed after %d of %d events%n", appended.get(), STREAMS);
+      System.out.printf("killed after %s of %s events%n", appended.get(), STREAMS);
       time("second event, from the death on", load);
       Collections.shuffle(streams, random);
       time("third event", run(streams, stream -> stream.append(nodes)));
@@ -93,6 +94,6 @@ class ManyStreamsMoveTest {
     long start = System.nanoTime();
     await().until(work::isDone);
     get(work);
-    System.out.printf("%s: %.1f s%n", what, (System.nanoTime() - start) / 1e9);
+    System.out.printf(Locale.ROOT, "%s: %.1f s%n", what, (System.nanoTime() - start) / 1e9);
   }
 }

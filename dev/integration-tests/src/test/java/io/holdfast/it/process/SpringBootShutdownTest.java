@@ -138,7 +138,7 @@ class SpringBootShutdownTest {
                 folder + File.pathSeparator + classPath,
                 "com.example.orders.Main",
                 "--holdfast.cassandra.keyspace=" + keyspace,
-                "--spring.cassandra.contact-points=%s:%d"
+                "--spring.cassandra.contact-points=%s:%s"
                     .formatted(cassandra.getHostString(), cassandra.getPort()),
                 "--spring.cassandra.local-datacenter=" + CASSANDRA.localDatacenter(),
                 "--spring.cassandra.config=classpath:application.conf",

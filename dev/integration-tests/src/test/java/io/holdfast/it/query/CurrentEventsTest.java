@@ -420,7 +420,7 @@ class CurrentEventsTest {
     CASSANDRA
         .session()
         .execute(
-            "INSERT INTO %s.events (persistence_id, partition_nr, seq_nr, batch_first_seq_nr, writer_id, timestamp) VALUES ('torn', 0, 5, 4, now(), 0) USING TIMESTAMP %d"
+            "INSERT INTO %s.events (persistence_id, partition_nr, seq_nr, batch_first_seq_nr, writer_id, timestamp) VALUES ('torn', 0, 5, 4, now(), 0) USING TIMESTAMP %s"
                 .formatted(keyspace, epoch("torn")));
     assertThat(Reader.sequenceNrs(reader.current("torn", 1, END))).isEqualTo(range(1, 3));
   }

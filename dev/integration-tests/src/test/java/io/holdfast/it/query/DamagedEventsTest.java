@@ -39,6 +39,7 @@ import io.holdfast.testkit.CassandraExtension;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -129,7 +130,7 @@ class DamagedEventsTest {
     CASSANDRA
         .session()
         .execute(
-            "DELETE %s FROM %s.events WHERE persistence_id = '%s' AND partition_nr = %d AND seq_nr = %d"
+            "DELETE %s FROM %s.events WHERE persistence_id = '%s' AND partition_nr = %s AND seq_nr = %s"
                 .formatted(columns, keyspace, id, (sequenceNr - 1) / 4, sequenceNr));
   }
 
@@ -146,7 +147,7 @@ class DamagedEventsTest {
         "header  | 1 | is incomplete: its row lacks its header",
       })
   void failAReplayAQueryAndTheFeed(String columns, long sequenceNr, String what) {
-    String message = "event %d of '%s' %s".formatted(sequenceNr, id, what);
+    String message = "event %s of '%s' %s".formatted(sequenceNr, id, what);
     for (int first = 1; first <= 9; first += 4) {
       journal.store(id, first, "1", "2", "3", "4");
     }
@@ -373,7 +374,7 @@ class DamagedEventsTest {
       CASSANDRA
           .session()
           .execute(
-              "UPDATE %s USING TIMESTAMP %d SET batch_entries = 0x7fffffff WHERE writer_id = %s AND bucket = 0 AND position = 1"
+              "UPDATE %s USING TIMESTAMP %s SET batch_entries = 0x7fffffff WHERE writer_id = %s AND bucket = 0 AND position = 1"
                   .formatted(table, Long.MAX_VALUE, log.getUuid("writer_id")));
     }
     try (JournalSystem other = JournalSystem.start(CASSANDRA, keyspace, SETTINGS)) {
@@ -407,7 +408,7 @@ class DamagedEventsTest {
     CASSANDRA
         .session()
         .execute(
-            "UPDATE %s.events USING TIMESTAMP %d SET %s = ?%s"
+            "UPDATE %s.events USING TIMESTAMP %s SET %s = ?%s"
                 .formatted(keyspace, epoch + later, column, where),
             value,
             id,
@@ -504,7 +505,7 @@ class DamagedEventsTest {
       return;
     }
     String where =
-        " WHERE stream_id = '%s' AND first_version = 1 AND name = '%s' AND schema_version = %d"
+        " WHERE stream_id = '%s' AND first_version = 1 AND name = '%s' AND schema_version = %s"
             .formatted(id, name, schemaVersion);
     String table = keyspace + ".stream_snapshots";
     long time =
@@ -514,17 +515,17 @@ class DamagedEventsTest {
             .one()
             .getLong(0);
     String update = "UPDATE %s USING TIMESTAMP %d SET state = textAsBlob('{\"amount\":900}')%s";
-    CASSANDRA.session().execute(update.formatted(table, time, where));
+    CASSANDRA.session().execute(String.format(Locale.ROOT, update, table, time, where));
     assertThat(Stages.get(store.readSnapshot(stream, name, schemaVersion))).isEmpty();
     Stages.get(store.saveSnapshot(saved));
     assertThat(Stages.get(store.readSnapshot(stream, name, schemaVersion))).contains(saved);
 
     // The save of a build without checksums.
-    CASSANDRA.session().execute(update.formatted(table, time + 2, where));
+    CASSANDRA.session().execute(String.format(Locale.ROOT, update, table, time + 2, where));
     CASSANDRA
         .session()
         .execute(
-            "DELETE FROM %s USING TIMESTAMP %d%s"
+            "DELETE FROM %s USING TIMESTAMP %s%s"
                 .formatted(table, time + 2, where.replace("schema_version =", "schema_version <")));
     assertThat(Stages.get(store.readSnapshot(stream, name, schemaVersion)))
         .hasValueSatisfying(read -> assertThat(read.state()).isEqualTo(new Total(900)));

@@ -85,7 +85,7 @@ class DeletedLogRowsTest {
             CASSANDRA
                 .session()
                 .execute(
-                    "SELECT header FROM %s.events WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %d"
+                    "SELECT header FROM %s.events WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %s"
                         .formatted(keyspace, persistenceId, sequenceNr))
                 .one())
         .writer();

@@ -28,6 +28,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -109,7 +110,10 @@ class EventCopiesTest {
   }
 
   private List<Row> execute(String statement, Object... values) {
-    return CASSANDRA.session().execute(statement.formatted(keyspace), values).all();
+    return CASSANDRA
+        .session()
+        .execute(String.format(Locale.ROOT, statement, keyspace), values)
+        .all();
   }
 
   private List<Row> rowsWith(String text, String table) {

@@ -538,7 +538,7 @@ class FeedTest {
             CASSANDRA
                 .session()
                 .execute(
-                    "SELECT header FROM %s.events WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %d"
+                    "SELECT header FROM %s.events WHERE persistence_id = '%s' AND partition_nr = 0 AND seq_nr = %s"
                         .formatted(keyspace, id, sequenceNr))
                 .one())
         .writer();

@@ -173,7 +173,7 @@ class LiveEventsTest {
       for (int i = random.nextInt(4); i >= 0 && stored; i--) {
         String[] texts = new String[1 + random.nextInt(3)];
         for (int event = 0; event < texts.length; event++) {
-          texts[event] = "%s %d at %d".formatted(name, turn, next + event);
+          texts[event] = "%s %s at %s".formatted(name, turn, next + event);
         }
         stored = system.write(JournalSystem.atomic(id, next, texts)).failure() == null;
         next += texts.length;

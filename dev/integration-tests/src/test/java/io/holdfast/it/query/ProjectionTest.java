@@ -627,7 +627,7 @@ class ProjectionTest {
                   """
                   pekko.projection.cassandra.session-config.session-provider = "%s"
                   datastax-java-driver {
-                    basic.contact-points = ["127.0.0.1:%d"]
+                    basic.contact-points = ["127.0.0.1:%s"]
                     advanced { reconnect-on-init = true, metadata.schema.enabled = false }
                   }
                   """

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -105,8 +106,12 @@ class StreamsFirstTest {
       expect(id, 1, 2);
     }
     String lastRow = "FROM %s.events WHERE persistence_id = ? AND partition_nr = 0 AND seq_nr = 4";
-    CASSANDRA.session().execute("DELETE payload " + lastRow.formatted(keyspace), "Half|row");
-    CASSANDRA.session().execute("DELETE " + lastRow.formatted(keyspace), "Half|batch");
+    CASSANDRA
+        .session()
+        .execute("DELETE payload " + String.format(Locale.ROOT, lastRow, keyspace), "Half|row");
+    CASSANDRA
+        .session()
+        .execute("DELETE " + String.format(Locale.ROOT, lastRow, keyspace), "Half|batch");
     claim("Fenced|1", 2, 0);
   }
 
@@ -229,7 +234,7 @@ class StreamsFirstTest {
       String offset = last.offset().toString();
       assertThat(offset)
           .endsWith(
-              "@s%s.%d"
+              "@s%s.%s"
                   .formatted(
                       HexFormat.of().formatHex(last.persistenceId().getBytes(UTF_8)),
                       last.sequenceNr()));

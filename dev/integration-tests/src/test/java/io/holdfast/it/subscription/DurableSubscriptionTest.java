@@ -154,7 +154,7 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract {
       """
       holdfast.journal.feed = on
       holdfast.subscription {
-        checkpoint-events = %d
+        checkpoint-events = %s
         checkpoint-interval = 200 ms
         poll-interval = 100 ms
         heartbeat-interval = 1 s
@@ -609,7 +609,7 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract {
       CASSANDRA
           .session()
           .execute(
-              "DELETE FROM %s.subscription_instances WHERE name = 'order-list' AND instance = %d IF EXISTS"
+              "DELETE FROM %s.subscription_instances WHERE name = 'order-list' AND instance = %s IF EXISTS"
                   .formatted(ownKeyspace, instance));
     }
     try (TestCluster next = cluster(ownKeyspace, 1, SETTINGS)) {

@@ -5,6 +5,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -37,7 +38,7 @@ public final class Answers {
       throw cause instanceof RuntimeException failure ? failure : new IllegalStateException(cause);
     } catch (TimeoutException e) {
       throw new StorageException(
-          "Cassandra gave no answer within %,d s".formatted(patience.toSeconds()),
+          String.format(Locale.ROOT, "Cassandra gave no answer within %,d s", patience.toSeconds()),
           Effect.UNKNOWN,
           e);
     } catch (InterruptedException e) {

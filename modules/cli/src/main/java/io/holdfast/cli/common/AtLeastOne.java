@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -17,6 +18,6 @@ public final class AtLeastOne implements ITypeConverter<Integer> {
       // The exception below handles this case too.
     }
     throw new TypeConversionException(
-        "'%s' is no number from 1 to %,d".formatted(text, Integer.MAX_VALUE));
+        String.format(Locale.ROOT, "'%s' is no number from 1 to %,d", text, Integer.MAX_VALUE));
   }
 }

@@ -50,7 +50,7 @@ public final class EventLines {
     } catch (SerializationException e) {
       throw new DamageException(
           row.persistenceId(),
-          "event %d of '%s' has no valid JSON: %s. Restore the row from a backup, or export the later events with --from %d"
+          "event %s of '%s' has no valid JSON: %s. Restore the row from a backup, or export the later events with --from %s"
               .formatted(
                   row.sequenceNr(), row.persistenceId(), e.getMessage(), row.sequenceNr() + 1));
     }

@@ -43,6 +43,6 @@ public record Owner(Instant since, UUID writer, @Nullable Long number, @Nullable
   public String name() {
     return number == null
         ? "writer %s, which is on no list".formatted(writer)
-        : "writer %d at %s".formatted(number, address);
+        : "writer %s at %s".formatted(number, address);
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.cli.common;
 
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -112,10 +113,16 @@ public final class PassRunner {
     if (parts > partsBefore) {
       long seconds =
           TimeUnit.NANOSECONDS.toSeconds(nanos) * (pass.parts() - parts) / (parts - partsBefore);
-      left = ", about %d:%02d:%02d left".formatted(seconds / 3600, seconds / 60 % 60, seconds % 60);
+      left =
+          String.format(
+              Locale.ROOT,
+              ", about %d:%02d:%02d left",
+              seconds / 3600,
+              seconds / 60 % 60,
+              seconds % 60);
     }
     progress.accept(
-        "%s: %d%%, %s read%s"
+        "%s: %s%%, %s read%s"
             .formatted(
                 pass.title(), 100 * parts / pass.parts(), Plural.of(reads.rows(), "row"), left));
   }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import java.util.Locale;
+
 /** Numbers with their nouns. */
 public final class Plural {
   private Plural() {}
@@ -12,6 +14,6 @@ public final class Plural {
 
   /** For example {@code 1 batch is} and {@code 2 batches are}. */
   public static String of(long number, String one, String many) {
-    return "%,d %s".formatted(number, number == 1 ? one : many);
+    return String.format(Locale.ROOT, "%,d %s", number, number == 1 ? one : many);
   }
 }

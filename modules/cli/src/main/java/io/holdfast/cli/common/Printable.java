@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import java.util.Locale;
+
 /** Makes texts of other people safe for a terminal. */
 public final class Printable {
   private Printable() {}
@@ -18,7 +20,7 @@ public final class Printable {
                 printable.appendCodePoint(point);
               } else {
                 for (char unit : Character.toChars(point)) {
-                  printable.append("\\u%04x".formatted((int) unit));
+                  printable.append(String.format(Locale.ROOT, "\\u%04x", (int) unit));
                 }
               }
             });

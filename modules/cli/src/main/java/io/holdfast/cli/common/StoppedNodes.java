@@ -19,7 +19,7 @@ public final class StoppedNodes {
     for (WriterRow writer : writers) {
       if (WriterState.of(writer.entry(), Instant.now()) == WriterState.WRITING) {
         throw new IllegalArgumentException(
-            "Writer %d at %s was still running at %s. Stop all nodes, and wait three minutes if one was killed%s."
+            "Writer %s at %s was still running at %s. Stop all nodes, and wait three minutes if one was killed%s."
                 .formatted(
                     writer.entry().number(),
                     writer.address(),

@@ -7,6 +7,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Text in columns, with {@linkplain Printable printable} cells. */
@@ -42,7 +43,7 @@ public final class Table {
     if (cell == null) {
       return "-";
     } else if (cell instanceof Number number) {
-      return "%,d".formatted(number.longValue());
+      return String.format(Locale.ROOT, "%,d", number.longValue());
     }
     return Printable.of(
         cell instanceof Instant time

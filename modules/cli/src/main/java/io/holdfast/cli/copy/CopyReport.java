@@ -4,6 +4,7 @@ package io.holdfast.cli.copy;
 import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.Printable;
 import java.io.PrintWriter;
+import java.util.Locale;
 import java.util.SortedMap;
 
 /**
@@ -34,7 +35,8 @@ record CopyReport(
         Plural.of(events, "event"),
         Plural.of(snapshots, "snapshot"));
     if (!problems.isEmpty()) {
-      out.printf("Streams that were not copied, or not as a whole: %,d%n", problems.size());
+      out.printf(
+          Locale.ROOT, "Streams that were not copied, or not as a whole: %,d%n", problems.size());
     }
   }
 }

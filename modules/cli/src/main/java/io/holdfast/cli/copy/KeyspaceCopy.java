@@ -21,6 +21,7 @@ import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import java.util.BitSet;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -189,8 +190,11 @@ final class KeyspaceCopy {
     problems.put(id, problem);
     if (problems.size() >= MAX_PROBLEMS) {
       throw new StorageException(
-          "%,d streams could not be copied, the last one because: %s"
-              .formatted(MAX_PROBLEMS, problem),
+          String.format(
+              Locale.ROOT,
+              "%,d streams could not be copied, the last one because: %s",
+              MAX_PROBLEMS,
+              problem),
           Effect.UNKNOWN);
     }
   }

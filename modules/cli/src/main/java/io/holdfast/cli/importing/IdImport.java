@@ -14,6 +14,7 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -82,8 +83,10 @@ final class IdImport {
       return IdResult.failed(
           original.listed().id(),
           Kind.TOO_LARGE,
-          "its deleted_to or a snapshot is above the highest sequence number, %,d; correct that row"
-              .formatted(Limits.MAX_SEQUENCE_NR));
+          String.format(
+              Locale.ROOT,
+              "its deleted_to or a snapshot is above the highest sequence number, %,d; correct that row",
+              Limits.MAX_SEQUENCE_NR));
     }
     long first = original.deletedTo() + 1;
     if (choices.mode() == Mode.IMPORT && copy.holder() == Holder.IMPORT && copy.highest() > first) {
@@ -125,8 +128,12 @@ final class IdImport {
       throw new StorageException("its events were deleted meanwhile: run again", Effect.NONE);
     }
     String counts =
-        "the events from %d on differ (%,d in the old tables, %,d in Holdfast)"
-            .formatted(from, wanted.value().events(), stored.value().events());
+        String.format(
+            Locale.ROOT,
+            "the events from %d on differ (%,d in the old tables, %,d in Holdfast)",
+            from,
+            wanted.value().events(),
+            stored.value().events());
     if (copy.holder() == Holder.OTHER) {
       clash(counts);
     } else {
@@ -161,12 +168,12 @@ final class IdImport {
     long highest = importEvents();
     NavigableMap<Long, Long> snapshots = importSnapshots(highest);
     if (original.deletedTo() > copy.deletedTo()) {
-      change("events up to %d are deleted".formatted(original.deletedTo()), StreamWrites::delete);
+      change("events up to %s are deleted".formatted(original.deletedTo()), StreamWrites::delete);
     }
     for (long sequenceNr : copy.snapshots().keySet()) {
       if (!snapshots.containsKey(sequenceNr)) {
         change(
-            "snapshot %d is deleted".formatted(sequenceNr), all -> all.deleteSnapshot(sequenceNr));
+            "snapshot %s is deleted".formatted(sequenceNr), all -> all.deleteSnapshot(sequenceNr));
       }
     }
     if (writes != null
@@ -204,7 +211,7 @@ final class IdImport {
           Kind.CLASH,
           choices.mode() != Mode.VERIFY,
           null,
-          "Holdfast has deleted the events up to %d, so nothing shows whether they were those of the old tables"
+          "Holdfast has deleted the events up to %s, so nothing shows whether they were those of the old tables"
               .formatted(copy.deletedTo()));
     }
     original
@@ -234,7 +241,7 @@ final class IdImport {
     events.checkGap(known + 1, highest);
     if (highest > copy.highest()) {
       change(
-          "%s new, and the highest sequence number is %d instead of %d"
+          "%s new, and the highest sequence number is %s instead of %s"
               .formatted(
                   Plural.of(wanted.value().events() - common, "event is", "events are"),
                   highest,
@@ -277,7 +284,7 @@ final class IdImport {
         .problem(snapshot)
         .ifPresent(problem -> findings.add(Kind.TOO_LARGE, true, snapshot.sequenceNr(), problem));
     change(
-        "snapshot %d is new".formatted(snapshot.sequenceNr()),
+        "snapshot %s is new".formatted(snapshot.sequenceNr()),
         all -> {
           all.save(snapshot, choices.limits().chunkBytes());
           snapshotsWritten++;

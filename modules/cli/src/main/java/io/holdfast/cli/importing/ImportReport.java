@@ -5,6 +5,7 @@ import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.importing.Choices.Mode;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,12 +46,14 @@ record ImportReport(
           Plural.of(eventsWritten, "event"), Plural.of(snapshotsWritten, "snapshot"));
     }
     if (idsContinued > 0) {
-      out.printf("Ids that the application has continued in Holdfast: %,d%n", idsContinued);
+      out.printf(
+          Locale.ROOT, "Ids that the application has continued in Holdfast: %,d%n", idsContinued);
     }
     if (!complete) {
       out.println("The run has ended early. An import goes on with the same command.");
     } else if (idsWithProblems > 0) {
       out.printf(
+          Locale.ROOT,
           mode == Mode.DRY_RUN
               ? "Ids that cannot be imported as they are: %,d%n"
               : "Ids that are not equal, and must not be used in Holdfast yet: %,d%n",

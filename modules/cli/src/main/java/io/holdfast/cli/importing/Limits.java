@@ -8,6 +8,7 @@ import io.holdfast.internal.serialization.Utf8;
 import io.holdfast.internal.settings.BatchSettings;
 import io.holdfast.internal.settings.Section;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** The limits of the target's nodes. The import stores nothing that they would refuse. */
@@ -48,8 +49,11 @@ record Limits(Section store, int eventBytes, int snapshotBytes, int chunkBytes) 
     }
     return loggedBytes(event) > BatchSettings.MAX_LOGGED_BYTES
         ? Optional.of(
-            "the event's id, manifest and tags have %,d bytes, above the limit of %,d; remove tags from its row"
-                .formatted(loggedBytes(event), BatchSettings.MAX_LOGGED_BYTES))
+            String.format(
+                Locale.ROOT,
+                "the event's id, manifest and tags have %,d bytes, above the limit of %,d; remove tags from its row",
+                loggedBytes(event),
+                BatchSettings.MAX_LOGGED_BYTES))
         : Optional.empty();
   }
 
@@ -62,7 +66,12 @@ record Limits(Section store, int eventBytes, int snapshotBytes, int chunkBytes) 
 
   private Optional<String> tooLarge(String what, long bytes, int limit, String setting) {
     return Optional.of(
-        "the %s has %,d bytes, above the limit of %,d; raise %s in --config and in the application"
-            .formatted(what, bytes, limit, store.pathOf(setting)));
+        String.format(
+            Locale.ROOT,
+            "the %s has %,d bytes, above the limit of %,d; raise %s in --config and in the application",
+            what,
+            bytes,
+            limit,
+            store.pathOf(setting)));
   }
 }

@@ -12,6 +12,7 @@ import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.EventRow;
 import java.time.Instant;
 import java.util.Deque;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,15 +140,18 @@ final class SourceEvents {
     if (tables.deletedTo(id) > original.deletedTo()) {
       throw new StorageException("its events were deleted meanwhile: run again", Effect.NONE);
     }
-    String missing = "events %d to %d are missing".formatted(first, last);
+    String missing = "events %s to %s are missing".formatted(first, last);
     boolean followsEvents = first > original.deletedTo() + 1;
     if (last > Limits.MAX_SEQUENCE_NR || (followsEvents && last - first >= Limits.MAX_GAP)) {
       findings.add(
           Kind.TOO_LARGE,
           true,
           first,
-          "%s, above the limit of %,d; if a snapshot has the state, delete the earlier events"
-              .formatted(missing, followsEvents ? Limits.MAX_GAP : Limits.MAX_SEQUENCE_NR));
+          String.format(
+              Locale.ROOT,
+              "%s, above the limit of %,d; if a snapshot has the state, delete the earlier events",
+              missing,
+              followsEvents ? Limits.MAX_GAP : Limits.MAX_SEQUENCE_NR));
     } else if (last <= original.coveredTo()) {
       findings.add(Kind.GAP, false, first, missing + "; a snapshot has the state after them");
     } else if (choices.gaps() == Gaps.KEEP) {

@@ -12,6 +12,7 @@ import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +86,7 @@ final class SourceTables {
   }
 
   private static String inRange(String key) {
-    return " WHERE token(%1$s) > ? AND token(%1$s) <= ?".formatted(key);
+    return String.format(Locale.ROOT, " WHERE token(%1$s) > ? AND token(%1$s) <= ?", key);
   }
 
   /** The tables of events and snapshots, for people. */

@@ -17,7 +17,7 @@ import java.util.Optional;
 record ClearEvents(List<Finding> findings, StreamOwnership found) implements Mend {
   @Override
   public String change() {
-    return "delete the events of earlier owners from %d on".formatted(findings.get(0).first());
+    return "delete the events of earlier owners from %s on".formatted(findings.get(0).first());
   }
 
   @Override

@@ -26,7 +26,7 @@ record DeleteSnapshots(
   public String change() {
     return kept.map(
             snapshot ->
-                "delete the snapshots after event %d%s"
+                "delete the snapshots after event %s%s"
                     .formatted(
                         snapshot.sequenceNr(),
                         earlier().isEmpty() ? "" : ", and the changed ones before it"))
@@ -50,7 +50,7 @@ record DeleteSnapshots(
       return Optional.of("the actor has saved or deleted a snapshot meanwhile");
     }
     if (kept.isPresent() && load(node, persistenceId, last) != last) {
-      return Optional.of("the snapshot of event %d cannot be loaded".formatted(last));
+      return Optional.of("the snapshot of event %s cannot be loaded".formatted(last));
     }
     delete(node, last + 1, Long.MAX_VALUE);
     earlier().forEach(finding -> delete(node, finding.first(), finding.last()));

@@ -41,7 +41,7 @@ record FillLog(List<Finding> findings) implements Mend {
       long from = next;
       next += node.change(() -> node.storage().readLog(writer, from)).size();
       if (next == from) {
-        throw new HiddenChangeException("row %d of the log is still missing".formatted(from));
+        throw new HiddenChangeException("row %s of the log is still missing".formatted(from));
       }
     }
     return Optional.empty();

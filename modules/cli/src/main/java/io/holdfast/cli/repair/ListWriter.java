@@ -20,7 +20,7 @@ record ListWriter(List<Finding> findings, UUID writer, long number) implements M
 
   @Override
   public String change() {
-    return "put writer %s on the list again, as number %d".formatted(writer, number);
+    return "put writer %s on the list again, as number %s".formatted(writer, number);
   }
 
   @Override

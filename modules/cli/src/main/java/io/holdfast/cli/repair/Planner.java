@@ -301,7 +301,7 @@ final class Planner {
       if (kept.map(StoredSnapshot::sequenceNr).orElse(0L) < owner.get().deletedTo()) {
         leave(
             findings,
-            "not mended, since the events up to %d are deleted and no other snapshot has them"
+            "not mended, since the events up to %s are deleted and no other snapshot has them"
                 .formatted(owner.get().deletedTo()));
       } else {
         mends.add(new DeleteSnapshots(findings, all, kept));

@@ -46,7 +46,7 @@ final class ReadBack {
             for (StoredEvent row : rows) {
               if (row.epoch() < epoch) {
                 throw new HiddenChangeException(
-                    "event %d still has a row".formatted(row.sequenceNr()));
+                    "event %s still has a row".formatted(row.sequenceNr()));
               }
             }
           });

@@ -46,7 +46,7 @@ record RemoveCopies(List<Finding> findings) implements Mend {
     for (LogEntry batch : batches) {
       if (node.reads().get(keyspace -> keyspace.hasCopy(batch))) {
         throw new HiddenChangeException(
-            "event %d of '%s' still has a copy"
+            "event %s of '%s' still has a copy"
                 .formatted(batch.firstSequenceNr(), batch.persistenceId()));
       }
     }

@@ -11,6 +11,7 @@ import io.holdfast.cli.verify.Report;
 import java.io.PrintWriter;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -46,8 +47,8 @@ record RepairReport(List<Result> results, Report left) {
     }
     out.println();
     left.printFindings(out);
-    states.forEach((state, count) -> out.printf("Changes %s: %,d%n", state, count));
-    out.printf("Findings without a change: %,d%n", left.findings().size());
+    states.forEach((state, count) -> out.printf(Locale.ROOT, "Changes %s: %,d%n", state, count));
+    out.printf(Locale.ROOT, "Findings without a change: %,d%n", left.findings().size());
     if (left.endedEarly()) {
       out.println("There was so much damage that the rest was not read: run the command again.");
     }

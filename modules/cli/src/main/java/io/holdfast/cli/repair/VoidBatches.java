@@ -59,7 +59,7 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
                 voided,
                 row -> {
                   throw new HiddenChangeException(
-                      "row %d of the log of writer %s still lacks a mark"
+                      "row %s of the log of writer %s still lacks a mark"
                           .formatted(row.position(), writer));
                 }));
     return Optional.empty();

@@ -67,7 +67,7 @@ final class EpochSearch {
             () ->
                 new DamageException(
                     streamId,
-                    "Event %d of '%s' has no row. If the stream's first events are not being deleted just now, look for damage with: holdfast verify"
+                    "Event %s of '%s' has no row. If the stream's first events are not being deleted just now, look for damage with: holdfast verify"
                         .formatted(sequenceNr, streamId)));
   }
 

@@ -66,7 +66,7 @@ final class ExportCommand extends StreamCommand {
       if (printed.get() > 0) {
         String when = DamageException.in(e).isPresent() ? "After the repair, go" : "Go";
         tell(
-            "The export is incomplete: the last event is %d. %s on with --from %d."
+            "The export is incomplete: the last event is %s. %s on with --from %s."
                 .formatted(printed.get(), when, printed.get() + 1));
       }
       throw e;

@@ -39,7 +39,7 @@ final class HistoryCommand extends StreamCommand {
           tenure.owner().since(),
           tenure.firstVersion() == null
               ? "none"
-              : "%d to %d".formatted(tenure.firstVersion(), tenure.lastVersion()),
+              : "%s to %s".formatted(tenure.firstVersion(), tenure.lastVersion()),
           tenure.owner().name());
     }
     print(tenures, table::print);

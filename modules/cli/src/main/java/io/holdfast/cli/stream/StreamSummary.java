@@ -18,6 +18,7 @@ import io.holdfast.internal.fence.StreamOwnership;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,8 @@ record StreamSummary(
 
   private String kept() {
     String events = maxCount == null ? "all events" : "the last " + Plural.of(maxCount, "event");
-    return maxAgeSeconds == null ? events : "%s, for %,d s".formatted(events, maxAgeSeconds);
+    return maxAgeSeconds == null
+        ? events
+        : String.format(Locale.ROOT, "%s, for %,d s", events, maxAgeSeconds);
   }
 }

@@ -2,6 +2,7 @@
 package io.holdfast.cli.subscription;
 
 import java.time.Instant;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ record InstanceReport(
     public String toString() {
       return events == 0
           ? "none"
-          : "%,d%s in %,d s".formatted(events, orMore ? " or more" : "", seconds);
+          : String.format(Locale.ROOT, "%,d%s in %,d s", events, orMore ? " or more" : "", seconds);
     }
   }
 

@@ -68,7 +68,7 @@ final class ListCommand extends KeyspaceCommand {
     for (InstanceReport instance : instances) {
       if (instance.error() != null) {
         out.printf(
-            "%nInstance %d of '%s': %s%n",
+            "%nInstance %s of '%s': %s%n",
             instance.instance(),
             Printable.of(instance.subscription()),
             Printable.of(instance.error()));
@@ -97,6 +97,9 @@ final class ListCommand extends KeyspaceCommand {
   private static @Nullable String age(@Nullable Instant time) {
     return time == null
         ? null
-        : "%,d s ago".formatted(Math.max(0, Duration.between(time, Instant.now()).toSeconds()));
+        : String.format(
+            Locale.ROOT,
+            "%,d s ago",
+            Math.max(0, Duration.between(time, Instant.now()).toSeconds()));
   }
 }

@@ -10,6 +10,7 @@ import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
 import io.holdfast.internal.feed.subscriptions.ParkedRows;
 import io.holdfast.internal.feed.subscriptions.SubscriptionStore;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,14 +62,19 @@ final class ParkedDropCommand extends SubscriptionCommand {
     }
     ParkedEvent first = chosen.get(0);
     confirmation.require(
-        "Subscription '%s' will never handle the parked events that are dropped: %,d, among them event %d of '%s'."
-            .formatted(name(), chosen.size(), first.version(), first.streamId()),
+        String.format(
+            Locale.ROOT,
+            "Subscription '%s' will never handle the parked events that are dropped: %,d, among them event %d of '%s'.",
+            name(),
+            chosen.size(),
+            first.version(),
+            first.streamId()),
         this::tell);
     ParkedRows rows = Answers.get(ParkedRows.of(store, name()));
     chosen.forEach(event -> Answers.get(rows.remove(event)));
     print(
         new Dropped(name(), chosen.size()),
-        out -> out.printf("Parked events dropped: %,d%n", chosen.size()));
+        out -> out.printf(Locale.ROOT, "Parked events dropped: %,d%n", chosen.size()));
     return ExitCode.FINE;
   }
 }

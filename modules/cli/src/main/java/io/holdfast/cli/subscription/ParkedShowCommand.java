@@ -38,7 +38,7 @@ final class ParkedShowCommand extends SubscriptionCommand {
             .findFirst();
     if (found.isEmpty()) {
       return absent(
-          "Subscription '%s' has not parked event %d of stream '%s'. See holdfast parked list."
+          "Subscription '%s' has not parked event %s of stream '%s'. See holdfast parked list."
               .formatted(name(), version, stream));
     }
     ParkedReport parked = ParkedReport.of(name(), found.get());

@@ -23,10 +23,10 @@ final class RescaleCommand extends ChangeCommand {
   String question() {
     if (instances < 1 || FeedFilter.NUMBER_OF_SLICES % instances != 0) {
       throw new IllegalArgumentException(
-          "--instances %d: must be positive and a divisor of %d."
+          "--instances %s: must be positive and a divisor of %s."
               .formatted(instances, FeedFilter.NUMBER_OF_SLICES));
     }
-    return "Rescaling '%s' stops its instances, and lets %d continue where they were."
+    return "Rescaling '%s' stops its instances, and lets %s continue where they were."
         .formatted(name(), instances);
   }
 

@@ -72,8 +72,8 @@ public record Finding(FindingKind kind, String subject, long first, long last, S
         first == 0
             ? ""
             : first == last
-                ? ": %s %d".formatted(kind.unit, first)
-                : ": %ss %d to %d".formatted(kind.unit, first, last);
+                ? ": %s %s".formatted(kind.unit, first)
+                : ": %ss %s to %s".formatted(kind.unit, first, last);
     return subject + numbers + (detail.isEmpty() ? "" : ", " + detail);
   }
 }

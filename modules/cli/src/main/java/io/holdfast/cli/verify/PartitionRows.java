@@ -119,7 +119,7 @@ final class PartitionRows {
     return finding(
         FindingKind.EPOCHS_OUT_OF_ORDER,
         row,
-        "epoch %d, partition %d".formatted(row.epoch(), row.partitionNr()));
+        "epoch %s, partition %s".formatted(row.epoch(), row.partitionNr()));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.holdfast.cli.common.Printable;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,6 +52,7 @@ public record Report(
   public void print(PrintWriter out) {
     printFindings(out);
     out.printf(
+        Locale.ROOT,
         "%s with %s %s read in %,d s: %s.%n",
         Plural.of(streams, "stream"),
         Plural.of(events, "event"),
@@ -59,6 +61,7 @@ public record Report(
         summary());
     if (errorRate > HIGH_ERROR_RATE) {
       out.printf(
+          Locale.ROOT,
           "Of differences between events and writer logs, %.1f%% were perhaps not noticed: give"
               + " Java more memory, with -Xmx.%n",
           100 * errorRate);

@@ -83,7 +83,7 @@ final class SnapshotPass {
         : finding(
             FindingKind.MISSING_CHUNKS,
             snapshot,
-            "%d of %s".formatted(snapshot.chunks() - chunks, Plural.of(snapshot.chunks(), "part")));
+            "%s of %s".formatted(snapshot.chunks() - chunks, Plural.of(snapshot.chunks(), "part")));
   }
 
   private static Optional<Finding> finding(

@@ -190,7 +190,7 @@ final class StreamCheck {
               rows.persistenceId(),
               first.sequenceNr(),
               Math.min(known, rows.last().sequenceNr()),
-              "in partitions %d and %d"
+              "in partitions %s and %s"
                   .formatted(
                       before.map(StoredEvent::partitionNr).orElse(rows.partitionNr()),
                       rows.partitionNr())));

@@ -60,7 +60,7 @@ final class SubscriptionPass {
                     place.subscription(),
                     0,
                     0,
-                    "instance %d at %s".formatted(place.instance(), place.offset())))
+                    "instance %s at %s".formatted(place.instance(), place.offset())))
         .toList();
   }
 

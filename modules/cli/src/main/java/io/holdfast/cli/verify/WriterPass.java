@@ -90,7 +90,7 @@ final class WriterPass {
                 writer.id().toString(),
                 0,
                 0,
-                "number %d, last heard of at %s"
+                "number %s, last heard of at %s"
                     .formatted(writer.number(), writer.lastHeartbeat())))
         : Optional.empty();
   }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -134,7 +135,7 @@ class LargeImportTest {
     } finally {
       process.destroyForcibly();
     }
-    System.out.printf("%s: %.1f s%n", title, (System.nanoTime() - began) / 1e9);
+    System.out.printf(Locale.ROOT, "%s: %.1f s%n", title, (System.nanoTime() - began) / 1e9);
     return new ObjectMapper().readTree(out.toFile());
   }
 

@@ -57,7 +57,7 @@ final class OldTables {
             """
             INSERT INTO %s.journal (persistence_id, partition_nr, sequence_nr, timestamp, timebucket,
               writer_uuid, ser_id, ser_manifest, event_manifest, event, tags)
-            VALUES (?, ?, ?, ?, '0', ?, %d, '', 'v1', ?, {'all'})\
+            VALUES (?, ?, ?, ?, '0', ?, %s, '', 'v1', ?, {'all'})\
             """
                 .formatted(keyspace, STRINGS));
   }

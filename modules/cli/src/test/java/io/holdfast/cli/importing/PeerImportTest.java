@@ -24,6 +24,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
@@ -71,7 +72,7 @@ class PeerImportTest {
           .session()
           .execute(
               ("INSERT INTO %s_snapshot.snapshots (persistence_id, sequence_nr, timestamp, ser_id,"
-                      + " ser_manifest, snapshot_data) VALUES ('above', 9, 1, %d, '', 0x61)")
+                      + " ser_manifest, snapshot_data) VALUES ('above', 9, 1, %s, '', 0x61)")
                   .formatted(old, OldTables.STRINGS));
       writeTwice(before, "split", 2, 3, 2);
       writeTwice(before, "border", 4, 2, 4);
@@ -193,7 +194,9 @@ class PeerImportTest {
 
   private ActorSystem start(String plugins, String snapshots) {
     String settings =
-        """
+        String.format(
+            Locale.ROOT,
+            """
         pekko.persistence {
           journal.plugin = "%1$s.journal"
           snapshot-store.plugin = "%1$s.%2$s"
@@ -231,14 +234,13 @@ class PeerImportTest {
             netty.admin-group.shutdown.quiet-period = 0
           }
         }
-        """
-            .formatted(
-                plugins,
-                snapshots,
-                old,
-                tool.keyspace(),
-                DateTimeFormatter.ofPattern("uuuuMMdd'T'HH:mm")
-                    .format(LocalDateTime.now(ZoneOffset.UTC).minusHours(1)));
+        """,
+            plugins,
+            snapshots,
+            old,
+            tool.keyspace(),
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HH:mm", Locale.ROOT)
+                .format(LocalDateTime.now(ZoneOffset.UTC).minusHours(1)));
     return ActorSystem.create(
         "test",
         ConfigFactory.load(ConfigFactory.parseString(settings).withFallback(CASSANDRA.config())));

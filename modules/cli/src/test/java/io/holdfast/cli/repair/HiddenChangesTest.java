@@ -17,6 +17,7 @@ import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,10 @@ class HiddenChangesTest {
   private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
 
   private List<Row> execute(String statement, Object... values) {
-    return CASSANDRA.session().execute(statement.formatted(tool.keyspace()), values).all();
+    return CASSANDRA
+        .session()
+        .execute(String.format(Locale.ROOT, statement, tool.keyspace()), values)
+        .all();
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -48,7 +49,10 @@ class RestoredBackupTest {
   private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
 
   private List<Row> execute(String statement, Object... values) {
-    return CASSANDRA.session().execute(statement.formatted(tool.keyspace()), values).all();
+    return CASSANDRA
+        .session()
+        .execute(String.format(Locale.ROOT, statement, tool.keyspace()), values)
+        .all();
   }
 
   /** The long stream has three partitions. A check reads them for each batch that no log has. */

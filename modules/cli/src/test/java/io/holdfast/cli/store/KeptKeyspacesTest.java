@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -78,7 +79,7 @@ class KeptKeyspacesTest {
   @EnabledIfSystemProperty(named = "holdfast.test.keep", matches = ".+")
   void keepsTheKeyspaceOfThisBuild() throws Exception {
     KeptHistory.write(() -> Application.start(CASSANDRA.config(), keyspace), folder);
-    String file = "%d-%s.cql".formatted(Schema.VERSION, System.getProperty("holdfast.test.keep"));
+    String file = "%s-%s.cql".formatted(Schema.VERSION, System.getProperty("holdfast.test.keep"));
     assertThat(KEPT.resolve(file)).doesNotExist();
     KeptKeyspace.save(CASSANDRA.session(), keyspace, KEPT.resolve(file));
   }
@@ -152,12 +153,15 @@ class KeptKeyspacesTest {
         .extracting(KeptKeyspacesTest::describe)
         .containsExactlyElementsOf(
             IntStream.rangeClosed(first, last)
-                .mapToObj(n -> "%1$d %2$s/%1$d Counted {\"n\":%1$d} Zoë".formatted(n, stream))
+                .mapToObj(
+                    n ->
+                        String.format(
+                            Locale.ROOT, "%1$d %2$s/%1$d Counted {\"n\":%1$d} Zoë", n, stream))
                 .toList());
   }
 
   private static String describe(StreamDomainEvent<?> event) {
-    return "%d %s %s %s %s"
+    return "%s %s %s %s %s"
         .formatted(
             event.version(), event.id(), event.type(), event.payload(), event.metadata().userId());
   }
@@ -216,6 +220,6 @@ class KeptKeyspacesTest {
   }
 
   private void execute(String statement) {
-    CASSANDRA.session().execute(statement.formatted(keyspace));
+    CASSANDRA.session().execute(String.format(Locale.ROOT, statement, keyspace));
   }
 }

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -42,7 +43,7 @@ public final class Damages {
   }
 
   private List<Row> execute(String statement, Object... values) {
-    return session.execute(statement.formatted(keyspace), values).all();
+    return session.execute(String.format(Locale.ROOT, statement, keyspace), values).all();
   }
 
   private void plant(FindingKind kind, String subject, long first, long last, String detail) {
@@ -402,7 +403,7 @@ public final class Damages {
         silent.toString(),
         0,
         0,
-        "number %d, last heard of at %s".formatted(number, started));
+        "number %s, last heard of at %s".formatted(number, started));
   }
 
   public void loseSecondWriter() {

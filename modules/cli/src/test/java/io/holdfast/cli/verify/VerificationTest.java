@@ -227,7 +227,7 @@ class VerificationTest {
       try {
         application.append("Last", 1);
         application.append("Moved|" + i % 7, 1 + i % 4);
-        application.append("New|%s-%d".formatted(own, i), 1 + i % 3);
+        application.append("New|%s-%s".formatted(own, i), 1 + i % 3);
         if (i % 5 == 0) {
           String truncated = "Truncated|" + i % 4;
           long version = application.append(truncated, 3);

@@ -19,7 +19,7 @@ final class Damage {
   static DamageException incomplete(String persistenceId, long sequenceNr, Object missing) {
     return failure(
         persistenceId,
-        "event %d of '%s' is incomplete: its row lacks %s"
+        "event %s of '%s' is incomplete: its row lacks %s"
             .formatted(sequenceNr, persistenceId, missing));
   }
 
@@ -27,7 +27,7 @@ final class Damage {
   static DamageException changed(String persistenceId, long sequenceNr, String how) {
     return new DamageException(
         persistenceId,
-        ("event %d of '%s' was changed after it was written: %s. Nothing was skipped. Restore the row from a backup"
+        ("event %s of '%s' was changed after it was written: %s. Nothing was skipped. Restore the row from a backup"
                 + " (docs/operations.md, Damaged streams)")
             .formatted(sequenceNr, persistenceId, how));
   }
@@ -37,8 +37,8 @@ final class Damage {
     return failure(
         persistenceId,
         first == last
-            ? "event %d of '%s' is missing, and was not deleted".formatted(first, persistenceId)
-            : "events %d to %d of '%s' are missing, and were not deleted"
+            ? "event %s of '%s' is missing, and was not deleted".formatted(first, persistenceId)
+            : "events %s to %s of '%s' are missing, and were not deleted"
                 .formatted(first, last, persistenceId));
   }
 
@@ -51,13 +51,13 @@ final class Damage {
   static DamageException twice(
       String persistenceId, long sequenceNr, long lower, Optional<String> deletion) {
     String what =
-        "event %d of '%s' stands in the partitions %d and %d"
+        "event %s of '%s' stands in the partitions %s and %s"
             .formatted(sequenceNr, persistenceId, lower, lower + 1);
     return deletion.isEmpty()
         ? failure(persistenceId, what)
         : new DamageException(
             persistenceId,
-            ("%s. The rows in partition %d are left of a batch that was never acknowledged; an earlier build did not clear them. Delete them with consistency ALL, and read again: %s"
+            ("%s. The rows in partition %s are left of a batch that was never acknowledged; an earlier build did not clear them. Delete them with consistency ALL, and read again: %s"
                     + " (docs/operations.md, Damaged streams)")
                 .formatted(what, lower, deletion.get()));
   }

@@ -89,7 +89,7 @@ final class DuplicateRows {
     return epoch >= BatchRows.epoch(newer.get())
         ? Optional.empty()
         : Optional.of(
-            "DELETE FROM %s.events USING TIMESTAMP %d WHERE persistence_id = '%s' AND partition_nr = %d AND seq_nr >= %d"
+            "DELETE FROM %s.events USING TIMESTAMP %s WHERE persistence_id = '%s' AND partition_nr = %s AND seq_nr >= %s"
                 .formatted(
                     keyspace,
                     epoch,

@@ -237,7 +237,7 @@ public record EventHeader(
     byte form = bytes.get();
     if (form != FORM) {
       throw new IllegalStateException(
-          "its header has form %d, but this version of Holdfast knows form %d; if a later version wrote it, use that one"
+          "its header has form %s, but this version of Holdfast knows form %s; if a later version wrote it, use that one"
               .formatted(form, FORM));
     }
     long batchFirst = bytes.getLong();

@@ -83,7 +83,7 @@ public record EventRow(
         failure -> {
           Throwable cause = Stages.unwrap(failure);
           throw new SerializationException(
-              "event %d of '%s' (type '%s') cannot be read: %s%s"
+              "event %s of '%s' (type '%s') cannot be read: %s%s"
                   .formatted(
                       sequenceNr,
                       persistenceId,

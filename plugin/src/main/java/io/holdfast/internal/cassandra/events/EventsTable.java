@@ -258,7 +258,7 @@ public final class EventsTable {
   private CompletionStage<Void> write(
       String persistenceId, long first, long last, List<BoundStatement> rows) {
     return writes.write(
-        rows, () -> "write events %d to %d of stream '%s'".formatted(first, last, persistenceId));
+        rows, () -> "write events %s to %s of stream '%s'".formatted(first, last, persistenceId));
   }
 
   public EventOutlines outlines() {

@@ -114,7 +114,7 @@ public final class RevocationsTable {
     return requests
         .readAll(
             statements.get(SELECT_SEVERAL).bind(inboxes, limit).setPageSize(PAGE_ROWS),
-            () -> "read the revocations of %d streams".formatted(inboxes.size()))
+            () -> "read the revocations of %s streams".formatted(inboxes.size()))
         .thenCompose(
             rows ->
                 rows.size() < limit

@@ -292,7 +292,7 @@ public final class StreamsTable {
             ? statements.get(SELECT_BETWEEN).bind(ids.get(0), ids.get(ids.size() - 1))
             : statements.get(SELECT).bind(ids, ids.size()).setPageSize(ids.size());
     return requests
-        .readAll(select, () -> "read the owners of %d streams".formatted(ids.size()))
+        .readAll(select, () -> "read the owners of %s streams".formatted(ids.size()))
         .thenApply(
             rows -> {
               Map<String, StreamOwnership> byId = new HashMap<>();

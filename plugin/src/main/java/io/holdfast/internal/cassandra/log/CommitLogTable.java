@@ -458,7 +458,7 @@ public final class CommitLogTable {
     } catch (BufferUnderflowException malformed) {
       throw new DamageException(
           null,
-          "row %d of the log of writer %s in the table 'commit_log' was changed after it was written: its entries are malformed. Restore the row from a backup, or begin with FeedOffset.streamsFirst, which needs no earlier rows"
+          "row %s of the log of writer %s in the table 'commit_log' was changed after it was written: its entries are malformed. Restore the row from a backup, or begin with FeedOffset.streamsFirst, which needs no earlier rows"
               .formatted(position, writer));
     }
   }

@@ -6,6 +6,7 @@ import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -73,7 +74,8 @@ public record Addition(String name, @Nullable String condition, String statement
   private static List<Addition> missing(
       String keyspace, TableDefinition table, Set<String> existing) {
     if (!existing.contains(table.name())) {
-      return List.of(new Addition(table.name(), null, table.create().formatted(keyspace)));
+      return List.of(
+          new Addition(table.name(), null, String.format(Locale.ROOT, table.create(), keyspace)));
     }
     return table.addedColumns().stream()
         .map(

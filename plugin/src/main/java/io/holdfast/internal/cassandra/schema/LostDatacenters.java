@@ -2,6 +2,7 @@
 package io.holdfast.internal.cassandra.schema;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import java.util.Locale;
 import java.util.Map;
 
 /** The data centres that an operator has given up. Their rows must never come back. */
@@ -26,12 +27,17 @@ public final class LostDatacenters {
         (name, time) -> {
           if (name.startsWith(LOST) && hasNodes(session, name.substring(LOST.length()))) {
             throw new IllegalStateException(
-                ("keyspace '%s' gave up the data centre '%s' at %s, but the cluster has nodes of it."
+                String.format(
+                    Locale.ROOT,
+                    "keyspace '%s' gave up the data centre '%s' at %s, but the cluster has nodes of it."
                         + " Their old rows would mix with newer events. Stop and remove these nodes,"
                         + " and run `holdfast verify`. If all of them were wiped before they"
                         + " started, run instead: DELETE FROM %1$s.settings WHERE name = '%s' IF"
-                        + " EXISTS")
-                    .formatted(keyspace, name.substring(LOST.length()), time, name));
+                        + " EXISTS",
+                    keyspace,
+                    name.substring(LOST.length()),
+                    time,
+                    name));
           }
         });
   }

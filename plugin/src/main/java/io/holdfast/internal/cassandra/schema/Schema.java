@@ -24,6 +24,7 @@ import io.holdfast.internal.cassandra.table.TableDefinition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -111,7 +112,9 @@ public final class Schema {
   Map<String, String> createTables() {
     Map<String, String> tables = new LinkedHashMap<>();
     TABLES.forEach(
-        table -> tables.put(table.name(), table.create().formatted(settings.keyspace())));
+        table ->
+            tables.put(
+                table.name(), String.format(Locale.ROOT, table.create(), settings.keyspace())));
     return tables;
   }
 

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -101,7 +102,7 @@ public final class SchemaCheck {
     }
     if (table.defaultTimeToLive() != 0) {
       refusals.add(
-          "table %s has default_time_to_live = %d: rows that were acknowledged would vanish. Run: %s"
+          "table %s has default_time_to_live = %s: rows that were acknowledged would vanish. Run: %s"
               .formatted(
                   table.name(),
                   table.defaultTimeToLive(),
@@ -109,7 +110,7 @@ public final class SchemaCheck {
     }
     if (DELETED_FROM.contains(table.name()) && table.gcGraceSeconds() < LEAST_GC_GRACE_SECONDS) {
       refusals.add(
-          ("table %s has gc_grace_seconds = %d, below %d: a row that arrives late, or on a replica"
+          ("table %s has gc_grace_seconds = %s, below %s: a row that arrives late, or on a replica"
                   + " that was down, would come back after its deletion is forgotten. Run: %s")
               .formatted(
                   table.name(),
@@ -133,10 +134,15 @@ public final class SchemaCheck {
     String why = "Accord orders writes by its own timestamps, but the fence needs its write times";
     if (!mode.equals("off")) {
       refusals.add(
-          ("table %s has transactional_mode = '%s': %s. New tables get"
+          String.format(
+              Locale.ROOT,
+              "table %s has transactional_mode = '%s': %s. New tables get"
                   + " accord.default_transactional_mode of cassandra.yaml. Run: ALTER TABLE %s.%1$s WITH"
-                  + " transactional_mode = 'off'")
-              .formatted(table, mode, why, settings.keyspace()));
+                  + " transactional_mode = 'off'",
+              table,
+              mode,
+              why,
+              settings.keyspace()));
     } else if (!former.equals("none") && !former.equals("off")) {
       refusals.add(
           "table %s has transactional_migration_from = '%s': %s. Complete the migration with `nodetool consensus_admin finish-migration`"
@@ -193,7 +199,7 @@ public final class SchemaCheck {
     }
     if (replicas == 1 && nodes > 1) {
       warnings.add(
-          ("keyspace %s has one replica of each row (%s), though %d Cassandra nodes are up: while"
+          ("keyspace %s has one replica of each row (%s), though %s Cassandra nodes are up: while"
                   + " one of them is down, its streams are unavailable, and what it loses is lost. How"
                   + " to raise it: docs/operations.md, \"Replication\"")
               .formatted(settings.keyspace(), live, nodes));
@@ -311,7 +317,8 @@ public final class SchemaCheck {
 
   private void needs(Map<String, String> limits, String name, long least, String why) {
     if (isBelow(limits.get(name), least)) {
-      refuseLimit(limits, name, "%s. Raise it to %,d or more".formatted(why, least));
+      refuseLimit(
+          limits, name, String.format(Locale.ROOT, "%s. Raise it to %,d or more", why, least));
     }
   }
 
@@ -320,7 +327,11 @@ public final class SchemaCheck {
       warnLimit(
           limits,
           name,
-          "%s, so that it would refuse some. Raise it to %,d or more".formatted(why, least));
+          String.format(
+              Locale.ROOT,
+              "%s, so that it would refuse some. Raise it to %,d or more",
+              why,
+              least));
     }
   }
 

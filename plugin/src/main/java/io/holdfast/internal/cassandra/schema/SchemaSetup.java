@@ -20,6 +20,7 @@ import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -154,15 +155,16 @@ public final class SchemaSetup {
 
   private IllegalStateException lacks(List<Addition> missing) {
     return new IllegalStateException(
-        ("keyspace '%s' lacks %s, and %s is off. For a new keyspace,"
+        String.format(
+            Locale.ROOT,
+            "keyspace '%s' lacks %s, and %s is off. For a new keyspace,"
                 + " io.holdfast.cassandra.PrintSchema %s prints it all. Otherwise run `holdfast schema"
-                + " migrate`, start once with %3$s = on, or run: %5$s")
-            .formatted(
-                settings.keyspace(),
-                missing.stream().map(Addition::text).toList(),
-                settings.path("cassandra.schema.create"),
-                settings.store(),
-                String.join("; ", missing.stream().map(Addition::statement).toList())));
+                + " migrate`, start once with %3$s = on, or run: %5$s",
+            settings.keyspace(),
+            missing.stream().map(Addition::text).toList(),
+            settings.path("cassandra.schema.create"),
+            settings.store(),
+            String.join("; ", missing.stream().map(Addition::statement).toList())));
   }
 
   /**
@@ -234,7 +236,7 @@ public final class SchemaSetup {
     Replication.Placed placed = replication.place(nodes);
     if (placed.quorum() > placed.possible()) {
       throw new StorageException(
-          "Not enough replicas: keyspace '%s' would need at least %d of them to answer (%s = %s), and there can be %d on Cassandra's %d node(s)%s. Start more, or set fewer replicas"
+          "Not enough replicas: keyspace '%s' would need at least %s of them to answer (%s = %s), and there can be %s on Cassandra's %s node(s)%s. Start more, or set fewer replicas"
               .formatted(
                   settings.keyspace(),
                   placed.quorum(),
@@ -294,7 +296,9 @@ public final class SchemaSetup {
     String select = "SELECT %s FROM system_schema.%s WHERE keyspace_name = '%s'";
     String keyspace = settings.keyspace();
     return requests
-        .rows(select.formatted("comment", "tables", keyspace) + " AND table_name = 'settings'")
+        .rows(
+            String.format(Locale.ROOT, select, "comment", "tables", keyspace)
+                + " AND table_name = 'settings'")
         .thenApply(
             tables ->
                 tables.stream()
@@ -303,7 +307,13 @@ public final class SchemaSetup {
         .thenCompose(
             recorded ->
                 requests
-                    .rows(select.formatted("replication, durable_writes", "keyspaces", keyspace))
+                    .rows(
+                        String.format(
+                            Locale.ROOT,
+                            select,
+                            "replication, durable_writes",
+                            "keyspaces",
+                            keyspace))
                     .thenApply(
                         rows ->
                             rows.isEmpty()

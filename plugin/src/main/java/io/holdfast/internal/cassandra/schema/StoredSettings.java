@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -57,7 +58,9 @@ public final class StoredSettings {
   CompletionStage<Map<String, String>> agree(Optional<String> datacenter) {
     Map<String, String> found = new LinkedHashMap<>();
     datacenter.ifPresent(name -> found.put(Schema.LOCAL_DATACENTER, name));
-    found.put(Schema.STORE_ID, "%016x".formatted(UUID.randomUUID().getMostSignificantBits()));
+    found.put(
+        Schema.STORE_ID,
+        String.format(Locale.ROOT, "%016x", UUID.randomUUID().getMostSignificantBits()));
     return read()
         .thenCompose(
             stored -> {
@@ -112,7 +115,7 @@ public final class StoredSettings {
     if (version != null && !Schema.isKnown(version)) {
       throw new IllegalStateException(
           ("keyspace '%s' has the tables of schema version %s, but this version of Holdfast knows"
-                  + " versions %d to %d: use the version of Holdfast that made them, or a keyspace of"
+                  + " versions %s to %s: use the version of Holdfast that made them, or a keyspace of"
                   + " its own (%s)")
               .formatted(
                   settings.keyspace(),
@@ -127,7 +130,7 @@ public final class StoredSettings {
     String size = stored.get(Schema.PARTITION_SIZE);
     if (!Integer.toString(settings.partitionSize()).equals(size)) {
       throw new IllegalStateException(
-          "keyspace '%s' was created with partition-size %s, but %s is %d; it cannot change once events are stored: set it back to %s"
+          "keyspace '%s' was created with partition-size %s, but %s is %s; it cannot change once events are stored: set it back to %s"
               .formatted(
                   settings.keyspace(),
                   size,
@@ -162,7 +165,7 @@ public final class StoredSettings {
                   path,
                   here,
                   there,
-                  before.formatted(settings.keyspace()),
+                  String.format(Locale.ROOT, before, settings.keyspace()),
                   change));
     }
   }

@@ -23,6 +23,7 @@ import io.holdfast.internal.metrics.Problem;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -67,7 +68,9 @@ public final class Failures {
             ? "Cassandra refused or never saw the request to %s: %s"
             : "Cassandra gave no clean answer to the request to %s: %s";
     return new StorageException(
-        message.formatted(operation, cause), harmless ? Effect.NONE : Effect.UNKNOWN, cause);
+        String.format(Locale.ROOT, message, operation, cause),
+        harmless ? Effect.NONE : Effect.UNKNOWN,
+        cause);
   }
 
   /**

@@ -72,7 +72,7 @@ public final class GroupedReads {
             () ->
                 reads.size() == 1
                     ? "read the owner of stream '%s'".formatted(first)
-                    : "read the owners of %d streams".formatted(reads.size()))
+                    : "read the owners of %s streams".formatted(reads.size()))
         .whenComplete(
             (rows, failure) -> {
               answered.run();

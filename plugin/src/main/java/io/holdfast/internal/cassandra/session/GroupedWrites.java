@@ -15,6 +15,7 @@ import io.holdfast.internal.StorageException.Effect;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -97,7 +98,7 @@ public final class GroupedWrites {
             rows,
             batch ->
                 requests.sendToPartitions(
-                    batch, () -> "write to %d streams".formatted(writes.size())))
+                    batch, () -> "write to %s streams".formatted(writes.size())))
         .whenComplete(
             (stored, failure) -> {
               answered.run();
@@ -138,7 +139,11 @@ public final class GroupedWrites {
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(
           new StorageException(
-              "%,d rows do not go into one request: %s".formatted(rows.size(), e.getMessage()),
+              String.format(
+                  Locale.ROOT,
+                  "%,d rows do not go into one request: %s",
+                  rows.size(),
+                  e.getMessage()),
               Effect.NONE,
               e));
     }

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -270,7 +271,11 @@ public final class ReadBudget {
       if (refused) {
         return CompletableFuture.failedFuture(
             overloaded(
-                "%,d others wait (%s.max-queued-reads)".formatted(limits.maxWaiting(), section)));
+                String.format(
+                    Locale.ROOT,
+                    "%,d others wait (%s.max-queued-reads)",
+                    limits.maxWaiting(),
+                    section)));
       }
       return mine.granted.isDone() ? mine.granted : whenAdmitted(mine);
     }
@@ -301,15 +306,24 @@ public final class ReadBudget {
       }
       tell(admitted);
       return overloaded(
-          "it has waited for %,d ms (%s.read-queue-timeout)"
-              .formatted(timeout.toMillis(), section));
+          String.format(
+              Locale.ROOT,
+              "it has waited for %,d ms (%s.read-queue-timeout)",
+              timeout.toMillis(),
+              section));
     }
 
     private StorageException overloaded(String detail) {
       String message =
-          "this node reads too much at a time to %s: its reads hold %,d bytes of at most %,d (%s.max-read-bytes), of which %,d are for answers that Cassandra has not given yet, and %s. Try again with backoff, let fewer slow readers read at a time, or raise the limit with the heap; if most is for answers that have not come, check Cassandra's health"
-              .formatted(
-                  operation, heldBytes(), limits.maxBytes(), section, underWayBytes(), detail);
+          String.format(
+              Locale.ROOT,
+              "this node reads too much at a time to %s: its reads hold %,d bytes of at most %,d (%s.max-read-bytes), of which %,d are for answers that Cassandra has not given yet, and %s. Try again with backoff, let fewer slow readers read at a time, or raise the limit with the heap; if most is for answers that have not come, check Cassandra's health",
+              operation,
+              heldBytes(),
+              limits.maxBytes(),
+              section,
+              underWayBytes(),
+              detail);
       return new StorageException(message, Effect.NONE, new ReadsOverloadedException(message));
     }
 

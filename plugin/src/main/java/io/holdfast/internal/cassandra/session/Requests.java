@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +102,7 @@ public final class Requests {
    */
   public CompletionStage<AsyncResultSet> send(
       Statement<?> statement, String operation, Object... arguments) {
-    return send(statement, () -> operation.formatted(arguments));
+    return send(statement, () -> String.format(Locale.ROOT, operation, arguments));
   }
 
   public CompletionStage<AsyncResultSet> send(Statement<?> statement, Supplier<String> operation) {
@@ -204,7 +205,8 @@ public final class Requests {
    */
   public CompletionStage<AsyncResultSet> readPage(
       BoundStatement statement, String operation, Object... arguments) {
-    return readPage(statement, () -> operation.formatted(arguments), System.nanoTime());
+    return readPage(
+        statement, () -> String.format(Locale.ROOT, operation, arguments), System.nanoTime());
   }
 
   private CompletionStage<AsyncResultSet> readPage(

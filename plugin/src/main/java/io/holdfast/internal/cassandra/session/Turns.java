@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.session.throttling.Throttled;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -72,8 +73,12 @@ final class Turns {
         new RequestThrottlingException(
             shutDown
                 ? "the session is shutting down"
-                : "%,d requests are in flight and %,d wait for their turn; raise %s.max-concurrent-requests or max-queued-requests, or send less"
-                    .formatted(maxUnderWay, maxWaiting, path)));
+                : String.format(
+                    Locale.ROOT,
+                    "%,d requests are in flight and %,d wait for their turn; raise %s.max-concurrent-requests or max-queued-requests, or send less",
+                    maxUnderWay,
+                    maxWaiting,
+                    path)));
   }
 
   /** Removes a request that waits. Returns false if it does not wait, or no longer. */

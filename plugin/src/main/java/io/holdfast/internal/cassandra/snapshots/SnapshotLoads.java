@@ -84,7 +84,7 @@ public final class SnapshotLoads {
               if (key.id().equals(incomplete)) {
                 throw new DamageException(
                     persistenceId,
-                    ("the snapshot of '%s' at %d is there, but some of its %d chunks are missing: it was damaged. Try again when all replicas are up; if it stays so, run"
+                    ("the snapshot of '%s' at %s is there, but some of its %s chunks are missing: it was damaged. Try again when all replicas are up; if it stays so, run"
                             + " 'holdfast repair --stopped', which deletes it unless it has events"
                             + " that are deleted")
                         .formatted(persistenceId, key.sequenceNr(), key.chunks()));
@@ -121,7 +121,7 @@ public final class SnapshotLoads {
     if (ChecksumIds.isSnapshotChanged(key.id(), snapshot.checksum())) {
       throw new DamageException(
           snapshot.persistenceId(),
-          ("the snapshot of '%s' at %d was changed after it was saved: it does not match its checksum. Restore it from a backup, or run"
+          ("the snapshot of '%s' at %s was changed after it was saved: it does not match its checksum. Restore it from a backup, or run"
                   + " 'holdfast repair --stopped', which deletes it unless it has events that are deleted")
               .formatted(snapshot.persistenceId(), key.sequenceNr()));
     }

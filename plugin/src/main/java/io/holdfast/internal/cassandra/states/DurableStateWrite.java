@@ -143,13 +143,13 @@ public final class DurableStateWrite {
     } else if (stored.revision() == row.revision() - 1) {
       return failedFuture(
           new StorageException(
-              "revision %d of the state of '%s' is not stored: the write took so long that a reader of changes has refused it. Try again"
+              "revision %s of the state of '%s' is not stored: the write took so long that a reader of changes has refused it. Try again"
                   .formatted(row.revision(), row.persistenceId()),
               Effect.NONE));
     } else if (inDoubt && stored.revision() != row.revision()) {
       return failedFuture(
           unknown(
-              "an attempt got no answer, and now revision %d is stored"
+              "an attempt got no answer, and now revision %s is stored"
                   .formatted(stored.revision()),
               null));
     }
@@ -169,7 +169,7 @@ public final class DurableStateWrite {
 
   private StorageException unknown(String reason, @Nullable Throwable cause) {
     return new StorageException(
-        "it is unknown whether revision %d of the state of '%s' was stored: %s"
+        "it is unknown whether revision %s of the state of '%s' was stored: %s"
             .formatted(row.revision(), row.persistenceId(), reason),
         Effect.UNKNOWN,
         cause);

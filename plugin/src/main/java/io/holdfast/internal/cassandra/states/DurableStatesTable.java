@@ -168,7 +168,7 @@ public final class DurableStatesTable {
     if (isChanged(latest, row)) {
       throw new DamageException(
           persistenceId,
-          ("revision %d of the state of '%s' was changed after it was written: it does not match its checksum."
+          ("revision %s of the state of '%s' was changed after it was written: it does not match its checksum."
                   + " Restore the row from a backup, or store the next revision with upsertObject")
               .formatted(latest.revision(), persistenceId));
     }

@@ -2,6 +2,7 @@
 package io.holdfast.internal.cassandra.table;
 
 import io.holdfast.internal.serialization.Utf8;
+import java.util.Locale;
 
 /**
  * Checks which persistence ids can be stored, so that two different ids are never treated as the
@@ -30,8 +31,12 @@ public final class PersistenceIds {
     int bytes = Utf8.length(persistenceId);
     if (bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "the persistence id '%s…' has %,d bytes in UTF-8, above the limit of %,d; use a shorter one"
-              .formatted(persistenceId.substring(0, 40), bytes, MAX_BYTES));
+          String.format(
+              Locale.ROOT,
+              "the persistence id '%s…' has %,d bytes in UTF-8, above the limit of %,d; use a shorter one",
+              persistenceId.substring(0, 40),
+              bytes,
+              MAX_BYTES));
     }
     Utf8.checked("the persistence id", persistenceId);
   }

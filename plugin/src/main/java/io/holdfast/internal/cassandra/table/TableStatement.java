@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra.table;
 
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
+import java.util.Locale;
 
 /**
  * A statement of a {@link TableDefinition}.
@@ -20,7 +21,7 @@ public record TableStatement(String cql) {
 
   /** The statement for a store. All statements of a store have the same consistency. */
   public SimpleStatement with(CassandraSettings settings) {
-    return SimpleStatement.newInstance(cql.formatted(settings.keyspace()))
+    return SimpleStatement.newInstance(String.format(Locale.ROOT, cql, settings.keyspace()))
         .setExecutionProfileName(settings.driverProfile())
         .setConsistencyLevel(settings.consistency().level)
         .setSerialConsistencyLevel(settings.consistency().serial)

@@ -18,6 +18,7 @@ import io.holdfast.internal.cassandra.session.DriverCheck;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -64,7 +65,7 @@ public final class AllReplicas implements AutoCloseable {
   /** The list of writers; empty if its table is missing. */
   public List<WriterRow> writers() {
     return names().contains(WritersTable.DEFINITION.name())
-        ? execute(WritersTable.SCAN.cql().formatted(keyspace())).stream()
+        ? execute(String.format(Locale.ROOT, WritersTable.SCAN.cql(), keyspace())).stream()
             .map(WritersTable::listed)
             .flatMap(Optional::stream)
             .toList()

@@ -12,6 +12,7 @@ import io.holdfast.internal.cassandra.states.SubjectKeysTable;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -91,7 +92,7 @@ public final class RestorePreparation {
     List<String> plan = new ArrayList<>();
     for (TableDefinition table : Schema.TABLES) {
       if (!names.contains(table.name())) {
-        plan.add(table.create().formatted(keyspace));
+        plan.add(String.format(Locale.ROOT, table.create(), keyspace));
       } else if (table != SubjectKeysTable.DEFINITION) {
         plan.addAll(describe(table.name()));
       }

@@ -164,7 +164,7 @@ public final class SchemaDiff {
       if (version < Schema.VERSION) {
         add(
             Kind.WARNING,
-            "for nodes of earlier builds, the keyspace has schema version %d, so %s; if none runs any more, change it"
+            "for nodes of earlier builds, the keyspace has schema version %s, so %s; if none runs any more, change it"
                 .formatted(version, SchemaVersion.of(found).limits()),
             schema.changeToLatest(Math.max(version, Schema.CLAIMING_VERSION)));
       }

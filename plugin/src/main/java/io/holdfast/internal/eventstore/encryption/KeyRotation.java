@@ -11,6 +11,7 @@ import io.holdfast.internal.serialization.SubjectKeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -100,7 +101,12 @@ final class KeyRotation {
         ? completedFuture(keys)
         : failedFuture(
             new IllegalStateException(
-                "%,d of %,d keys are left as they were, among them those of %s: %s"
-                    .formatted(undecrypted, keys, named, reason)));
+                String.format(
+                    Locale.ROOT,
+                    "%,d of %,d keys are left as they were, among them those of %s: %s",
+                    undecrypted,
+                    keys,
+                    named,
+                    reason)));
   }
 }

@@ -9,6 +9,7 @@ import io.holdfast.internal.commitlog.LogRow;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -470,7 +471,10 @@ public final class FeedPosition extends FeedOffset {
     if (logPositions != null && logPositions.nextWriter() > LogPositions.FIRST_WRITER + 1) {
       throw new ForeignOffsetException(
           this,
-          "names %,d writers, but this feed has only 1".formatted(logPositions.nextWriter() - 1));
+          String.format(
+              Locale.ROOT,
+              "names %,d writers, but this feed has only 1",
+              logPositions.nextWriter() - 1));
     }
     if (isStreamsFirst) {
       return OptionalLong.of(LogRow.FIRST_POSITION);

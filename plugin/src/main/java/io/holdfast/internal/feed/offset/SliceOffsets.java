@@ -74,7 +74,7 @@ public record SliceOffsets(List<Range> ranges) {
       Range range = ranges.get(i);
       if (range.min != before.max + 1) {
         throw new IllegalArgumentException(
-            "slices %d to %d are followed by %d to %d: give one offset for each slice, and for a range that has stored none, the offset at which it begins"
+            "slices %s to %s are followed by %s to %s: give one offset for each slice, and for a range that has stored none, the offset at which it begins"
                 .formatted(before.min, before.max, range.min, range.max));
       }
       isSame &= range.offset.equals(before.offset);
@@ -96,7 +96,7 @@ public record SliceOffsets(List<Range> ranges) {
     int max = ranges.get(ranges.size() - 1).max;
     if (slices.min() < min || slices.max() > max) {
       throw new IllegalArgumentException(
-          "slices %d to %d: the offset was merged from slices %d to %d only; merge the offsets of all ranges that are read"
+          "slices %s to %s: the offset was merged from slices %s to %s only; merge the offsets of all ranges that are read"
               .formatted(slices.min(), slices.max(), min, max));
     }
     return ranges.stream()
@@ -119,7 +119,7 @@ public record SliceOffsets(List<Range> ranges) {
       }
     }
     throw new IllegalArgumentException(
-        "offset %s has no place for stream '%s' of slice %d".formatted(this, streamId, slice));
+        "offset %s has no place for stream '%s' of slice %s".formatted(this, streamId, slice));
   }
 
   /** Changes the place of the range that has a stream. */

@@ -71,7 +71,7 @@ public interface SubscriptionStore {
     /** The reason why neither a reset nor a further change of the number is possible now. */
     public IllegalArgumentException stillRescaling() {
       return new IllegalArgumentException(
-          "its number of instances is changing from %d to %d. Try again when that is done; it needs a node that runs the subscription"
+          "its number of instances is changing from %s to %s. Try again when that is done; it needs a node that runs the subscription"
               .formatted(instances, nextInstances));
     }
   }

@@ -30,6 +30,7 @@ import io.holdfast.internal.settings.Section;
 import io.holdfast.journal.StaleRevisionException;
 import io.holdfast.serialization.SerializationException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -138,7 +139,7 @@ public final class DurableStates
               }
               Throwable cause = Stages.unwrap(failure);
               throw new SerializationException(
-                  "the state of '%s' at revision %d (serializer %d, manifest '%s') cannot be read: %s. Mend its serializer; or delete the state, and the actor begins with its empty state"
+                  "the state of '%s' at revision %s (serializer %s, manifest '%s') cannot be read: %s. Mend its serializer; or delete the state, and the actor begins with its empty state"
                       .formatted(
                           row.persistenceId(),
                           row.revision(),
@@ -167,14 +168,20 @@ public final class DurableStates
       String persistenceId, long revision, String tag, @Nullable SerializedObject state) {
     if (revision < 1) {
       throw new IllegalArgumentException(
-          "revision %d of the state of '%s': the first revision is 1"
+          "revision %s of the state of '%s': the first revision is 1"
               .formatted(revision, persistenceId));
     }
     int bytes = state == null ? 0 : state.bytes().size();
     if (bytes > settings.maxBytes()) {
       throw new IllegalArgumentException(
-          "the state of '%s' at revision %d has %,d bytes, above the limit of %,d (%s.max-bytes); keep less in the state, or raise the limit"
-              .formatted(persistenceId, revision, bytes, settings.maxBytes(), path));
+          String.format(
+              Locale.ROOT,
+              "the state of '%s' at revision %d has %,d bytes, above the limit of %,d (%s.max-bytes); keep less in the state, or raise the limit",
+              persistenceId,
+              revision,
+              bytes,
+              settings.maxBytes(),
+              path));
     }
     return new DurableStateRow(
         PersistenceIds.checked(persistenceId),
@@ -210,7 +217,7 @@ public final class DurableStates
         () ->
             result.completeExceptionally(
                 new StorageException(
-                    "revision %d of the state of '%s': %s has not answered"
+                    "revision %s of the state of '%s': %s has not answered"
                         .formatted(entry.firstSequenceNr(), entry.persistenceId(), journal),
                     Effect.UNKNOWN)));
     return result;
@@ -269,7 +276,7 @@ public final class DurableStates
         completedFuture(row(persistenceId, revision, "", null)),
         latest ->
             new DeleteRevisionException(
-                "the state of '%s' is not deleted with revision %d: the latest revision is %d, so the next one is %d. Another actor with this id may have stored it"
+                "the state of '%s' is not deleted with revision %s: the latest revision is %s, so the next one is %s. Another actor with this id may have stored it"
                     .formatted(persistenceId, revision, latest, latest + 1)));
   }
 
@@ -283,7 +290,8 @@ public final class DurableStates
   @Override
   public Source<String, NotUsed> currentPersistenceIds(Optional<String> afterId, long limit) {
     if (limit < 0) {
-      throw new IllegalArgumentException("limit = %,d: must be 0 or above".formatted(limit));
+      throw new IllegalArgumentException(
+          String.format(Locale.ROOT, "limit = %,d: must be 0 or above", limit));
     }
     requireNonNull(afterId, "afterId").ifPresent(PersistenceIds::check);
     return Source.lazyCompletionStageSource(

@@ -23,6 +23,7 @@ import io.holdfast.internal.subscription.SubscriptionFailures;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -149,7 +150,7 @@ final class CatchUp {
     State state = look.reported().map(status::state).orElse(State.UNKNOWN);
     Lag lag = look.ahead().lag();
     Behind behind = new Behind(state, look.reported().map(Progress::error).orElse(null), lag);
-    return late(state, lag, "instance %d %s".formatted(instance, WaitingCalls.text(behind)));
+    return late(state, lag, "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
   }
 
   private NotHandledException late(State state, @Nullable Lag lag, String details) {
@@ -158,8 +159,12 @@ final class CatchUp {
         0,
         state,
         lag,
-        "subscription '%s' has not caught up within %,d ms: %s"
-            .formatted(subscription, timeout.toMillis(), details));
+        String.format(
+            Locale.ROOT,
+            "subscription '%s' has not caught up within %,d ms: %s",
+            subscription,
+            timeout.toMillis(),
+            details));
   }
 
   private CompletionStage<Done> awaitEvents(

@@ -17,6 +17,7 @@ import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.LoopActor;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -95,7 +96,7 @@ final class HandledCalls {
     check(timeout);
     if (version < 1) {
       throw new IllegalArgumentException(
-          "version %d of stream '%s': must be at least 1".formatted(version, streamId));
+          "version %s of stream '%s': must be at least 1".formatted(version, streamId));
     }
     if (!consumer.filter().includesStream(streamId)) {
       return completedFuture(null);
@@ -134,8 +135,10 @@ final class HandledCalls {
           failure(
               Reason.TOO_MANY_CALLS,
               events,
-              "%,d calls wait on this node already, the maximum; try again later"
-                  .formatted(MAX_CALLS),
+              String.format(
+                  Locale.ROOT,
+                  "%,d calls wait on this node already, the maximum; try again later",
+                  MAX_CALLS),
               null));
     }
     CompletableFuture<Void> result = new CompletableFuture<>();
@@ -195,7 +198,7 @@ final class HandledCalls {
         reason,
         events.streamId(),
         events.toVersion(),
-        "cannot wait until subscription '%s' has handled event %d of stream '%s': %s"
+        "cannot wait until subscription '%s' has handled event %s of stream '%s': %s"
             .formatted(consumer.name(), events.toVersion(), events.streamId(), details),
         cause);
   }

@@ -92,7 +92,7 @@ final class ReplayLease {
               } else if (clocks.remaining(MAX_WAIT, began).isZero()) {
                 return failedFuture(
                     unavailable(
-                        "another replay has been running for more than %d s; try again later"
+                        "another replay has been running for more than %s s; try again later"
                             .formatted(MAX_WAIT.toSeconds())));
               }
               return clocks

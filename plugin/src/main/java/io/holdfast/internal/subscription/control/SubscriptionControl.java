@@ -139,7 +139,7 @@ public final class SubscriptionControl {
               if (!isDone) {
                 throw new UnknownOutcomeException(
                     SubscriptionFailures.ALL_STREAMS,
-                    "subscription '%s' has not changed to %d instances yet. It does so when each instance has finished its current event; see status()"
+                    "subscription '%s' has not changed to %s instances yet. It does so when each instance has finished its current event; see status()"
                         .formatted(name, instances),
                     new TimeoutException());
               }

@@ -166,8 +166,8 @@ final class SubscriptionStart {
         && stored.instances() != consumer.instances()) {
       throw new RejectedException(
           SubscriptionFailures.ALL_STREAMS,
-          ("subscription '%s' has %d instances, and cannot be started with %d. Start it with %d"
-                  + " and call rescale, or give the one with %d"
+          ("subscription '%s' has %s instances, and cannot be started with %s. Start it with %s"
+                  + " and call rescale, or give the one with %s"
                   + " another name; that begins at its own from(…)")
               .formatted(
                   consumer.name(),

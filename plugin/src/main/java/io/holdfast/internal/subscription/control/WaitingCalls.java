@@ -11,6 +11,7 @@ import io.holdfast.internal.subscription.HandledAnswer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
@@ -148,7 +149,7 @@ final class WaitingCalls {
                   Reason.UNAVAILABLE,
                   events.streamId(),
                   events.toVersion(),
-                  "it is not known whether subscription '%s' has handled event %d of stream '%s': the actor system ends"
+                  "it is not known whether subscription '%s' has handled event %s of stream '%s': the actor system ends"
                       .formatted(subscription, events.toVersion(), events.streamId()),
                   null));
     }
@@ -159,7 +160,7 @@ final class WaitingCalls {
         Reason.PARKED,
         events.streamId(),
         parked.version(),
-        "subscription '%s' has parked event %d of stream '%s'; correct the handler, and call replayParked: %s"
+        "subscription '%s' has parked event %s of stream '%s'; correct the handler, and call replayParked: %s"
             .formatted(subscription, parked.version(), events.streamId(), parked.error()),
         null);
   }
@@ -172,7 +173,7 @@ final class WaitingCalls {
         waiting.call.timeout(),
         report == null ? State.UNKNOWN : report.state(),
         report == null ? null : report.lag(),
-        "instance %d %s"
+        "instance %s %s"
             .formatted(waiting.call.instance(), report == null ? "gave no answer" : text(report)));
   }
 
@@ -183,9 +184,12 @@ final class WaitingCalls {
             report.state(),
             lag == null
                 ? ""
-                : ", with %s%,d events ahead, the first %,d ms old"
-                    .formatted(
-                        lag.atLeast() ? "at least " : "", lag.events(), lag.time().toMillis()),
+                : String.format(
+                    Locale.ROOT,
+                    ", with %s%,d events ahead, the first %,d ms old",
+                    lag.atLeast() ? "at least " : "",
+                    lag.events(),
+                    lag.time().toMillis()),
             report.error() == null ? "" : ": " + report.error());
   }
 
@@ -201,8 +205,13 @@ final class WaitingCalls {
         events.toVersion(),
         state,
         lag,
-        "subscription '%s' has not handled event %d of stream '%s' within %,d ms: %s"
-            .formatted(
-                subscription, events.toVersion(), events.streamId(), timeout.toMillis(), details));
+        String.format(
+            Locale.ROOT,
+            "subscription '%s' has not handled event %d of stream '%s' within %,d ms: %s",
+            subscription,
+            events.toVersion(),
+            events.streamId(),
+            timeout.toMillis(),
+            details));
   }
 }

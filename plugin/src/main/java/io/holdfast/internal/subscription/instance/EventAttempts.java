@@ -148,7 +148,7 @@ final class EventAttempts {
   private void park(int attempts, String error) {
     Delivery event = last();
     environment.warn(
-        "parks event %d of stream '%s' after %d attempts: %s"
+        "parks event %s of stream '%s' after %s attempts: %s"
             .formatted(event.version(), event.streamId(), attempts, error));
     step =
         environment.retry(

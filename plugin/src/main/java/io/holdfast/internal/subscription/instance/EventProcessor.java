@@ -126,7 +126,7 @@ final class EventProcessor
     Delivery event = current.deliveries().get(0);
     return checkpoint.isFull()
         ? "its offset cannot be stored"
-        : "its handler has not completed event %d of stream '%s'"
+        : "its handler has not completed event %s of stream '%s'"
             .formatted(event.version(), event.streamId());
   }
 

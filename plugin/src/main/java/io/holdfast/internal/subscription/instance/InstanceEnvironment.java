@@ -72,7 +72,7 @@ record InstanceEnvironment(
   }
 
   private String ofInstance(String event) {
-    return "Instance %d of subscription '%s' %s".formatted(instance, subscription, event);
+    return "Instance %s of subscription '%s' %s".formatted(instance, subscription, event);
   }
 
   /** Logs a failure of storage that the instance overcomes by itself. Frequent ones are counted. */
@@ -83,7 +83,7 @@ record InstanceEnvironment(
           "cannot %s yet, and tries again%s: %s"
               .formatted(
                   operation,
-                  failures == 1 ? "" : " (failure %d since the last warning)".formatted(failures),
+                  failures == 1 ? "" : " (failure %s since the last warning)".formatted(failures),
                   failure));
     }
   }

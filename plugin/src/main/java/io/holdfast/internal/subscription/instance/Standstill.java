@@ -43,7 +43,7 @@ final class Standstill {
     Duration time = Duration.between(lastMoveAt, now);
     if (time.compareTo(MAX) >= 0) {
       String problem =
-          "has made no progress for %d minutes: %s".formatted(time.toMinutes(), obstacle.get());
+          "has made no progress for %s minutes: %s".formatted(time.toMinutes(), obstacle.get());
       environment.reportStuck(problem);
       if (!isLogged) {
         environment.warn(problem);

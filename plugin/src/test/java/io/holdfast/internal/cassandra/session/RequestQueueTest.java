@@ -12,6 +12,7 @@ import com.datastax.oss.driver.api.core.session.throttling.Throttled;
 import com.datastax.oss.driver.internal.core.context.DefaultDriverContext;
 import io.holdfast.test.Patience;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -43,7 +44,8 @@ class RequestQueueTest {
         "datastax-java-driver.advanced.throttler { max-concurrent-requests = %d, max-queue-size = %d, holdfast-settings = tenant2.cassandra }";
     return new RequestQueue(
         new DefaultDriverContext(
-            DriverConfigLoader.fromString(settings.formatted(maxUnderWay, maxWaiting)),
+            DriverConfigLoader.fromString(
+                String.format(Locale.ROOT, settings, maxUnderWay, maxWaiting)),
             ProgrammaticArguments.builder().build()));
   }
 

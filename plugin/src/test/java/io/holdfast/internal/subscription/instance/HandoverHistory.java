@@ -234,7 +234,7 @@ final class HandoverHistory implements TransactionalFeedHandler {
     long next = handled.getOrDefault(event.streamId(), 0L) + 1;
     if (event.version() > next || (event.version() < next && (inTransactions || !hasFaults))) {
       wrong.add(
-          "stream %s has got %d in place of %d".formatted(event.streamId(), event.version(), next));
+          "stream %s has got %s in place of %s".formatted(event.streamId(), event.version(), next));
     }
     handled.merge(event.streamId(), event.version(), Math::max);
   }
