@@ -54,6 +54,17 @@
       <artifactId>holdfast-test-support</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Optional for the plugin. The tests of upgrades compile its earlier releases. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.google.crypto.tink</groupId>
       <artifactId>tink</artifactId>

@@ -44,4 +44,14 @@ class ReleasedSettingsTest {
     assertThatCode(() -> StreamEntitySettings.of(root)).doesNotThrowAnyException();
     assertThat(Schema.script(root, "holdfast")).contains("'replication_factor': '1'");
   }
+
+  @Test
+  void aWholeCopyOfTheReferenceOf1908ca47IsAccepted() {
+    Config copy = ConfigFactory.parseFile(new File("src/test/released/1908ca47.conf"));
+    assertThat(RELEASED.lines()).containsAll(names("holdfast", copy.getValue("holdfast")).toList());
+
+    Config root = copy.withFallback(ConfigFactory.load());
+    assertThatCode(() -> StreamEntitySettings.of(root)).doesNotThrowAnyException();
+    assertThat(Schema.script(root, "holdfast")).contains("'replication_factor': '1'");
+  }
 }

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.test;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * An earlier release, from the history of this repository. It needs {@code git}, {@code tar} and a
+ * clone that is not shallow. Sources and classes are kept in the root's {@code target/releases},
+ * which several JVMs may share.
+ */
+public record Release(String commit) {
+  /** The releases whose nodes may run beside those of this build, oldest first. */
+  public static final List<Release> RECENT =
+      List.of(new Release("7cf624b5"), new Release("1908ca47"));
+
+  private interface Content {
+    void writeTo(Path folder) throws IOException;
+  }
+
+  public static Release latest() {
+    return RECENT.get(RECENT.size() - 1);
+  }
+
+  /** The root folder of the release's files. Do not change them. */
+  public Path sources() throws IOException {
+    return cached(
+        "sources",
+        folder -> {
+          Path archive = folder.resolve("sources.tar");
+          run(root(), "git", "archive", "--output", archive.toString(), commit);
+          run(folder, "tar", "-xf", archive.toString());
+          Files.delete(archive);
+        });
+  }
+
+  /**
+   * A class path with the release's plugin and the {@link #libraries} of this JVM. These must
+   * include the plugin's optional dependencies.
+   */
+  public String pluginClassPath() throws IOException {
+    Path main = sources().resolve("plugin/src/main");
+    Path classes = cached("plugin", folder -> compile(main.resolve("java"), libraries(), folder));
+    return String.join(
+        File.pathSeparator, classes.toString(), main.resolve("resources").toString(), libraries());
+  }
+
+  /** The class path of this JVM without the modules of this build. */
+  public static String libraries() {
+    return String.join(
+        File.pathSeparator,
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .filter(entry -> entry.endsWith(".jar"))
+            .filter(jar -> !new File(jar).getName().startsWith("holdfast-"))
+            .toList());
+  }
+
+  /** Compiles one Java file, or all that are below a folder, into an existing folder. */
+  public static void compile(Path sources, String classPath, Path classes) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "javac").toString());
+    command.addAll(List.of("-J-Xmx1g", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-nowarn"));
+    command.addAll(List.of("-g", "-parameters", "-encoding", "UTF-8"));
+    command.addAll(List.of("-cp", classPath, "-d", classes.toString()));
+    try (Stream<Path> files = Files.walk(sources)) {
+      files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(command::add);
+    }
+    run(Path.of("."), command.toArray(String[]::new));
+  }
+
+  /** The folder appears only when it is complete. */
+  private Path cached(String name, Content content) throws IOException {
+    Path release = Files.createDirectories(root().resolve("target/releases").resolve(commit));
+    Path folder = release.resolve(name);
+    if (!Files.isDirectory(folder)) {
+      Path unfinished = Files.createTempDirectory(release, name);
+      content.writeTo(unfinished);
+      try {
+        Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
+      } catch (IOException e) {
+        if (!Files.isDirectory(folder)) { // Otherwise another JVM was faster.
+          throw e;
+        }
+      }
+    }
+    return folder;
+  }
+
+  private static Path root() throws IOException {
+    return Path.of(run(Path.of("."), "git", "rev-parse", "--show-toplevel").strip());
+  }
+
+  private static String run(Path folder, String... command) throws IOException {
+    Process process =
+        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    try {
+      if (process.waitFor() != 0) {
+        throw new IOException(
+            "%s failed; earlier releases need a clone with the whole history:%n%s"
+                .formatted(command[0], output));
+      }
+      return output;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for " + command[0]);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return commit;
+  }
+}
