@@ -297,7 +297,7 @@ class EventCopiesTest {
     execute(version, "7");
     try (JournalSystem earlier = JournalSystem.start(CASSANDRA, keyspace, SETTINGS)) {
       earlier.store("seven-1", 1, "one");
-      execute(version, "8");
+      execute(version, "9");
       node.replay("seven-1");
       node.store("seven-1", 2, "two");
       awaitCopies("seven-1", 1);

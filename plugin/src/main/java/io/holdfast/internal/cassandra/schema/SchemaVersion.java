@@ -55,7 +55,10 @@ public record SchemaVersion(int number) {
     if (!logsStates()) {
       limits.add("durable states have no queries for changes");
     }
-    limits.add("the feed reads each event from its stream");
+    if (!hasCopies()) {
+      limits.add("the feed reads each event from its stream");
+    }
+    limits.add("nodes of earlier builds can still start");
     return String.join(", and ", limits);
   }
 }
