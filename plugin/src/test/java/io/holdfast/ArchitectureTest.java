@@ -89,6 +89,7 @@ class ArchitectureTest {
               "io.holdfast.eventstore..",
               "io.holdfast.internal.eventstore..",
               "io.holdfast.internal.entity..",
+              "io.holdfast.internal.attempt..",
               "io.holdfast.internal.failover..",
               "io.holdfast.internal.subscription..")
           .layer("query")

@@ -10,6 +10,7 @@ import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.entity.Duplicates;
 import io.holdfast.internal.entity.EventSearch;
 import io.holdfast.internal.entity.KeptEvents;
@@ -67,7 +68,11 @@ final class InMemoryStreams implements Streams, StoredStreams {
 
   @Override
   public CompletionStage<StreamReply.ToAppend> append(
-      String streamId, List<EventData> events, ExpectedVersion expectedVersion, boolean freshIds) {
+      String streamId,
+      List<EventData> events,
+      ExpectedVersion expectedVersion,
+      boolean freshIds,
+      Call call) {
     Optional<String> problem = settings.limits().checkEvents(events);
     return completedFuture(
         problem.isPresent()
@@ -77,7 +82,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
 
   @Override
   public CompletionStage<Map<String, StreamReply.ToAppend>> appendAll(
-      List<Part> parts, UUID transaction, boolean freshIds) {
+      List<Part> parts, UUID transaction, boolean freshIds, Call call) {
     List<Part> ordered = new ArrayList<>(parts);
     ordered.sort(Comparator.comparing(Part::streamId));
     return completedFuture(appendAll(ordered, 0, transaction, freshIds, clock.millis()));
@@ -132,7 +137,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
 
   @Override
   public CompletionStage<StreamReply.ToChange> change(
-      String streamId, StreamChange change, ExpectedVersion expectedVersion) {
+      String streamId, StreamChange change, ExpectedVersion expectedVersion, Call call) {
     return completedFuture(stream(streamId).change(change, expectedVersion));
   }
 

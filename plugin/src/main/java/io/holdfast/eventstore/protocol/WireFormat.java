@@ -5,6 +5,8 @@ import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.internal.attempt.Stamp;
+import io.holdfast.internal.attempt.Unanswered;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
 import io.holdfast.serialization.SerializedPayload;
@@ -74,7 +76,14 @@ final class WireFormat {
       @Nullable Long drawnAt,
       @Nullable Condition condition,
       @Nullable Long first,
-      @Nullable String transaction) {
+      @Nullable String transaction,
+      @Nullable Stamped stamp)
+      implements Write<Append> {
+    @Override
+    public Append with(Stamped added) {
+      return new Append(events, expected, replyTo, drawnAt, condition, first, transaction, added);
+    }
+
     List<EventData> data() {
       return events.stream().map(Event::data).toList();
     }
@@ -134,13 +143,21 @@ final class WireFormat {
       @Nullable Long revision,
       @Nullable Long expected,
       String replyTo,
-      @Nullable Long first) {
+      @Nullable Long first,
+      @Nullable Stamped stamp)
+      implements Write<Change> {
+    @Override
+    public Change with(Stamped added) {
+      return new Change(
+          change, before, maxCount, maxAge, revision, expected, replyTo, first, added);
+    }
+
     static Change of(StreamChange change, ExpectedVersion expectedVersion, String replyTo) {
       Long expected = nullable(expectedVersion);
       Long first = firstVersion(expectedVersion);
       if (change instanceof StreamChange.Truncate truncate) {
         return new Change(
-            "truncate", truncate.beforeVersion(), null, null, null, expected, replyTo, first);
+            "truncate", truncate.beforeVersion(), null, null, null, expected, replyTo, first, null);
       } else if (change instanceof StreamChange.SetMetadata set) {
         StreamMetadata metadata = set.metadata();
         return new Change(
@@ -151,10 +168,11 @@ final class WireFormat {
             nullable(set.atRevision()),
             expected,
             replyTo,
-            first);
+            first,
+            null);
       }
       String name = change instanceof StreamChange.Close ? "close" : "delete";
-      return new Change(name, null, null, null, null, expected, replyTo, first);
+      return new Change(name, null, null, null, null, expected, replyTo, first, null);
     }
 
     StreamChange toChange() {
@@ -207,6 +225,35 @@ final class WireFormat {
     return new StreamMetadata(
         optional(maxCount), Optional.ofNullable(maxAge).map(Duration::ofMillis));
   }
+
+  /** The body of a command that may be an attempt. */
+  interface Write<B> {
+    @Nullable Stamped stamp();
+
+    B with(Stamped stamp);
+  }
+
+  /**
+   * @param earlier the terms of unanswered attempts; {@code null} for none
+   * @param after the version after which these may be stored
+   */
+  record Stamped(long term, @Nullable List<Long> earlier, @Nullable Long after) {
+    static Stamped of(Stamp stamp) {
+      Unanswered earlier = stamp.earlier();
+      return earlier.isEmpty()
+          ? new Stamped(stamp.term(), null, null)
+          : new Stamped(stamp.term(), earlier.terms(), earlier.afterVersion());
+    }
+
+    Stamp toStamp() {
+      return new Stamp(
+          term,
+          earlier == null || after == null ? Unanswered.NONE : new Unanswered(earlier, after),
+          null);
+    }
+  }
+
+  record Returned(long term, long version, boolean brief) {}
 
   record AlreadyAppended(List<EventAt> events) {}
 

@@ -25,6 +25,9 @@ import io.holdfast.eventstore.protocol.StreamReply.Rejected;
 import io.holdfast.eventstore.protocol.StreamReply.Unavailable;
 import io.holdfast.eventstore.protocol.StreamReply.Unknown;
 import io.holdfast.eventstore.protocol.StreamReply.Version;
+import io.holdfast.internal.attempt.Attempt;
+import io.holdfast.internal.attempt.AttemptReply;
+import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.serialization.WireMessage;
 import io.holdfast.serialization.EventData;
 import java.util.List;
@@ -33,6 +36,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +55,10 @@ final class WireMessages {
 
   /** For each class, the first entry that writes a message counts. */
   List<WireMessage<?, ?>> all() {
+    return Stream.concat(writes(), others().stream()).toList();
+  }
+
+  private Stream<WireMessage<?, ?>> writes() {
     WireMessage<Append, WireFormat.Append> append =
         new WireMessage<>(
             "A1",
@@ -80,11 +88,7 @@ final class WireMessages {
             body ->
                 new AppendBatch(
                     body.data(), body.expectedVersion(), body.idsDrawnAt(), ref(body.replyTo())));
-    return List.of(
-        append.since("A2", sent -> isNewer(List.of(sent.event()), sent.expectedVersion())),
-        append,
-        batch.since("B2", sent -> isNewer(sent.events(), sent.expectedVersion())),
-        batch,
+    WireMessage<Prepare, WireFormat.Append> prepare =
         new WireMessage<>(
             "P1",
             Prepare.class,
@@ -102,7 +106,72 @@ final class WireMessages {
                     body.expectedVersion(),
                     body.idsDrawnAt(),
                     Optional.ofNullable(body.transaction()).map(UUID::fromString),
-                    ref(body.replyTo()))),
+                    ref(body.replyTo())));
+    WireMessage<Change, WireFormat.Change> change =
+        new WireMessage<>(
+            "C1",
+            Change.class,
+            WireFormat.Change.class,
+            sent ->
+                WireFormat.Change.of(sent.change(), sent.expectedVersion(), path(sent.replyTo())),
+            body ->
+                new Change(
+                    body.toChange(),
+                    WireFormat.expected(body.expected(), body.first()),
+                    ref(body.replyTo())));
+    return Stream.of(
+            withAttempt(
+                append.since("A2", sent -> isNewer(List.of(sent.event()), sent.expectedVersion()))),
+            withAttempt(append),
+            withAttempt(batch.since("B2", sent -> isNewer(sent.events(), sent.expectedVersion()))),
+            withAttempt(batch),
+            withAttempt(prepare),
+            withAttempt(change))
+        .flatMap(List::stream);
+  }
+
+  /**
+   * An attempt has the manifest of its command, and one more field. The second entry reads both.
+   */
+  private static <M, B extends WireFormat.Write<B>> List<WireMessage<?, ?>> withAttempt(
+      WireMessage<M, B> plain) {
+    Class<M> type = plain.message();
+    return List.of(
+        plain,
+        new WireMessage<>(
+            plain.manifest(),
+            Attempt.class,
+            plain.body(),
+            sent ->
+                plain
+                    .writer()
+                    .apply(type.cast(sent.command()))
+                    .with(WireFormat.Stamped.of(sent.stamp())),
+            body -> {
+              StreamCommand command = (StreamCommand) plain.reader().apply(body);
+              WireFormat.Stamped stamp = body.stamp();
+              return stamp == null ? command : new Attempt(command, stamp.toStamp());
+            },
+            sent ->
+                type.isInstance(sent.command()) && plain.writes().test(type.cast(sent.command()))));
+  }
+
+  private List<WireMessage<?, ?>> others() {
+    return List.of(
+        new WireMessage<>(
+            "k1",
+            AttemptReply.Returned.class,
+            WireFormat.Returned.class,
+            reply ->
+                new WireFormat.Returned(
+                    reply.ticket().term(), reply.ticket().version(), reply.ticket().isBrief()),
+            body ->
+                new AttemptReply.Returned(new Ticket(body.term(), body.version(), body.brief()))),
+        reason(
+            "n1",
+            AttemptReply.Untraceable.class,
+            AttemptReply.Untraceable::reason,
+            AttemptReply.Untraceable::new),
         new WireMessage<>(
             "D1",
             EndTransaction.class,
@@ -119,18 +188,6 @@ final class WireMessages {
             WireFormat.Prepared.class,
             reply -> new WireFormat.Prepared(reply.stream() == null ? null : path(reply.stream())),
             body -> new Prepared(body.stream() == null ? null : ref(body.stream()))),
-        new WireMessage<>(
-            "C1",
-            Change.class,
-            WireFormat.Change.class,
-            change ->
-                WireFormat.Change.of(
-                    change.change(), change.expectedVersion(), path(change.replyTo())),
-            body ->
-                new Change(
-                    body.toChange(),
-                    WireFormat.expected(body.expected(), body.first()),
-                    ref(body.replyTo()))),
         new WireMessage<>(
             "R1",
             Read.class,
@@ -236,7 +293,7 @@ final class WireMessages {
         || events.stream().anyMatch(event -> !event.tags().isEmpty());
   }
 
-  private static <M extends StreamReply> WireMessage<M, WireFormat.Reason> reason(
+  private static <M> WireMessage<M, WireFormat.Reason> reason(
       String manifest, Class<M> message, Function<M, String> reason, Function<String, M> reader) {
     return new WireMessage<>(
         manifest,
@@ -259,7 +316,8 @@ final class WireMessages {
         WireFormat.nullable(idsDrawnAt),
         WireFormat.Condition.of(expectedVersion),
         WireFormat.firstVersion(expectedVersion),
-        transaction);
+        transaction,
+        null);
   }
 
   private WireFormat.Ask body(ReadConsistency consistency, ActorRef<?> replyTo) {

@@ -4,6 +4,7 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.attempt.Call;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -40,7 +41,7 @@ final class AppendAllActor {
           Map<String, StreamReply.ToAppend> rejected = rejected(append);
           if (rejected.isEmpty()) {
             streams
-                .appendAll(append.parts(), UUID.randomUUID(), false)
+                .appendAll(append.parts(), UUID.randomUUID(), false, new Call())
                 .whenComplete(
                     (replies, failure) ->
                         reply(append, failure == null ? replies : unknown(append, failure)));

@@ -3,13 +3,14 @@ package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,7 @@ final class AppendGroup implements InFlight {
   private long bytes;
   private long nameBytes;
   private @Nullable EventSearch search;
+  private boolean needsRecentIds;
 
   /** The part of a transaction that this write is; {@code null} if it is none. */
   private @Nullable TransactionPart part;
@@ -100,23 +102,19 @@ final class AppendGroup implements InFlight {
    *
    * @param state is updated with each append that is taken
    * @param timestampMillis the time of the events, by the store's clock
-   * @param machineClock tells how old the ids of an append are
-   * @param freshFor see {@link PendingAppend#hasFreshIds}
+   * @param admits whether an append may be decided now
    */
   static AppendGroup take(
       PendingCommands pending,
       StreamState state,
       long timestampMillis,
-      InstantSource machineClock,
-      Duration freshFor,
+      Predicate<PendingAppend> admits,
       Comparison comparison,
       StreamEntitySettings settings) {
     AppendGroup group =
         new AppendGroup(state.version(), timestampMillis, settings.appendTryTimeout(), comparison);
     while (pending.peek() instanceof PendingAppend next && group.hasRoom(next, settings)) {
-      boolean freshIds = next.hasFreshIds(machineClock, freshFor);
-      if (state.needsRecentIds(next.expectedVersion(), freshIds)
-          || !group.add(next, freshIds, state)) {
+      if (!admits.test(next) || !group.add(next, state)) {
         break;
       }
       pending.poll();
@@ -134,12 +132,27 @@ final class AppendGroup implements InFlight {
             && StreamLimits.canShareWrite(nameBytes + append.nameBytes()));
   }
 
-  /** Returns false if the append cannot be decided before a search in storage. */
-  private boolean add(PendingAppend append, boolean freshIds, StreamState state) {
+  /** Returns false if the append cannot be decided before storage is read. */
+  private boolean add(PendingAppend append, StreamState state) {
+    boolean freshIds = append.freshIds();
+    EarlierAttempts earlier =
+        new EarlierAttempts(state, append.events(), append.expectedVersion(), append.earlier());
+    if (earlier.needsRecentIds() || state.needsRecentIds(append.expectedVersion(), freshIds)) {
+      needsRecentIds = true;
+      return false;
+    }
     StreamState.Decision decision =
         append.part() != null && append.part().isStale(patience, System.nanoTime())
             ? STALE
-            : state.decide(append.events(), append.expectedVersion(), freshIds, append.searched());
+            : earlier
+                .find()
+                .orElseGet(
+                    () ->
+                        state.decide(
+                            append.events(),
+                            append.expectedVersion(),
+                            freshIds,
+                            append.searched()));
     if (decision instanceof StreamState.Search needed) {
       search = needed.stored();
       return false;
@@ -167,6 +180,11 @@ final class AppendGroup implements InFlight {
    */
   Optional<EventSearch> search() {
     return Optional.ofNullable(search);
+  }
+
+  /** Whether the next append needs the ids of recent events. */
+  boolean needsRecentIds() {
+    return needsRecentIds;
   }
 
   /** The stream's version before the write. */
@@ -203,6 +221,8 @@ final class AppendGroup implements InFlight {
         comparison.start(append, compare, answer.version());
       } else if (answer.decision() instanceof StreamState.Refuse refuse) {
         answer.send(refuse.reply());
+      } else if (answer.decision() instanceof StreamState.Untraceable untraceable) {
+        append.answer(new AttemptReply.Untraceable(untraceable.reason()));
       } else if (append.part() != null && append.isTrial()) {
         append.part().fits();
       } else {

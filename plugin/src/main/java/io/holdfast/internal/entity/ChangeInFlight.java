@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A change of the whole stream that is in flight.
  *
  * @param refusal {@code null} if the change is made
- * @param change {@code null} if the stream deletes events that it no longer keeps
+ * @param change {@code null} if no command has asked for it
  */
 record ChangeInFlight(
     StreamState stream,
@@ -34,8 +34,18 @@ record ChangeInFlight(
     return new ChangeInFlight(stream, new StreamState.Effect(to, Optional.empty()), null, null);
   }
 
+  /** Stores a blank stream as it is, which gives it an owner. */
+  static ChangeInFlight creation(StreamState stream) {
+    return new ChangeInFlight(
+        stream, new StreamState.Effect(0, Optional.of(StreamProperties.NONE)), null, null);
+  }
+
   boolean isOfRetention() {
-    return change == null;
+    return change == null && !storesProperties();
+  }
+
+  boolean storesProperties() {
+    return refusal == null && effect.properties().isPresent();
   }
 
   @Override

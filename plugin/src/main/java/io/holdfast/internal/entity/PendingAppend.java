@@ -4,9 +4,9 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.attempt.Stamp;
+import io.holdfast.internal.attempt.Unanswered;
 import io.holdfast.serialization.EventData;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An append that waits for its turn.
  *
- * @param idsDrawnAt when the ids were generated for this append, in milliseconds since 1970 by the
- *     machine's clock of the node that did it; empty if they were not generated for it, or if the
- *     append is sent again
+ * @param freshIds whether none of its ids can be stored yet: they were generated for a call, and
+ *     this is its first attempt
  * @param nameBytes the size of the events' types and tags
  * @param searched what a search in storage has found out about the expected version
  * @param part the transaction to which the append belongs; {@code null} for an append of its own
@@ -26,38 +25,39 @@ import org.jspecify.annotations.Nullable;
 record PendingAppend(
     List<EventData> events,
     ExpectedVersion expectedVersion,
-    OptionalLong idsDrawnAt,
+    boolean freshIds,
     ActorRef<StreamReply.ToAppend> replyTo,
     int bytes,
     long nameBytes,
     EventSearch.Result searched,
-    @Nullable TransactionPart part)
+    @Nullable TransactionPart part,
+    @Nullable Stamp stamp)
     implements PendingCommands.Pending {
 
-  static PendingAppend of(StreamCommand.Append append) {
+  static PendingAppend of(StreamCommand.Append append, @Nullable Stamp stamp) {
     return of(
-        List.of(append.event()), append.expectedVersion(), append.idsDrawnAt(), append.replyTo());
+        List.of(append.event()),
+        append.expectedVersion(),
+        append.idsDrawnAt(),
+        append.replyTo(),
+        null,
+        stamp);
   }
 
-  static PendingAppend of(StreamCommand.AppendBatch batch) {
-    return of(batch.events(), batch.expectedVersion(), batch.idsDrawnAt(), batch.replyTo());
+  static PendingAppend of(StreamCommand.AppendBatch batch, @Nullable Stamp stamp) {
+    return of(
+        batch.events(), batch.expectedVersion(), batch.idsDrawnAt(), batch.replyTo(), null, stamp);
   }
 
-  static PendingAppend of(StreamCommand.Prepare prepare, ActorRef<StreamCommand> stream) {
+  static PendingAppend of(
+      StreamCommand.Prepare prepare, @Nullable Stamp stamp, ActorRef<StreamCommand> stream) {
     return of(
         prepare.events(),
         prepare.expectedVersion(),
         prepare.idsDrawnAt(),
         prepare.replyTo().narrow(),
-        new TransactionPart(prepare, stream));
-  }
-
-  static PendingAppend of(
-      List<EventData> events,
-      ExpectedVersion expectedVersion,
-      OptionalLong idsDrawnAt,
-      ActorRef<StreamReply.ToAppend> replyTo) {
-    return of(events, expectedVersion, idsDrawnAt, replyTo, null);
+        new TransactionPart(prepare, stream),
+        stamp);
   }
 
   private static PendingAppend of(
@@ -65,7 +65,8 @@ record PendingAppend(
       ExpectedVersion expectedVersion,
       OptionalLong idsDrawnAt,
       ActorRef<StreamReply.ToAppend> replyTo,
-      @Nullable TransactionPart part) {
+      @Nullable TransactionPart part,
+      @Nullable Stamp stamp) {
     int bytes = 0;
     for (EventData event : events) {
       bytes += event.sizeInBytes();
@@ -73,18 +74,20 @@ record PendingAppend(
     return new PendingAppend(
         events,
         expectedVersion,
-        idsDrawnAt,
+        // Without a stamp, a retry may have overtaken the append.
+        idsDrawnAt.isPresent() && stamp != null,
         replyTo,
         bytes,
         StreamLimits.nameBytes(events),
         EventSearch.Result.NONE,
-        part);
+        part,
+        stamp);
   }
 
   /** This append with the result of a search. */
   PendingAppend withSearched(EventSearch.Result result) {
     return new PendingAppend(
-        events, expectedVersion, idsDrawnAt, replyTo, bytes, nameBytes, result, part);
+        events, expectedVersion, freshIds, replyTo, bytes, nameBytes, result, part, stamp);
   }
 
   /**
@@ -92,8 +95,11 @@ record PendingAppend(
    * may still prevent a part of a transaction.
    */
   boolean createsStream() {
-    return part == null
-        && !events.isEmpty()
+    return part == null && createsStream(events, expectedVersion);
+  }
+
+  static boolean createsStream(List<EventData> events, ExpectedVersion expectedVersion) {
+    return !events.isEmpty()
         && (expectedVersion instanceof ExpectedVersion.NoStream
             || expectedVersion.equals(ExpectedVersion.exactly(0)));
   }
@@ -108,18 +114,9 @@ record PendingAppend(
     return part != null && part.transaction() != null;
   }
 
-  /**
-   * Whether it is certain that none of its ids is stored yet. It is not certain if the append may
-   * have been in flight for a long time, in a frozen node or in a node's queue: it may then have
-   * been sent again and stored elsewhere. Ask when the append's turn has come.
-   *
-   * @param machineClock the clock of this node's machine
-   * @param freshFor half the time after which the append may have been retried; the other half is
-   *     for the difference between the clocks of the nodes
-   */
-  boolean hasFreshIds(InstantSource machineClock, Duration freshFor) {
-    return idsDrawnAt.isPresent()
-        && Math.abs(machineClock.millis() - idsDrawnAt.getAsLong()) < freshFor.toMillis();
+  /** The earlier attempts of the same call that may have stored the events. */
+  Unanswered earlier() {
+    return stamp == null ? Unanswered.NONE : stamp.earlier();
   }
 
   @Override

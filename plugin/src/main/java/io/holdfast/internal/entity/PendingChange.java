@@ -3,11 +3,14 @@ package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.attempt.Stamp;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** A change of the whole stream that waits for its turn. */
-record PendingChange(StreamCommand.Change command) implements PendingCommands.Pending {
+record PendingChange(StreamCommand.Change command, @Nullable Stamp stamp)
+    implements PendingCommands.Pending {
   @Override
   public int bytes() {
     return 0;

@@ -2,12 +2,12 @@
 package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.attempt.AttemptReply;
+import io.holdfast.internal.attempt.Stamp;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +21,14 @@ final class PendingCommands {
     int bytes();
 
     ActorRef<?> replyTo();
+
+    /** {@code null} if the command is a message of an actor, or comes from an earlier release. */
+    @Nullable Stamp stamp();
+
+    /** Answers a command that has a stamp. */
+    default void answer(AttemptReply reply) {
+      replyTo().<Object>unsafeUpcast().tell(reply);
+    }
 
     /** Why the command is invalid; empty if it is valid. */
     Optional<String> problem(StreamLimits limits);
@@ -113,18 +121,6 @@ final class PendingCommands {
   void addFirst(Pending command) {
     queue.addFirst(command);
     bytes += command.bytes();
-  }
-
-  /** Removes the commands that match, and gives them this answer. */
-  void refuseIf(Predicate<Pending> matches, StreamReply.ToWrite reply) {
-    for (Iterator<Pending> waiting = queue.iterator(); waiting.hasNext(); ) {
-      Pending command = waiting.next();
-      if (matches.test(command)) {
-        waiting.remove();
-        bytes -= command.bytes();
-        command.refuse(reply);
-      }
-    }
   }
 
   void drain(Consumer<Pending> consumer) {

@@ -61,6 +61,11 @@ final class RecentIds {
     }
   }
 
+  /** Whether the ids of all events from this version on are known. */
+  boolean reachesBackTo(long version) {
+    return !events.isEmpty() && events.values().iterator().next().version() <= version;
+  }
+
   /** The version of the event with this id; empty if the id is not known. */
   OptionalLong versionOf(String id) {
     Event event = events.get(id);

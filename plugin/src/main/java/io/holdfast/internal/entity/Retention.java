@@ -19,6 +19,9 @@ public final class Retention {
   private Instant next = Instant.MIN;
   private Instant nextAfterFailure = Instant.MIN;
 
+  /** By {@link System#nanoTime}, because the store's clock may stand still. */
+  private long postponedToNanos = System.nanoTime();
+
   /** Whether commands that wait go before the next part of a long search. */
   private boolean yields;
 
@@ -29,7 +32,16 @@ public final class Retention {
     }
     long excess = deletableTo(info) - info.deletedTo();
     boolean any = excess > 0 || info.metadata().maxAge().isPresent();
-    return excess >= MAX_EXCESS || (any && !now.isBefore(next));
+    return (excess >= MAX_EXCESS || (any && !now.isBefore(next)))
+        && System.nanoTime() - postponedToNanos >= 0;
+  }
+
+  /**
+   * Keeps the events for a while, because retries may come that must see them to get a definite
+   * answer.
+   */
+  void postpone(Duration time) {
+    postponedToNanos = System.nanoTime() + time.toNanos();
   }
 
   /** Notes that a search for such events begins. */

@@ -10,10 +10,11 @@ import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.attempt.Call;
+import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
 import io.holdfast.internal.failover.Failover;
-import io.holdfast.internal.failover.OpenRequests.Request;
 import io.holdfast.internal.failover.ReroutedException;
 import io.holdfast.internal.failover.Route;
 import io.holdfast.internal.fence.Decision;
@@ -36,28 +37,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.scaladsl.AskPattern;
-import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
-import org.apache.pekko.util.Timeout;
 import org.jspecify.annotations.Nullable;
-import scala.concurrent.ExecutionContext;
-import scala.concurrent.Future;
-import scala.util.Try;
 
 /** The streams of a cluster. It asks their entities, or else Cassandra. */
 public final class ShardedStreams implements Streams {
   /** How often a stream is asked for what it knows, within the time for reads. */
   private static final int QUESTIONS = 3;
 
-  private static final String CUT_OFF =
-      "this node cannot reach the side of the cluster that the split brain resolver keeps, and which serves all streams; use another node";
-
   private final StreamSharding streams;
   private final Failover failover;
+  private final StreamRequests requests;
   private final StreamAccess access;
   private final CassandraStorage storage;
   private final StreamReader reader;
@@ -68,12 +59,14 @@ public final class ShardedStreams implements Streams {
 
   /**
    * @param streams are hosted already
-   * @param machineClock tells when event ids were generated. The store's clock may stand still
+   * @param machineClock tells earlier releases when event ids were generated. The store's clock may
+   *     stand still
    */
   public ShardedStreams(
       StreamSharding streams, StreamEntitySettings settings, InstantSource machineClock) {
     this.streams = streams;
     this.failover = streams.failover();
+    this.requests = streams.requests();
     this.access = streams.access();
     this.storage = new CassandraStorage(streams.system(), settings.store());
     this.reader = new StreamReader(streams.system(), settings.store(), access::untilEnd);
@@ -85,15 +78,24 @@ public final class ShardedStreams implements Streams {
 
   @Override
   public CompletionStage<StreamReply.ToAppend> append(
-      String streamId, List<EventData> events, ExpectedVersion expectedVersion, boolean freshIds) {
+      String streamId,
+      List<EventData> events,
+      ExpectedVersion expectedVersion,
+      boolean freshIds,
+      Call call) {
     OptionalLong drawnAt = drawnNow(freshIds);
-    return ask(
+    return requests.attempt(
         streamId,
+        StreamReply.ToAppend.class,
         replyTo ->
             events.size() == 1
                 ? new StreamCommand.Append(events.get(0), expectedVersion, drawnAt, replyTo)
                 : new StreamCommand.AppendBatch(events, expectedVersion, drawnAt, replyTo),
-        refused -> refused,
+        new StreamRequests.Write(
+            call,
+            events.size(),
+            PendingAppend.createsStream(events, expectedVersion),
+            ticket -> call.addUnanswered(streamId, ticket)),
         appendTimeout);
   }
 
@@ -103,8 +105,8 @@ public final class ShardedStreams implements Streams {
 
   @Override
   public CompletionStage<Map<String, StreamReply.ToAppend>> appendAll(
-      List<Part> parts, UUID transaction, boolean freshIds) {
-    TransactionAccess reached = new TransactionAccess(drawnNow(freshIds));
+      List<Part> parts, UUID transaction, boolean freshIds, Call call) {
+    TransactionAccess reached = new TransactionAccess(drawnNow(freshIds), call);
     return new StreamTransaction(reached, parts, transaction, appendTimeout)
         .run()
         .thenCompose(reached::unlessRerouted);
@@ -116,10 +118,16 @@ public final class ShardedStreams implements Streams {
   /** Reaches the streams of one transaction. */
   private final class TransactionAccess implements StreamTransaction.Access {
     private final OptionalLong drawnAt;
+    private final Call call;
+
+    /** By stream. A part has no effect unless this node tries to commit. */
+    private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
+
     private final Map<ActorRef<StreamCommand>, Waiting> prepared = new ConcurrentHashMap<>();
     private volatile @Nullable ReroutedException rerouted;
 
-    TransactionAccess(OptionalLong drawnAt) {
+    TransactionAccess(OptionalLong drawnAt, Call call) {
+      this.call = call;
       this.drawnAt = drawnAt;
     }
 
@@ -128,12 +136,17 @@ public final class ShardedStreams implements Streams {
         Part part, Optional<UUID> transaction, Duration timeout) {
       Waiting waiting = new Waiting(part.streamId(), failover.routeOf(part.streamId()));
       CompletableFuture<StreamReply.ToPrepare> answer =
-          ask(
+          requests.attempt(
               part.streamId(),
+              StreamReply.ToPrepare.class,
               replyTo ->
                   new StreamCommand.Prepare(
                       part.events(), part.expectedVersion(), drawnAt, transaction, replyTo),
-              refused -> refused,
+              new StreamRequests.Write(
+                  call,
+                  part.events().size(),
+                  false,
+                  ticket -> tickets.put(part.streamId(), ticket)),
               timeout);
       return answer.whenComplete(
           (reply, failure) -> {
@@ -157,6 +170,9 @@ public final class ShardedStreams implements Streams {
 
     @Override
     public CompletionStage<Boolean> decide(UUID transaction, boolean commit) {
+      if (commit) {
+        tickets.forEach(call::addUnanswered);
+      }
       return fromStorage(
           storage
               .decide(transaction, commit ? Decision.COMMIT : Decision.ABORT)
@@ -167,28 +183,24 @@ public final class ShardedStreams implements Streams {
     public CompletionStage<StreamReply.ToAppend> tell(
         ActorRef<StreamCommand> stream, UUID transaction, boolean committed) {
       Waiting waiting = requireNonNull(prepared.get(stream));
-      CompletableFuture<StreamReply.ToAppend> answer = new CompletableFuture<>();
-      return answer(
+      return requests.tell(
           waiting.streamId(),
-          new Request(waiting.streamId(), waiting.route(), answer),
-          answer,
-          () ->
-              new AskPattern.Askable<>(stream)
-                  .<StreamReply.ToAppend>ask(
-                      replyTo -> new StreamCommand.EndTransaction(transaction, committed, replyTo),
-                      Timeout.create(appendTimeout),
-                      streams.scheduler()),
-          refused -> refused);
+          waiting.route(),
+          stream,
+          StreamReply.ToAppend.class,
+          replyTo -> new StreamCommand.EndTransaction(transaction, committed, replyTo),
+          appendTimeout);
     }
   }
 
   @Override
   public CompletionStage<StreamReply.ToChange> change(
-      String streamId, StreamChange change, ExpectedVersion expectedVersion) {
-    return ask(
+      String streamId, StreamChange change, ExpectedVersion expectedVersion, Call call) {
+    return requests.attempt(
         streamId,
+        StreamReply.ToChange.class,
         replyTo -> new StreamCommand.Change(change, expectedVersion, replyTo),
-        refused -> refused,
+        new StreamRequests.Write(call, 0, false, ticket -> call.addUnanswered(streamId, ticket)),
         appendTimeout);
   }
 
@@ -203,10 +215,10 @@ public final class ShardedStreams implements Streams {
     Duration share = readTimeout.dividedBy(QUESTIONS);
     long began = System.nanoTime();
     CompletableFuture<StreamReply.ToGetInfo> answer =
-        ask(
+        requests.query(
             streamId,
+            StreamReply.ToGetInfo.class,
             replyTo -> new StreamCommand.GetInfo(consistency, replyTo),
-            refused -> refused,
             timeLeft.compareTo(share) < 0 ? timeLeft : share);
     return answer.exceptionallyCompose(
         failure -> {
@@ -314,101 +326,5 @@ public final class ShardedStreams implements Streams {
 
   private <T> CompletableFuture<T> untilEnd(CompletionStage<T> stage) {
     return access.untilEnd(stage.toCompletableFuture());
-  }
-
-  /**
-   * Asks a stream, if it can be reached.
-   *
-   * @param refused the answer if the stream cannot be reached; nothing was sent then
-   */
-  private <R extends StreamReply> CompletableFuture<R> ask(
-      String streamId,
-      Function<ActorRef<R>, StreamCommand> command,
-      Function<StreamReply.Unavailable, R> refused,
-      Duration timeout) {
-    Route route = failover.routeOf(streamId);
-    if (access.isOpen() && !route.equals(Route.HELD)) {
-      return send(streamId, route, command, refused, timeout);
-    }
-    return (access.isOpen() ? failover.released() : access.decided())
-        .thenCompose(
-            decided -> {
-              Route now = failover.routeOf(streamId);
-              if (access.isOpen() && !now.equals(Route.HELD)) {
-                return send(streamId, now, command, refused, timeout);
-              }
-              String reason = access.isOpen() ? CUT_OFF : access.reason();
-              return CompletableFuture.completedFuture(
-                  refused.apply(new StreamReply.Unavailable(reason)));
-            });
-  }
-
-  private <R extends StreamReply> CompletableFuture<R> send(
-      String streamId,
-      Route route,
-      Function<ActorRef<R>, StreamCommand> command,
-      Function<StreamReply.Unavailable, R> refused,
-      Duration timeout) {
-    CompletableFuture<R> answer = new CompletableFuture<>();
-    Request request = new Request(streamId, route, answer);
-    Function<ActorRef<R>, ShardingEnvelope<StreamCommand>> envelope =
-        replyTo -> {
-          StreamCommand sent = command.apply(replyTo);
-          if (!(sent instanceof StreamCommand.GetInfo)) {
-            request.writesFor(replyTo);
-          }
-          return new ShardingEnvelope<>(streamId, sent);
-        };
-    Supplier<Future<R>> question =
-        () ->
-            route.equals(Route.SHARDING)
-                ? new AskPattern.Askable<>(streams.region())
-                    .<R>ask(envelope::apply, Timeout.create(timeout), streams.scheduler())
-                : new AskPattern.Askable<>(failover.diversion())
-                    .<R>ask(
-                        replyTo -> new Failover.Diverted(route, envelope.apply(replyTo)),
-                        Timeout.create(timeout),
-                        streams.scheduler());
-    return answer(streamId, request, answer, question, refused);
-  }
-
-  /**
-   * Asks with a Scala future that is not converted to a stage. Scala's converters run each callback
-   * on a pool, which starts a new thread for each callback on a small machine.
-   */
-  private <R extends StreamReply> CompletableFuture<R> answer(
-      String streamId,
-      Request request,
-      CompletableFuture<R> answer,
-      Supplier<Future<R>> question,
-      Function<StreamReply.Unavailable, R> refused) {
-    Future<R> asked;
-    try {
-      asked = question.get();
-    } catch (RuntimeException ended) {
-      // An actor system without its scheduler cannot ask.
-      return CompletableFuture.completedFuture(
-          refused.apply(new StreamReply.Unavailable(String.valueOf(ended.getMessage()))));
-    }
-    failover.requests().add(request);
-    asked.onComplete(
-        (Try<R> result) -> {
-          streams
-              .replies()
-              .deliver(
-                  streamId,
-                  () -> {
-                    failover.requests().remove(request);
-                    if (result.isSuccess()) {
-                      answer.complete(result.get());
-                    } else if (!answer.isDone()) {
-                      failover.abandon(request);
-                      answer.completeExceptionally(result.failed().get());
-                    }
-                  });
-          return null;
-        },
-        ExecutionContext.parasitic$.MODULE$);
-    return answer;
   }
 }

@@ -80,15 +80,28 @@ final class StoredEvents {
                     .replyTo()
                     .tell(
                         failure == null
-                            ? Duplicates.answer(
-                                append.events(),
-                                page.events().stream().map(StoredEvents::at).toList(),
-                                append.expectedVersion(),
-                                version,
-                                compare.otherwise())
+                            ? compared(append, compare, page.events(), version)
                             : refusal(
                                 "whether the events are stored already could not be read",
                                 failure)));
+  }
+
+  private static StreamReply.ToAppend compared(
+      PendingAppend append,
+      StreamState.Compare compare,
+      List<VersionedEvent> stored,
+      long version) {
+    if (!append.earlier().isEmpty()
+        && (stored.isEmpty() || stored.get(0).version() != compare.fromVersion())) {
+      return new StreamReply.Unavailable(
+          "events were deleted while the append was compared with them");
+    }
+    return Duplicates.answer(
+        append.events(),
+        stored.stream().map(StoredEvents::at).toList(),
+        append.expectedVersion(),
+        version,
+        compare.otherwise());
   }
 
   /** Searches until an event matches or the range ends. */

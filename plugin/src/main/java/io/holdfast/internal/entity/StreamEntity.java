@@ -8,19 +8,28 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StreamTakenException;
+import io.holdfast.internal.attempt.Admission;
+import io.holdfast.internal.attempt.Attempt;
+import io.holdfast.internal.attempt.AttemptReply;
+import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.entity.PendingQuestions.Question;
 import io.holdfast.internal.entity.StoredEvents.Expired;
 import io.holdfast.internal.entity.StoredEvents.KnownId;
 import io.holdfast.internal.failover.LocalStreams;
 import io.holdfast.internal.journal.OwnerAnswer;
 import io.holdfast.internal.query.StreamReader;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
@@ -53,6 +62,9 @@ import org.jspecify.annotations.Nullable;
  * starts a recovery, and waiting commands wait for it. If the recovery fails, the waiting commands
  * are refused. If the request failed because another owner had taken the stream, as a stand-in
  * does, its commands that had no effect wait for the recovery, too.
+ *
+ * <p>An event store sends its commands as {@link Attempt}s. Each passes the {@link Admission} when
+ * its turn has come.
  */
 final class StreamEntity extends AbstractBehavior<Object> {
   /**
@@ -60,18 +72,24 @@ final class StreamEntity extends AbstractBehavior<Object> {
    *
    * @param clock sets the timestamps of events. An application may have given it to the store, and
    *     it may stand still
-   * @param machineClock tells how long an append has been in flight
    */
   record Environment(
       StreamEntitySettings settings,
       ActorRef journal,
       StreamReader reader,
       InstantSource clock,
-      InstantSource machineClock,
       LocalStreams local) {}
 
-  private static final StreamReply.Unknown ABANDONED =
-      new StreamReply.Unknown("the caller may have abandoned this attempt during a failover");
+  private static final StreamReply.Unavailable CUT_OFF =
+      new StreamReply.Unavailable(
+          "another node has taken the stream, because this node cannot reach the side of the cluster that the split brain resolver keeps; use another node");
+
+  private static final Duration CUT_OFF_POLL = Duration.ofMillis(100);
+
+  /** This node may be in contact with the cluster again. */
+  private enum LookAgain implements NoSerializationVerificationNeeded {
+    INSTANCE
+  }
 
   /** The stream's previous actor on this node has stopped. */
   private enum Alone {
@@ -111,6 +129,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private final PendingCommands pending;
   private final PendingQuestions questions;
   private final RequestTimer timer;
+  private final Admission admission = new Admission();
 
   private State state = State.UNRECOVERED;
 
@@ -122,7 +141,14 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private @Nullable InFlight inFlight;
   private boolean stopping;
-  private long recoveredNanos;
+
+  /** Whether another owner has taken the stream since the last recovery. */
+  private boolean isTaken;
+
+  /** Whether the last request has checked the ownership on behalf of the next one. */
+  private boolean hasLookedAhead;
+
+  private boolean looksAgain;
 
   /** Whether the last request found the stream taken. Two live owners must not fight for ever. */
   private boolean isTakingBack;
@@ -133,7 +159,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /** Distinguishes the request in flight from earlier ones. */
   private int round;
 
-  private StreamEntity(ActorContext<Object> context, String streamId, Environment environment) {
+  private StreamEntity(
+      ActorContext<Object> context, String streamId, Environment environment, boolean isStandIn) {
     super(context);
     this.environment = environment;
     this.streamId = streamId;
@@ -149,6 +176,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     this.timer = new RequestTimer(context, settings.journalTimeout());
     this.stream = StreamState.empty(settings);
     this.acknowledged = stream.info();
+    if (isStandIn) {
+      expectRetries();
+    }
     var previous = environment.local().enter(streamId, context.getSelf().narrow());
     if (previous != null) {
       hasPredecessor = true;
@@ -157,8 +187,10 @@ final class StreamEntity extends AbstractBehavior<Object> {
     }
   }
 
-  static Behavior<StreamCommand> create(String streamId, Environment environment) {
-    return Behaviors.<Object>setup(context -> new StreamEntity(context, streamId, environment))
+  static Behavior<StreamCommand> create(
+      String streamId, Environment environment, boolean isStandIn) {
+    return Behaviors.<Object>setup(
+            context -> new StreamEntity(context, streamId, environment, isStandIn))
         .narrow();
   }
 
@@ -179,18 +211,15 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onMessage(Object message) {
-    if (message instanceof StreamCommand.Append append) {
-      return onCommand(PendingAppend.of(append));
+    if (message instanceof Attempt attempt) {
+      if (!attempt.stamp().earlier().isEmpty()) {
+        expectRetries();
+      }
+      return onWrite(attempt.command(), attempt.stamp());
     } else if (message instanceof OwnerAnswer answer) {
       return onJournal(answer);
-    } else if (message instanceof StreamCommand.AppendBatch batch) {
-      return onCommand(PendingAppend.of(batch));
-    } else if (message instanceof StreamCommand.Prepare prepare) {
-      return onCommand(PendingAppend.of(prepare, getContext().getSelf().narrow()));
     } else if (message instanceof StreamCommand.EndTransaction decision) {
       return onEndTransaction(decision);
-    } else if (message instanceof StreamCommand.Change change) {
-      return onCommand(new PendingChange(change));
     } else if (message instanceof StreamCommand.GetInfo ask) {
       return onQuestion(Question.of(ask));
     } else if (message instanceof StreamCommand.GetVersion ask) {
@@ -208,8 +237,28 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (message instanceof Alone) {
       hasPredecessor = false;
       return proceed();
+    } else if (message instanceof LookAgain) {
+      looksAgain = false;
+      return proceed();
     }
-    return message instanceof RequestTimer.Fired ? onTimer() : Behaviors.unhandled();
+    return message instanceof RequestTimer.Fired ? onTimer() : onWrite(message, null);
+  }
+
+  private Behavior<Object> onWrite(Object message, @Nullable Stamp stamp) {
+    if (message instanceof StreamCommand.Append append) {
+      return onCommand(PendingAppend.of(append, stamp));
+    } else if (message instanceof StreamCommand.AppendBatch batch) {
+      return onCommand(PendingAppend.of(batch, stamp));
+    } else if (message instanceof StreamCommand.Prepare prepare) {
+      return onCommand(PendingAppend.of(prepare, stamp, getContext().getSelf().narrow()));
+    } else if (message instanceof StreamCommand.Change change) {
+      return onCommand(new PendingChange(change, stamp));
+    }
+    return Behaviors.unhandled();
+  }
+
+  private void expectRetries() {
+    retention.postpone(environment.settings().appendTryTimeout());
   }
 
   private Behavior<Object> onCommand(PendingCommands.Pending command) {
@@ -257,9 +306,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (hasPredecessor) {
       return this;
     }
-    if (isAtRest() && environment.local().hasAbandoned()) {
-      pending.refuseIf(command -> environment.local().isAbandoned(command.replyTo()), ABANDONED);
-    }
+
     if (state == State.UNRECOVERED && isWaiting()) {
       recover();
     } else if (state == State.IDLE) {
@@ -284,7 +331,18 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   private void next() {
-    if (pending.peek() instanceof PendingChange change) {
+    PendingCommands.Pending first = pending.peek();
+    Admission.Verdict verdict = first == null ? Admission.Verdict.DECIDE : admit(first);
+    if (verdict == Admission.Verdict.RETURN) {
+      requireNonNull(pending.poll())
+          .answer(new AttemptReply.Returned(admission.ticket(acknowledged)));
+    } else if (verdict == Admission.Verdict.CREATE_STREAM) {
+      send(ChangeInFlight.creation(stream));
+    } else if (first != null && !hasLookedAhead && environment.local().isCutOff()) {
+      // A stand-in may have the stream. A write would find that out too late for a definite answer.
+      send(group(append -> false));
+      hasLookedAhead = true;
+    } else if (first instanceof PendingChange change) {
       pending.poll();
       send(ChangeInFlight.of(change, stream));
     } else {
@@ -292,9 +350,15 @@ final class StreamEntity extends AbstractBehavior<Object> {
     }
   }
 
+  private Admission.Verdict admit(PendingCommands.Pending command) {
+    Stamp stamp = command.stamp();
+    return stamp == null ? Admission.Verdict.DECIDE : admission.admit(stamp, acknowledged);
+  }
+
   /** Notes that a request to the journal begins. */
   private void begin(State next) {
     state = next;
+    hasLookedAhead = false;
     questions.ask();
     startTimer();
   }
@@ -304,27 +368,36 @@ final class StreamEntity extends AbstractBehavior<Object> {
     timer.start();
   }
 
+  /** A node that is cut off takes no stream back, because the other side would lose it again. */
   private void recover() {
-    begin(State.RECOVERING);
-    journal.recover(pending.peek() instanceof PendingAppend append && append.createsStream());
+    if (!isTaken || !environment.local().isCutOff()) {
+      begin(State.RECOVERING);
+      journal.recover(pending.peek() instanceof PendingAppend append && append.createsStream());
+    } else if (environment.local().staysCutOff()) {
+      refuseWaiting(CUT_OFF);
+    } else if (!looksAgain) {
+      looksAgain = true;
+      getContext().scheduleOnce(CUT_OFF_POLL, getContext().getSelf(), LookAgain.INSTANCE);
+    }
+  }
+
+  private AppendGroup group(Predicate<PendingAppend> admits) {
+    return AppendGroup.take(
+        pending,
+        stream,
+        environment.clock().millis(),
+        admits,
+        storedEvents::compare,
+        environment.settings());
   }
 
   private void append() {
-    AppendGroup group =
-        AppendGroup.take(
-            pending,
-            stream,
-            environment.clock().millis(),
-            environment.machineClock(),
-            environment.local().freshFor(recoveredNanos),
-            storedEvents::compare,
-            environment.settings());
+    AppendGroup group = group(append -> admit(append) == Admission.Verdict.DECIDE);
     if (!group.isEmpty() || pending.isEmpty()) {
       send(group);
     } else if (group.search().isPresent()) {
       search(group.search().get());
-    } else {
-      // The first append needs the recent ids.
+    } else if (group.needsRecentIds()) {
       read(storedEvents.readRecent(stream.deletedTo(), stream.version()), this::onRecentIds);
     }
   }
@@ -429,6 +502,15 @@ final class StreamEntity extends AbstractBehavior<Object> {
     }
     if (inFlight != null) {
       inFlight.succeed();
+      if (stream.version() > 0
+          || (inFlight instanceof ChangeInFlight change && change.storesProperties())) {
+        admission.created();
+      }
+      if (inFlight instanceof ChangeInFlight
+          && Admission.deletes(stream.info())
+          && !Admission.deletes(acknowledged)) {
+        admission.beginTerm(false); // Callers need brief tickets from now on.
+      }
       isTakingBack = false;
       inFlight = null;
     } else if (answer instanceof OwnerAnswer.State found) {
@@ -441,7 +523,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
       stream =
           new StreamState(
               environment.settings(), found.highestSequenceNr(), found.deletedTo(), properties);
-      recoveredNanos = System.nanoTime();
+      admission.beginTerm(found.highestSequenceNr() == 0 && found.properties() == null);
+      isTaken = false;
     }
     acknowledged = stream.info();
     questions.answer(acknowledged);
@@ -460,18 +543,31 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (inFlight != null) {
       StreamReply.ToWrite reply =
           nothingStored ? StoredEvents.refusalFor(reason, cause) : new StreamReply.Unknown(reason);
-      if (Stages.unwrap(cause) instanceof StreamTakenException && !isTakingBack) {
-        isTakingBack = true;
-        List<PendingCommands.Pending> withdrawn = inFlight.withdraw(reply, nothingStored);
-        for (int i = withdrawn.size() - 1; i >= 0; i--) {
-          pending.addFirst(withdrawn.get(i));
-        }
+      isTaken = Stages.unwrap(cause) instanceof StreamTakenException;
+      if (isTaken) {
+        decideAnew(
+            inFlight.withdraw(reply, nothingStored),
+            nothingStored ? reply : InFlight.NOT_CONFIRMED);
       } else {
-        isTakingBack = false;
         inFlight.fail(reply);
       }
+      isTakingBack = isTaken && !isTakingBack;
+      expectRetries();
     }
     return forget();
+  }
+
+  /** An attempt ends when its sender stops waiting. Any other command gets one more chance. */
+  private void decideAnew(List<PendingCommands.Pending> withdrawn, StreamReply.ToWrite refusal) {
+    Deque<PendingCommands.Pending> kept = new ArrayDeque<>();
+    for (PendingCommands.Pending command : withdrawn) {
+      if (isTakingBack && command.stamp() == null) {
+        command.refuse(refusal);
+      } else {
+        kept.push(command);
+      }
+    }
+    kept.forEach(pending::addFirst);
   }
 
   /** Forgets the stream's state, which only the journal knows now. */

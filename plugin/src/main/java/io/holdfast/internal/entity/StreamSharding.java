@@ -4,6 +4,7 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.query.StreamReader;
@@ -21,8 +22,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.RecipientRef;
-import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings.PassivationStrategySettings;
@@ -83,10 +82,10 @@ public final class StreamSharding {
   private final InstantSource clock;
   private final ClusterSharding sharding;
   private final EntityTypeKey<StreamCommand> typeKey;
-  private final RecipientRef<ShardingEnvelope<StreamCommand>> region;
+
   private final StreamAccess access;
   private final Failover failover;
-  private final ReplyDelivery replies;
+  private final StreamRequests requests;
   private final ActorSystem<?> system;
 
   /** {@code null} until somebody needs it. */
@@ -97,7 +96,7 @@ public final class StreamSharding {
       InstantSource clock,
       ClusterSharding sharding,
       EntityTypeKey<StreamCommand> typeKey,
-      RecipientRef<ShardingEnvelope<StreamCommand>> region,
+      ActorRef region,
       StreamAccess access,
       Failover failover,
       ActorSystem<?> system) {
@@ -105,11 +104,17 @@ public final class StreamSharding {
     this.clock = clock;
     this.sharding = sharding;
     this.typeKey = typeKey;
-    this.region = region;
+
     this.access = access;
     this.failover = failover;
-    this.replies =
-        new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext());
+    this.requests =
+        new StreamRequests(
+            Adapter.toTyped(region),
+            access,
+            failover,
+            new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext()),
+            new Outbox(settings.appendTimeout(), System::nanoTime),
+            system.scheduler());
     this.system = system;
   }
 
@@ -211,13 +216,13 @@ public final class StreamSharding {
     ActorRef journal = PluginActors.journal(system.classicSystem(), settings.journal());
     Failover failover = new Failover(system, settings.failover());
     StreamEntity.Environment environment =
-        new StreamEntity.Environment(
-            settings, journal, reader, clock, InstantSource.system(), failover.local());
+        new StreamEntity.Environment(settings, journal, reader, clock, failover.local());
     EntityTypeKey<StreamCommand> typeKey =
         EntityTypeKey.create(StreamCommand.class, settings.entityType());
     ClusterSharding sharding = ClusterSharding.get(system);
     Entity<StreamCommand, ShardingEnvelope<StreamCommand>> entity =
-        Entity.of(typeKey, context -> StreamEntity.create(context.getEntityId(), environment))
+        Entity.of(
+                typeKey, context -> StreamEntity.create(context.getEntityId(), environment, false))
             .withEntityProps(DISPATCHER)
             .withAllocationStrategy(failover.allocation())
             .withStopMessage(StreamCommand.Stop.INSTANCE)
@@ -229,10 +234,11 @@ public final class StreamSharding {
     access.onSystemEnd(failover.requests()::end);
     failover.start(
         Adapter.toClassic(region),
-        streamId -> StreamEntity.create(streamId, environment),
+        streamId -> StreamEntity.create(streamId, environment, true),
         DISPATCHER_PATH,
         () -> ShardedStreams.connect(system, settings));
-    return new StreamSharding(settings, clock, sharding, typeKey, region, access, failover, system);
+    return new StreamSharding(
+        settings, clock, sharding, typeKey, Adapter.toClassic(region), access, failover, system);
   }
 
   private static ClusterShardingSettings shardingSettings(
@@ -260,8 +266,8 @@ public final class StreamSharding {
   }
 
   /** Reaches all streams, at less cost than an {@link #entityRef} for each request. */
-  RecipientRef<ShardingEnvelope<StreamCommand>> region() {
-    return region;
+  StreamRequests requests() {
+    return requests;
   }
 
   ActorSystem<?> system() {
@@ -276,10 +282,6 @@ public final class StreamSharding {
     return failover;
   }
 
-  ReplyDelivery replies() {
-    return replies;
-  }
-
   /** For the callbacks of applications. */
   Executor executor() {
     return system.executionContext();
@@ -288,11 +290,6 @@ public final class StreamSharding {
   /** For calls that may block. */
   Executor blocking() {
     return system.dispatchers().lookup(DispatcherSelector.blocking());
-  }
-
-  /** For the timeouts of requests. */
-  Scheduler scheduler() {
-    return system.scheduler();
   }
 
   /** Appends to several streams for the actors of this node. */

@@ -42,6 +42,9 @@ public final class StreamState {
    */
   public record Search(EventSearch stored) implements Decision {}
 
+  /** The append is a retry, and the stream cannot know whether an earlier attempt has stored it. */
+  record Untraceable(String reason) implements Decision {}
+
   /**
    * The effect of a change on storage.
    *
@@ -109,6 +112,11 @@ public final class StreamState {
     return KeptEvents.firstVersion(info());
   }
 
+  /** {@code null} until an append has needed them. */
+  @Nullable RecentIds recentIds() {
+    return recentIds;
+  }
+
   /** Starts to remember the ids of events that are added from now on. */
   void beginRecentIds() {
     recentIds = new RecentIds(window);
@@ -163,10 +171,9 @@ public final class StreamState {
       boolean freshIds,
       EventSearch.Result searched) {
     boolean mayBeStored = !events.isEmpty() && exists();
-    // An append without events only asks for the version.
-    boolean isClosed = properties.closed() && !events.isEmpty();
+
     if (!isAsExpected(expected)) {
-      StreamReply.ToAppend refusal = isClosed ? new StreamReply.Closed() : unexpected(expected);
+      StreamReply.ToAppend refusal = refusal(events, expected);
       OptionalLong position =
           mayBeStored && !freshIds
               ? expectedPosition(events.size(), expected)
@@ -179,12 +186,22 @@ public final class StreamState {
     if (duplicate.isPresent()) {
       return duplicate.get();
     }
-    if (isClosed) {
+    if (isClosedFor(events)) {
       return new Refuse(new StreamReply.Closed());
     }
     return expected instanceof ExpectedVersion.NoneMatching condition
         ? decide(condition, searched)
         : APPEND;
+  }
+
+  /** An append without events only asks for the version. */
+  private boolean isClosedFor(List<EventData> events) {
+    return properties.closed() && !events.isEmpty();
+  }
+
+  /** The answer to an append that is not stored, and whose expectation is not met. */
+  StreamReply.ToAppend refusal(List<EventData> events, ExpectedVersion expected) {
+    return isClosedFor(events) ? new StreamReply.Closed() : unexpected(expected);
   }
 
   /** Decides an append that no event may match. */

@@ -6,6 +6,7 @@ import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.query.StoredStreams;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.SubjectKeyStore;
@@ -19,7 +20,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Access to streams in their serialized form, on which an {@link io.holdfast.eventstore.EventStore}
- * is built. If a stage fails, no answer came, and the outcome is unknown. Thread-safe.
+ * is built. If a stage fails, no answer came, and the outcome is unknown. A write that is retried
+ * gets the same {@link Call} each time. Thread-safe.
  */
 public interface Streams {
   /**
@@ -29,7 +31,11 @@ public interface Streams {
    * @param freshIds whether the ids were generated just now, for this call only
    */
   CompletionStage<StreamReply.ToAppend> append(
-      String streamId, List<EventData> events, ExpectedVersion expectedVersion, boolean freshIds);
+      String streamId,
+      List<EventData> events,
+      ExpectedVersion expectedVersion,
+      boolean freshIds,
+      Call call);
 
   /**
    * Appends to several streams, all or none.
@@ -40,11 +46,11 @@ public interface Streams {
    * @return the answers of {@link AppendAll.Reply}
    */
   CompletionStage<Map<String, StreamReply.ToAppend>> appendAll(
-      List<AppendAll.Part> parts, UUID transaction, boolean freshIds);
+      List<AppendAll.Part> parts, UUID transaction, boolean freshIds, Call call);
 
   /** See {@link io.holdfast.eventstore.protocol.StreamCommand.Change}. */
   CompletionStage<StreamReply.ToChange> change(
-      String streamId, StreamChange change, ExpectedVersion expectedVersion);
+      String streamId, StreamChange change, ExpectedVersion expectedVersion, Call call);
 
   /** See {@link io.holdfast.eventstore.protocol.StreamCommand.GetInfo}. */
   CompletionStage<StreamReply.ToGetInfo> info(String streamId, ReadConsistency consistency);

@@ -9,6 +9,7 @@ import io.holdfast.eventstore.protocol.AppendAll.Part;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.entity.ConflictReasons;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * compares the {@linkplain PayloadMeaning meanings}, and sends the append again with the stored
  * bytes of the payloads that are the same. The stream still decides whether the append was stored.
  */
-record Retries(Streams streams, EventCodec codec) {
+record Retries(Streams streams, EventCodec codec, Call call) {
   /** A larger append is compared in several rounds. Each replaces a payload, so they end. */
   private static final int PAGE_BYTES = 1 << 20;
 
@@ -52,7 +53,7 @@ record Retries(Streams streams, EventCodec codec) {
   CompletionStage<StreamReply.ToAppend> append(
       String streamId, List<EventData> events, ExpectedVersion expected, boolean freshIds) {
     CompletionStage<StreamReply.ToAppend> sent =
-        streams.append(streamId, events, expected, freshIds);
+        streams.append(streamId, events, expected, freshIds, call);
     if (freshIds) {
       return sent;
     }
@@ -70,7 +71,9 @@ record Retries(Streams streams, EventCodec codec) {
   CompletionStage<Try> appendAll(List<Part> parts, boolean freshIds) {
     UUID transaction = UUID.randomUUID();
     CompletionStage<Try> sent =
-        streams.appendAll(parts, transaction, freshIds).thenApply(all -> new Try(transaction, all));
+        streams
+            .appendAll(parts, transaction, freshIds, call)
+            .thenApply(all -> new Try(transaction, all));
     if (freshIds) {
       return sent;
     }

@@ -6,6 +6,7 @@ import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.attempt.Call;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -25,21 +26,28 @@ final class RetryUntilCertain<R extends StreamReply> {
   /**
    * The last answer.
    *
-   * @param repeated whether the request was sent more than once
+   * @param call knows what the attempts before the last one may have done
    */
-  record Answer<R>(R reply, boolean repeated) {}
+  record Answer<R>(R reply, Call call) {}
+
+  /** Sends one attempt. */
+  @FunctionalInterface
+  interface Request<R> {
+    CompletionStage<R> send(Call call, boolean repeated);
+  }
 
   private final String streamId;
-  private final Function<Boolean, CompletionStage<R>> request;
+  private final Request<R> request;
   private final Function<StreamReply.Unknown, R> unknown;
   private final Attempts attempts;
   private final Clocks clocks;
   private final Moment began;
+  private final Call call = new Call();
   private final CompletableFuture<Answer<R>> result = new CompletableFuture<>();
 
   private RetryUntilCertain(
       String streamId,
-      Function<Boolean, CompletionStage<R>> request,
+      Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
       Attempts attempts) {
     this.streamId = streamId;
@@ -51,13 +59,12 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   /**
-   * @param request sends the request; its argument tells whether the request was sent before
    * @param unknown converts an unknown outcome to an answer
    * @param unsent converts a refusal to an answer, for a request that was never sent
    */
   static <R extends StreamReply> CompletionStage<Answer<R>> ask(
       String streamId,
-      Function<Boolean, CompletionStage<R>> request,
+      Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
       Function<StreamReply.Unavailable, R> unsent,
       Attempts attempts) {
@@ -91,7 +98,7 @@ final class RetryUntilCertain<R extends StreamReply> {
                   : unknown.apply(
                       new StreamReply.Unknown(
                           String.format(Locale.ROOT, "no answer came within %,d ms", limitMillis)));
-          result.complete(new Answer<>(late, false));
+          result.complete(new Answer<>(late, call));
         });
     var unused = sending.thenRun(() -> send(1));
   }
@@ -99,7 +106,7 @@ final class RetryUntilCertain<R extends StreamReply> {
   private void send(int attempt) {
     CompletionStage<R> sent;
     try {
-      sent = request.apply(attempt > 1);
+      sent = request.send(call, attempt > 1);
     } catch (RuntimeException e) {
       sent = CompletableFuture.failedFuture(e);
     }
@@ -108,24 +115,30 @@ final class RetryUntilCertain<R extends StreamReply> {
 
   private void onReply(int attempt, @Nullable R reply, @Nullable Throwable failure) {
     boolean repeated = attempt > 1;
+    if (reply instanceof StreamReply.Rejected rejected && call.mayHaveActed()) {
+      // The node of the earlier attempt may have had other limits.
+      String reason = "an answer is missing, and now the request is rejected: " + rejected.reason();
+      result.complete(new Answer<>(unknown.apply(new StreamReply.Unknown(reason)), call));
+      return;
+    }
     if (reply != null && !(reply instanceof StreamReply.Unknown)) {
       boolean transientRefusal =
           reply instanceof StreamReply.Unavailable || reply instanceof StreamReply.Overloaded;
       if (!repeated || !transientRefusal) {
-        result.complete(new Answer<>(reply, repeated));
+        result.complete(new Answer<>(reply, call));
         return;
       }
       if (reply instanceof StreamReply.Unavailable refused && refused.isDamage()) {
         // No retry can find out what the earlier attempt did.
         result.complete(
-            new Answer<>(unknown.apply(new StreamReply.Unknown(refused.reason())), true));
+            new Answer<>(unknown.apply(new StreamReply.Unknown(refused.reason())), call));
         return;
       }
     }
     Duration jittered = Backoff.OF_WRITES.jittered(attempt);
     boolean over = clocks.remaining(attempts.timeout(), began).compareTo(jittered) <= 0;
-    if (over || attempts.streams().hasEnded()) {
-      result.complete(new Answer<>(unknown.apply(reason(reply, failure)), repeated));
+    if (over || call.isUntraceable() || attempts.streams().hasEnded()) {
+      result.complete(new Answer<>(unknown.apply(reason(reply, failure)), call));
       return;
     }
     clocks.pause(jittered).thenRun(() -> send(attempt + 1));

@@ -75,8 +75,8 @@ record SeveralAppends(StreamAppends appends) {
     AtomicReference<Try> last = new AtomicReference<>(none);
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             parts.get(0).streamId(),
-            repeated ->
-                new Retries(appends.attempts().streams(), appends.codec())
+            (call, repeated) ->
+                new Retries(appends.attempts().streams(), appends.codec(), call)
                     .appendAll(parts, ownIds && !repeated)
                     .thenApply(
                         tried -> {

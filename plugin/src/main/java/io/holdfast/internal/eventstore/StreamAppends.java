@@ -99,8 +99,8 @@ record StreamAppends(
     boolean ownIds = events.stream().allMatch(event -> event.id() == null);
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             streamId,
-            repeated ->
-                new Retries(attempts.streams(), codec)
+            (call, repeated) ->
+                new Retries(attempts.streams(), codec, call)
                     .append(streamId, data, expectedVersion, ownIds && !repeated),
             unknown -> unknown,
             unsent -> unsent,

@@ -12,15 +12,16 @@ import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.entity.Streams;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
  * Changes whole streams, and retries each request until its outcome is known.
  *
- * <p>The first request may still arrive after a retry was answered, for example from a frozen node
- * or over a slow connection. A late request must do no harm. A request that deletes therefore names
- * the last version to delete, so that nothing is left to delete when it is late. A request that
- * sets metadata names the revision that it replaces, so that it is refused when it is late.
+ * <p>A change leaves no id by which a retry could find it, so a second execution must do nothing. A
+ * request that deletes therefore names the last version to delete. A request that sets metadata
+ * names the revision that it replaces. If a retry gets a conflict, the stream's state tells what an
+ * earlier attempt has done.
  */
 final class StreamChanges {
   private static final String NOT_ASKED =
@@ -40,13 +41,24 @@ final class StreamChanges {
     if (change instanceof StreamChange.SetMetadata set) {
       return setMetadata(streamId, set.metadata(), began);
     }
-    boolean deletes =
-        change instanceof StreamChange.Delete || change instanceof StreamChange.Truncate;
-    if (!deletes || expected instanceof ExpectedVersion.NoStream) {
+    if (change instanceof StreamChange.Close) {
+      return askAndCheck(
+          streamId,
+          change,
+          expected,
+          began,
+          (conflict, found) -> afterClose(expected, conflict, found));
+    } else if (expected instanceof ExpectedVersion.NoStream) {
       return ask(streamId, change, expected, began).thenApply(RetryUntilCertain.Answer::reply);
     }
     return expected instanceof ExpectedVersion.Exactly exactly
-        ? deleteAt(streamId, change, exactly, began)
+        ? askAndCheck(
+            streamId,
+            change,
+            exactly,
+            began,
+            (conflict, found) ->
+                afterDeletion(lastDeleted(change, exactly.version()), conflict, found))
         : deleteWhatIsThere(streamId, change, expected, began);
   }
 
@@ -70,17 +82,30 @@ final class StreamChanges {
   }
 
   /**
-   * If others append between two requests, the first request may have deleted the events although
-   * the second one gets a conflict.
+   * If others change the stream between two attempts, the first may have made the change although
+   * the second gets a conflict.
+   *
+   * @param outcome decides by the stream's state after such a conflict
    */
-  private CompletionStage<StreamReply.ToChange> deleteAt(
-      String streamId, StreamChange change, ExpectedVersion.Exactly expected, Moment began) {
+  private CompletionStage<StreamReply.ToChange> askAndCheck(
+      String streamId,
+      StreamChange change,
+      ExpectedVersion expected,
+      Moment began,
+      BiFunction<StreamReply.Conflict, StreamReply.Info, StreamReply.ToChange> outcome) {
+    long version =
+        expected instanceof ExpectedVersion.Exactly exactly ? exactly.version() : Long.MAX_VALUE;
     return ask(streamId, change, expected, began)
         .thenCompose(
             answer ->
-                answer.repeated() && answer.reply() instanceof StreamReply.Conflict conflict
+                answer.reply() instanceof StreamReply.Conflict conflict
+                        && answer.call().mayHaveActedAt(version)
                     ? info(streamId, began)
-                        .thenApply(now -> outcome(change, expected, conflict, now))
+                        .thenApply(
+                            now ->
+                                now instanceof StreamReply.Info found
+                                    ? outcome.apply(conflict, found)
+                                    : new StreamReply.Unknown(NOT_ASKED))
                     : completedFuture(answer.reply()));
   }
 
@@ -103,9 +128,8 @@ final class StreamChanges {
               if (!(answer.reply() instanceof StreamReply.Conflict)) {
                 return completedFuture(answer.reply());
               }
-              // Others have set the metadata. A request that was sent only once has changed
-              // nothing.
-              return answer.repeated()
+              // Others have set the metadata.
+              return answer.call().mayHaveActed()
                   ? info(streamId, began)
                       .thenCompose(now -> afterConflict(streamId, metadata, revision, now, began))
                   : setMetadataAgain(streamId, metadata, began);
@@ -139,15 +163,22 @@ final class StreamChanges {
             new StreamReply.Unavailable("others set the stream's metadata all the time"));
   }
 
-  private static StreamReply.ToChange outcome(
-      StreamChange change,
-      ExpectedVersion.Exactly expected,
-      StreamReply.Conflict conflict,
-      StreamReply.ToGetInfo now) {
-    if (now instanceof StreamReply.Info found) {
-      return found.deletedTo() >= lastDeleted(change, expected.version()) ? found : conflict;
+  private static StreamReply.ToChange afterDeletion(
+      long lastDeleted, StreamReply.Conflict conflict, StreamReply.Info found) {
+    if (conflict.actualVersion() < lastDeleted || found.deletedTo() < lastDeleted) {
+      return conflict;
     }
-    return new StreamReply.Unknown(NOT_ASKED);
+    return found.deletedTo() == lastDeleted ? found : new StreamReply.Unknown(NOT_ASKED);
+  }
+
+  /** A closed stream keeps its version. Only a deletion can end an expectation that it has met. */
+  private static StreamReply.ToChange afterClose(
+      ExpectedVersion expected, StreamReply.Conflict conflict, StreamReply.Info found) {
+    boolean mayHaveMet =
+        expected instanceof ExpectedVersion.Exactly exactly
+            ? exactly.version() == conflict.actualVersion()
+            : expected instanceof ExpectedVersion.StreamExists;
+    return found.closed() && mayHaveMet ? new StreamReply.Unknown(NOT_ASKED) : conflict;
   }
 
   /** The last version that a change deletes if the stream is at {@code version}. */
@@ -167,7 +198,7 @@ final class StreamChanges {
   private CompletionStage<StreamReply.ToGetInfo> info(String streamId, Moment began) {
     return retryUntilCertain(
             streamId,
-            repeated -> streams.info(streamId, ReadConsistency.LINEARIZABLE),
+            (call, repeated) -> streams.info(streamId, ReadConsistency.LINEARIZABLE),
             unknown -> (StreamReply.ToGetInfo) new StreamReply.Unavailable(unknown.reason()),
             unsent -> unsent,
             began)
@@ -178,7 +209,7 @@ final class StreamChanges {
       String streamId, StreamChange change, ExpectedVersion expected, Moment began) {
     return retryUntilCertain(
         streamId,
-        repeated -> streams.change(streamId, change, expected),
+        (call, repeated) -> streams.change(streamId, change, expected, call),
         unknown -> (StreamReply.ToChange) unknown,
         unsent -> unsent,
         began);
@@ -186,7 +217,7 @@ final class StreamChanges {
 
   private <R extends StreamReply> CompletionStage<RetryUntilCertain.Answer<R>> retryUntilCertain(
       String streamId,
-      Function<Boolean, CompletionStage<R>> request,
+      RetryUntilCertain.Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
       Function<StreamReply.Unavailable, R> unsent,
       Moment began) {

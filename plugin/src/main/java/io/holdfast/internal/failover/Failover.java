@@ -3,10 +3,7 @@ package io.holdfast.internal.failover;
 
 import com.typesafe.config.Config;
 import io.holdfast.eventstore.protocol.StreamCommand;
-import io.holdfast.internal.SharedThreads;
-import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,11 +23,8 @@ import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 /** The fail-over of one event store on this node. Thread-safe. */
 public final class Failover {
   /** A request that does not go through Cluster Sharding. */
-  public record Diverted(Route route, ShardingEnvelope<StreamCommand> envelope)
+  public record Diverted(Route route, ShardingEnvelope<Object> envelope)
       implements NoSerializationVerificationNeeded {}
-
-  /** A node that was frozen suspects all others until the next heartbeat. */
-  private static final Duration LONGEST_HOLD = Duration.ofSeconds(2);
 
   final FailoverSettings settings;
   final ReadyAllocation allocation;
@@ -42,14 +36,13 @@ public final class Failover {
   final String guardian;
 
   private final ExtendedActorSystem system;
-  private final LocalStreams local;
+  private final LocalStreams local = new LocalStreams();
   private final OpenRequests requests = new OpenRequests();
 
   /** The shards whose requests bypass Cluster Sharding. */
   private volatile Map<String, Route> routes = Map.of();
 
-  private volatile boolean isHeld;
-  private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+  private volatile boolean hasStrangers;
   private volatile ActorRef actor;
   private volatile ActorRef standIns;
 
@@ -59,7 +52,7 @@ public final class Failover {
     Config sharding = system.settings().config().getConfig("pekko.cluster.sharding");
     this.role = settings.role().isEmpty() ? sharding.getString("role") : settings.role();
     this.guardian = sharding.getString("guardian-name");
-    this.local = new LocalStreams(settings);
+
     this.allocation =
         new ReadyAllocation(
             ClusterSharding.get(this.system)
@@ -68,10 +61,6 @@ public final class Failover {
             settings.clusterTimeout());
     this.actor = Adapter.toClassic(system.ignoreRef());
     this.standIns = actor;
-    // The timer that releases held requests ends with the system.
-    system
-        .getWhenTerminated()
-        .whenCompleteAsync((done, failure) -> released.complete(null), SharedThreads.workers());
   }
 
   /**
@@ -115,9 +104,7 @@ public final class Failover {
 
   public Route routeOf(String streamId) {
     Map<String, Route> diverted = routes;
-    if (isHeld) {
-      return Route.HELD;
-    }
+
     return diverted.isEmpty()
         ? Route.SHARDING
         : diverted.getOrDefault(settings.shardOf(streamId), Route.SHARDING);
@@ -128,16 +115,13 @@ public final class Failover {
     return Adapter.toTyped(standIns);
   }
 
-  /** Completes when requests that are {@linkplain Route#HELD held} are sent or refused. */
-  public CompletableFuture<Void> released() {
-    return released;
+  /** Whether a member takes no part in failover, perhaps because it runs an earlier release. */
+  public boolean hasStrangers() {
+    return hasStrangers;
   }
 
-  /** Tells the streams of all nodes that an attempt without a reply must not begin any more. */
-  public void abandon(OpenRequests.Request request) {
-    if (request.writesFor != null) {
-      actor.tell(new FailoverActor.TimedOut(request), ActorRef.noSender());
-    }
+  void setStrangers(boolean any) {
+    hasStrangers = any;
   }
 
   boolean isDiverting() {
@@ -150,20 +134,5 @@ public final class Failover {
 
   void route(Map<String, Route> diverted) {
     routes = diverted;
-  }
-
-  /** Returns whether this is a change. */
-  boolean hold(boolean hold) {
-    if (hold == isHeld) {
-      return false;
-    }
-    CompletableFuture<Void> waiting = hold ? new CompletableFuture<>() : released;
-    released = waiting;
-    isHeld = hold;
-    Runnable release = () -> waiting.complete(null);
-    system
-        .scheduler()
-        .scheduleOnce(hold ? LONGEST_HOLD : Duration.ZERO, release, system.dispatcher());
-    return true;
   }
 }

@@ -3,11 +3,8 @@ package io.holdfast.internal.failover;
 
 import io.holdfast.eventstore.protocol.StreamsFailedOver;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.failover.FailoverMessage.Abandoned;
-import io.holdfast.internal.failover.FailoverMessage.AllSent;
 import io.holdfast.internal.failover.FailoverMessage.Ask;
 import io.holdfast.internal.failover.FailoverMessage.Report;
-import io.holdfast.internal.failover.FailoverMessage.SendAbandoned;
 import io.holdfast.internal.failover.OpenRequests.Request;
 import io.holdfast.internal.failover.RoutingRule.All;
 import io.holdfast.internal.failover.RoutingRule.Divert;
@@ -24,8 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
-import org.apache.pekko.actor.ActorPath;
-import org.apache.pekko.actor.ActorPaths;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.AddressFromURIString;
@@ -56,16 +51,13 @@ final class FailoverActor extends AbstractActorWithTimers {
     INSTANCE
   }
 
-  /** An attempt of this node got no reply in time. */
-  record TimedOut(Request request) implements NoSerializationVerificationNeeded {}
-
   private final ActorSystem system = getContext().getSystem();
   private final Cluster cluster = Cluster.get(system);
   private final String self = Membership.idOf(cluster.selfMember());
   private final Pings pings = new Pings(system.settings().config(), TICK);
   private final Membership membership = new Membership(cluster, pings);
-  private final Peers peers = new Peers(getSelf(), cluster.selfAddress());
-  private final MissedNotices missed = new MissedNotices();
+  private final Peers peers = new Peers(getSelf());
+
   private final Failover failover;
   private final FailoverSettings settings;
   private final LocalStreams local;
@@ -104,10 +96,6 @@ final class FailoverActor extends AbstractActorWithTimers {
         .match(ActorIdentity.class, this::onIdentity)
         .match(Ask.class, this::onAsk)
         .match(Report.class, this::onReport)
-        .match(Abandoned.class, this::onAbandoned)
-        .match(SendAbandoned.class, this::onSendAbandoned)
-        .match(AllSent.class, this::onAllSent)
-        .match(TimedOut.class, timedOut -> announce(List.of(timedOut.request())))
         .match(ShardRegion.StartEntityAck.class, this::onProbed)
         .build();
   }
@@ -115,21 +103,16 @@ final class FailoverActor extends AbstractActorWithTimers {
   private void onTick(long now) {
     ping();
     observe(now);
-    local.tick(now, mayRetryEarly());
-    boolean isFullSecond = ticks++ % TICKS_PER_SECOND == 0;
-    if (isFullSecond) {
+    if (ticks++ % TICKS_PER_SECOND == 0) {
       greet();
-      local.forgetOldAbandoned(now);
     }
-    missed.toAsk().stream()
-        .filter(id -> isFullSecond || !membership.unreachable().contains(id))
-        .forEach(id -> peers.tell(id, new SendAbandoned(self, now)));
+    failover.setStrangers(membership.members().size() > peers.ids().size());
     if (peers.ids().size() > 1) {
       peers.unready().forEach(this::ask);
     }
     updateAllocation();
     if (isFailingOver()) {
-      local.disturb(now);
+
       RoutingRule.voters(view()).forEach(this::ask);
       if (membership.suspects().isEmpty()) {
         probes.sendDue(now, id -> region.tell(new ShardRegion.StartEntity(id), getSelf()));
@@ -144,11 +127,6 @@ final class FailoverActor extends AbstractActorWithTimers {
     pings.sent(watched);
   }
 
-  /** The last node of a cluster fails over, too, until Sharding has moved the shards to it. */
-  private boolean mayRetryEarly() {
-    return peers.ids().size() > 1 || hasDoubted;
-  }
-
   private boolean isFailingOver() {
     return !membership.suspects().isEmpty() || !probes.unconfirmed().isEmpty();
   }
@@ -160,16 +138,12 @@ final class FailoverActor extends AbstractActorWithTimers {
   private void observe(long now) {
     Set<String> before = membership.suspects();
     membership.update(now).forEach(this::forget);
-    membership.unreachable().stream().filter(peers.ids()::contains).forEach(missed::suspect);
-    local.distrust(missed.peers(now));
+
     if (!before.equals(membership.suspects())) {
       reports.clear();
       for (String id : before) {
-        if (!membership.suspects().contains(id)) {
-          peers.tellAbandoned(id, local.ownAbandoned());
-          if (replaced.remove(id)) {
-            membership.returned(id, now);
-          }
+        if (!membership.suspects().contains(id) && replaced.remove(id)) {
+          membership.returned(id, now);
         }
       }
     }
@@ -184,9 +158,8 @@ final class FailoverActor extends AbstractActorWithTimers {
       doubtAll();
     }
     peers.remove(id);
-    missed.forget(id);
+
     replaced.remove(id);
-    local.forgetAbandonedBy(Node.addressOf(id));
   }
 
   private void doubtAll() {
@@ -224,7 +197,6 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (isMember && peers.add(id, actor)) {
       updateAllocation();
       ask(id);
-      peers.tellAbandoned(id, local.ownAbandoned());
     }
   }
 
@@ -235,7 +207,7 @@ final class FailoverActor extends AbstractActorWithTimers {
   }
 
   private void ask(String id) {
-    peers.tell(id, new Ask(self, isFailingOver()));
+    peers.tell(id, new Ask(self));
   }
 
   private void onAsk(Ask ask) {
@@ -244,9 +216,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     ActorRef me = getSelf();
     observe(now);
     meet(ask.from(), asker);
-    if (ask.isFailingOver()) {
-      local.disturb(now);
-    }
+
     List<String> reached = membership.reached();
     boolean isReady = isConnected();
     boolean canStandIn =
@@ -320,8 +290,10 @@ final class FailoverActor extends AbstractActorWithTimers {
       }
       failover.route(Map.of());
     }
-    if (failover.hold(decision == All.HELD) && decision == All.HELD) {
-      LOG.warn("Requests to streams are held: this node cannot reach {}", membership.suspects());
+    if (local.setCutOff(decision == All.CUT_OFF)) {
+      LOG.warn(
+          "This node cannot reach {}: it serves its streams until they take them",
+          membership.suspects());
     }
     retryRerouted();
   }
@@ -339,50 +311,14 @@ final class FailoverActor extends AbstractActorWithTimers {
     List<Request> rerouted =
         failover
             .requests()
-            .select(
+            .take(
                 request ->
                     request.sentNanos - sentBefore < 0
-                        && !request.route.equals(failover.routeOf(request.streamId)));
-    announce(rerouted);
+                        && !request.route().equals(failover.routeOf(request.streamId())));
+
     for (Request request : rerouted) {
-      failover.requests().remove(request);
-      system
-          .dispatcher()
-          .execute(
-              () -> request.answer.completeExceptionally(new ReroutedException(request.streamId)));
+
+      system.dispatcher().execute(() -> request.fail(new ReroutedException(request.streamId())));
     }
-  }
-
-  /** A late attempt may reach any node. A suspect gets the notice right behind the attempt. */
-  private void announce(List<Request> abandoned) {
-    List<ActorPath> paths = new ArrayList<>();
-    for (Request request : abandoned) {
-      var replyTo = request.writesFor;
-      if (replyTo != null && mayRetryEarly()) {
-        paths.add(replyTo.path());
-        local.abandon(replyTo.path(), System.nanoTime());
-      }
-    }
-    peers.ids().stream()
-        .filter(id -> !id.equals(self))
-        .forEach(id -> peers.tellAbandoned(id, paths));
-  }
-
-  private void onSendAbandoned(SendAbandoned question) {
-    meet(question.from(), getSender());
-    peers.tellAbandoned(question.from(), local.ownAbandoned());
-    peers.tell(question.from(), new AllSent(self, question.askedNanos()));
-  }
-
-  private void onAllSent(AllSent answer) {
-    long now = System.nanoTime();
-    boolean isSuspected = membership.unreachable().contains(answer.from());
-    missed.received(answer.from(), answer.askedNanos(), isSuspected, now);
-    local.distrust(missed.peers(now));
-  }
-
-  private void onAbandoned(Abandoned abandoned) {
-    long now = System.nanoTime();
-    abandoned.replyTo().forEach(path -> local.abandon(ActorPaths.fromString(path), now));
   }
 }

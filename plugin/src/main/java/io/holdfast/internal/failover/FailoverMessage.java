@@ -12,9 +12,8 @@ sealed interface FailoverMessage {
    * Asks for a {@link Report}.
    *
    * @param from the id of the sender's node
-   * @param isFailingOver whether the sender may retry requests early
    */
-  record Ask(String from, boolean isFailingOver) implements FailoverMessage {}
+  record Ask(String from) implements FailoverMessage {}
 
   /**
    * The state of a node.
@@ -33,21 +32,4 @@ sealed interface FailoverMessage {
       boolean canStandIn,
       boolean isDiverting)
       implements FailoverMessage {}
-
-  /**
-   * Names attempts for which the sender no longer waits.
-   *
-   * @param replyTo the paths of the actors that were to get the replies
-   */
-  record Abandoned(List<String> replyTo) implements FailoverMessage {}
-
-  /**
-   * Asks for all {@link Abandoned} attempts, followed by {@link AllSent}.
-   *
-   * @param askedNanos by the clock of the sender
-   */
-  record SendAbandoned(String from, long askedNanos) implements FailoverMessage {}
-
-  /** Ends the answer to a {@link SendAbandoned}. */
-  record AllSent(String from, long askedNanos) implements FailoverMessage {}
 }

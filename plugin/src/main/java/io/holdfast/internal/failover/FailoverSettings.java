@@ -33,8 +33,12 @@ public record FailoverSettings(
     return tryTimeout.dividedBy(10);
   }
 
+  /**
+   * Releases without tickets use another name, so that nobody retries early while one hosts
+   * streams.
+   */
   String actorName() {
-    return "holdfast-failover-" + URLEncoder.encode(entityType, UTF_8);
+    return "holdfast-routes-" + URLEncoder.encode(entityType, UTF_8);
   }
 
   String standInsName() {

@@ -31,8 +31,6 @@ final class Membership {
   /** The members that Pekko's failure detector watches on this node; at most nine by default. */
   private Set<String> watched = Set.of();
 
-  private Set<String> unreachable = Set.of();
-
   Membership(Cluster cluster, Pings pings) {
     this.cluster = cluster;
     this.pings = pings;
@@ -55,11 +53,6 @@ final class Membership {
     return watched;
   }
 
-  /** The silent members, also those that are not suspected yet. Messages may be lost. */
-  Set<String> unreachable() {
-    return unreachable;
-  }
-
   List<String> reached() {
     return members.stream().map(Node::id).filter(id -> !suspects.contains(id)).toList();
   }
@@ -79,7 +72,7 @@ final class Membership {
     List<Node> found = new ArrayList<>();
     Set<String> suspected = new HashSet<>();
     watched = new HashSet<>();
-    unreachable = new HashSet<>();
+
     returns.values().forEach(times -> times.removeIf(time -> now - time > MEMORY));
     for (Member member : state.getMembers()) {
       if (member.dataCenter().equals(cluster.selfDataCenter())) {
@@ -91,10 +84,8 @@ final class Membership {
         if (cluster.failureDetector().isMonitoring(member.address())) {
           watched.add(node.id());
         }
-        if (isUnreachable(member, state) || pings.isSilent(node.id())) {
-          unreachable.add(node.id());
-        }
-        if (isSuspected(node, unreachable.contains(node.id()), now)) {
+
+        if (isSuspected(node, isUnreachable(member, state) || pings.isSilent(node.id()), now)) {
           suspected.add(node.id());
         }
       }

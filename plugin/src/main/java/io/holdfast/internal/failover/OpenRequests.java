@@ -7,56 +7,69 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of this node to streams that have no reply yet. Thread-safe. */
 public final class OpenRequests {
-  /** One attempt. */
-  public static final class Request {
-    final String streamId;
-    final Route route;
-    final CompletableFuture<?> answer;
+  /** One request. It is open until it is answered or has failed. */
+  public final class Request {
+    private final String streamId;
+    private final Route route;
+    private final CompletableFuture<Object> reply = new CompletableFuture<>();
     final long sentNanos = System.nanoTime();
-    volatile @Nullable ActorRef<?> writesFor;
 
-    public Request(String streamId, Route route, CompletableFuture<?> answer) {
+    private Request(String streamId, Route route) {
       this.streamId = streamId;
       this.route = route;
-      this.answer = answer;
     }
 
-    /** Notes that the attempt may change its stream, and who gets the reply. */
-    public void writesFor(ActorRef<?> replyTo) {
-      writesFor = replyTo;
+    public String streamId() {
+      return streamId;
+    }
+
+    public Route route() {
+      return route;
+    }
+
+    public CompletableFuture<Object> reply() {
+      return reply;
+    }
+
+    public void answer(Object answer) {
+      open.remove(this);
+      reply.complete(answer);
+    }
+
+    public void fail(Throwable failure) {
+      open.remove(this);
+      reply.completeExceptionally(failure);
     }
   }
 
   private final Set<Request> open = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Throwable end;
 
-  public void add(Request request) {
+  public Request open(String streamId, Route route) {
+    Request request = new Request(streamId, route);
     open.add(request);
     Throwable failure = end;
     if (failure != null) {
-      end(failure);
+      request.fail(failure);
     }
-  }
-
-  public void remove(Request request) {
-    open.remove(request);
+    return request;
   }
 
   /** Fails all present and future requests. */
   public void end(Throwable failure) {
     end = failure;
-    open.forEach(request -> request.answer.completeExceptionally(failure));
+    open.forEach(request -> request.fail(failure));
   }
 
-  List<Request> select(Predicate<Request> wanted) {
+  /** Removes and returns requests that the caller will fail. */
+  List<Request> take(Predicate<Request> wanted) {
     List<Request> found = new ArrayList<>();
     for (Request request : open) {
-      if (wanted.test(request)) {
+      if (wanted.test(request) && open.remove(request)) {
         found.add(request);
       }
     }

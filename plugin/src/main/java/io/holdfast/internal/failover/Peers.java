@@ -1,30 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.failover;
 
-import io.holdfast.internal.failover.FailoverMessage.Abandoned;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Identify;
 
 /** The {@link FailoverActor}s of the members, by the ids of their nodes. Not thread-safe. */
 final class Peers {
-  /** Keeps a message well below the smallest frame size. */
-  private static final int PATHS_PER_MESSAGE = 100;
 
   private final ActorRef self;
-  private final Address address;
+
   private final Map<String, ActorRef> actors = new HashMap<>();
   private final Set<String> ready = new HashSet<>();
 
-  Peers(ActorRef self, Address address) {
+  Peers(ActorRef self) {
     this.self = self;
-    this.address = address;
   }
 
   Set<String> ids() {
@@ -63,17 +57,6 @@ final class Peers {
     ActorRef actor = actors.get(id);
     if (actor != null) {
       actor.tell(new Identify(id), self);
-    }
-  }
-
-  void tellAbandoned(String id, List<ActorPath> attempts) {
-    for (int from = 0; from < attempts.size(); from += PATHS_PER_MESSAGE) {
-      tell(
-          id,
-          new Abandoned(
-              attempts.subList(from, Math.min(attempts.size(), from + PATHS_PER_MESSAGE)).stream()
-                  .map(path -> path.toStringWithAddress(address))
-                  .toList()));
     }
   }
 }

@@ -14,11 +14,8 @@ public record Route(Kind kind, String node) {
     /** Directly to the shard on its node, which needs no coordinator. */
     HOME,
     /** To stand-ins on the node. */
-    STAND_IN,
-    /** Nowhere, because the other side of a partition serves all streams. */
-    HELD
+    STAND_IN
   }
 
   public static final Route SHARDING = new Route(Kind.SHARDING, "");
-  public static final Route HELD = new Route(Kind.HELD, "");
 }

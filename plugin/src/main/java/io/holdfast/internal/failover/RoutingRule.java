@@ -39,8 +39,8 @@ record RoutingRule(Resolver resolver, String role) {
     /** Reports are missing. */
     UNDECIDED,
     SHARDING,
-    /** The other side stands in. Requests from this side would take the streams back. */
-    HELD
+    /** Like {@link #SHARDING}, but the other side stands in: this one takes no stream back. */
+    CUT_OFF
   }
 
   /** Each shard goes to the reachable node that hosts it, or else to a stand-in. */
@@ -85,7 +85,7 @@ record RoutingRule(Resolver resolver, String role) {
     if (resolver.keeps(view.members(), side)) {
       return divert(view);
     }
-    return resolver.keeps(view.members(), view.suspects()) ? All.HELD : All.SHARDING;
+    return resolver.keeps(view.members(), view.suspects()) ? All.CUT_OFF : All.SHARDING;
   }
 
   private boolean isHost(Node node) {

@@ -68,18 +68,16 @@ final class StandIns extends AbstractActorWithTimers {
   public Receive createReceive() {
     return receiveBuilder()
         .match(Diverted.class, request -> send(request.route(), request.envelope()))
-        .match(
-            ShardingEnvelope.class,
-            request -> deliver(request.entityId(), (StreamCommand) request.message()))
+        .match(ShardingEnvelope.class, request -> deliver(request.entityId(), request.message()))
         .match(Stopped.class, this::onStopped)
         .matchEquals(Tick.INSTANCE, tick -> stopUnused())
         .build();
   }
 
-  private void send(Route route, ShardingEnvelope<StreamCommand> envelope) {
+  private void send(Route route, ShardingEnvelope<Object> envelope) {
     if (route.equals(Route.SHARDING)) {
       region.tell(envelope, getSelf());
-    } else if (!route.equals(Route.HELD)) {
+    } else {
       FailoverSettings settings = failover.settings;
       String path =
           settings.pathOf(route, failover.guardian, settings.shardOf(envelope.entityId()));
@@ -87,16 +85,16 @@ final class StandIns extends AbstractActorWithTimers {
     }
   }
 
-  private void deliver(String streamId, StreamCommand command) {
+  private void deliver(String streamId, Object command) {
     ActorRef<StreamCommand> present = failover.local().actorOf(streamId);
     if (present != null && !present.path().parent().equals(getSelf().path())) {
-      present.tell(command); // The shard has its home on this node by now.
+      present.unsafeUpcast().tell(command); // The shard has its home on this node by now.
       return;
     }
     StandIn known = running.get(streamId);
     ActorRef<StreamCommand> actor = known == null ? start(streamId) : known.actor();
     running.put(streamId, new StandIn(streamId, actor, System.nanoTime()));
-    actor.tell(command);
+    actor.unsafeUpcast().tell(command);
   }
 
   private ActorRef<StreamCommand> start(String streamId) {

@@ -5,7 +5,7 @@
  *
  * <p>The fence keeps two owners of a stream on different nodes apart, so a wrong route costs only
  * claims. {@link io.holdfast.internal.failover.LocalStreams} covers what the fence cannot see: two
- * actors on one node, and attempts that arrive after their retries.
+ * actors on one node. {@link io.holdfast.internal.attempt} makes early retries safe.
  */
 @NullMarked
 package io.holdfast.internal.failover;

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StreamTakenException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -63,7 +64,7 @@ final class Creation {
         .thenApply(
             outcome -> {
               if (!outcome.isCreated()) {
-                throw new StorageException(
+                throw new StreamTakenException(
                     "stream '%s' was new, and another writer creates it too; recover it first"
                         .formatted(stream.persistenceId),
                     StorageException.Effect.NONE);

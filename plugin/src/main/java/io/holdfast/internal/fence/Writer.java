@@ -485,7 +485,7 @@ public final class Writer<R> {
                     known.epoch() == current.epoch()
                         ? claim
                             .run(stream, current)
-                            .thenCompose(claimed -> unchanged(claimed, known.state()))
+                            .thenCompose(claimed -> unchanged(claimed, known))
                         : refuse(stream));
   }
 
@@ -499,8 +499,9 @@ public final class Writer<R> {
         stream -> loaded(stream).thenApply(known -> new Standing(known.epoch, known.recovered())));
   }
 
-  private CompletionStage<CachedStream> unchanged(CachedStream stream, RecoveredStream known) {
-    if (stream.recovered().equals(known)) {
+  /** An owner in between may have given answers without changing the stream. */
+  private CompletionStage<CachedStream> unchanged(CachedStream stream, Standing known) {
+    if (stream.replacedEpoch == known.epoch() && stream.recovered().equals(known.state())) {
       return completedFuture(stream);
     }
     stream.inDoubt = true;

@@ -24,7 +24,7 @@ public record WireMessage<M, B>(
     Class<M> message,
     Class<B> body,
     Function<M, B> writer,
-    Function<B, M> reader,
+    Function<B, ?> reader,
     Predicate<M> writes) {
   private static final ObjectMapper CBOR =
       CBORMapper.builder()
@@ -59,7 +59,7 @@ public record WireMessage<M, B>(
     return CBOR.writeValueAsBytes(writer.apply(message.cast(sent)));
   }
 
-  M read(byte[] bytes) throws IOException {
+  Object read(byte[] bytes) throws IOException {
     return reader.apply(CBOR.readValue(bytes, body));
   }
 }

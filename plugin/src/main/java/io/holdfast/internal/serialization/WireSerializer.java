@@ -23,7 +23,8 @@ public abstract class WireSerializer extends SerializerWithStringManifest {
 
   /**
    * @param protocol its name, for errors
-   * @param messages for each class, the first entry that writes a message counts
+   * @param messages for each class, the first entry that writes a message counts; for each
+   *     manifest, the last entry reads
    */
   protected WireSerializer(
       ExtendedActorSystem system, String protocol, List<WireMessage<?, ?>> messages) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
@@ -15,6 +16,11 @@ import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.internal.attempt.Attempt;
+import io.holdfast.internal.attempt.AttemptReply;
+import io.holdfast.internal.attempt.Stamp;
+import io.holdfast.internal.attempt.Ticket;
+import io.holdfast.internal.attempt.Unanswered;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
 import io.holdfast.serialization.SerializedPayload;
@@ -351,6 +357,31 @@ class StreamProtocolSerializerTest {
       assertThat(serializer.manifest(message("append" + with))).isEqualTo("A2");
       assertThat(serializer.manifest(message("append-batch" + with))).isEqualTo("B2");
     }
+  }
+
+  /** So a node of an earlier release reads the command. */
+  @Test
+  void writesAnAttemptAsItsCommandWithOneMoreField() throws IOException {
+    Stamp stamp = new Stamp(7, new Unanswered(List.of(5L), 41), null);
+    for (StreamMessage message : messages().values()) {
+      String manifest = serializer.manifest(message);
+      if (message instanceof StreamCommand command && manifest.matches("[ABCP].")) {
+        ObjectNode fields = (ObjectNode) fields(new Attempt(command, stamp), manifest);
+        assertThat(fields.remove("stamp")).hasToString("{\"term\":7,\"earlier\":[5],\"after\":41}");
+        assertThat(fields).isEqualTo(fields(command, manifest));
+      }
+    }
+    assertThat(fields(new AttemptReply.Returned(new Ticket(7, 41, true)), "k1"))
+        .hasToString("{\"term\":7,\"version\":41,\"brief\":true}");
+    assertThat(fields(new AttemptReply.Untraceable("gone"), "n1"))
+        .hasToString("{\"reason\":\"gone\"}");
+  }
+
+  private JsonNode fields(Object message, String manifest) throws IOException {
+    byte[] bytes = SerializationExtension.get(system).serialize(message).get();
+    assertThat(serializer.manifest(message)).isEqualTo(manifest);
+    assertThat(serializer.fromBinary(bytes, manifest)).isEqualTo(message);
+    return CBOR.readTree(bytes);
   }
 
   @Test

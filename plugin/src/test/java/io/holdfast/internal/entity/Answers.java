@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.attempt.Stamp;
+import io.holdfast.internal.attempt.Ticket;
+import io.holdfast.internal.attempt.Unanswered;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.test.Patience;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -23,6 +26,9 @@ import org.apache.pekko.util.ByteString;
 
 /** Makes appends for tests, and collects what they are answered. */
 final class Answers {
+  /** Of a first attempt whose sender is on the same node, and waits. */
+  static final Stamp WAITING = new Stamp(Ticket.NO_TERM, Unanswered.NONE, ticket -> true);
+
   private record Answer(String name, StreamReply.ToAppend reply) {}
 
   private final ActorSystem<Answer> system;
@@ -50,10 +56,16 @@ final class Answers {
     return append(name, events, ExpectedVersion.any(), OptionalLong.empty());
   }
 
-  /** One whose ids were drawn an hour ago. */
-  PendingAppend appendThatWaited(String name, int events) {
-    long drawnAt = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
-    return append(name, events, ExpectedVersion.any(), OptionalLong.of(drawnAt));
+  /** The message of an actor that says that it has just drawn the ids. */
+  PendingAppend appendWithoutStamp(String name, int events) {
+    PendingAppend stamped = append(name, events, ExpectedVersion.any());
+    return PendingAppend.of(
+        new StreamCommand.AppendBatch(
+            stamped.events(),
+            stamped.expectedVersion(),
+            OptionalLong.of(System.currentTimeMillis()),
+            stamped.replyTo()),
+        null);
   }
 
   /** An append of one event. */
@@ -102,7 +114,8 @@ final class Answers {
                 }),
             name,
             org.apache.pekko.actor.typed.Props.empty());
-    return PendingAppend.of(events, expectedVersion, idsDrawnAt, replyTo);
+    return PendingAppend.of(
+        new StreamCommand.AppendBatch(events, expectedVersion, idsDrawnAt, replyTo), WAITING);
   }
 
   PendingAppend append(String name, int events) {

@@ -8,7 +8,6 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.settings.BatchSettings;
 import io.holdfast.serialization.RecordedEvent;
-import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,14 +55,7 @@ class AppendGroupTest {
   }
 
   private AppendGroup take(StreamEntitySettings settings) {
-    return AppendGroup.take(
-        pending,
-        state,
-        NOW,
-        InstantSource.system(),
-        settings.appendTryTimeout().dividedBy(2),
-        NO_COMPARISON,
-        settings);
+    return AppendGroup.take(pending, state, NOW, append -> true, NO_COMPARISON, settings);
   }
 
   private static List<String> ids(AppendGroup group) {
@@ -162,8 +154,8 @@ class AppendGroupTest {
   }
 
   @Test
-  void looksForDrawnIdsWhereTheirTurnCameSoLateThatTheyMayBeStored() {
-    assertThat(ids(group(5, answers.appendThatWaited("a", 1)))).isEmpty();
+  void looksForDrawnIdsWhereARetryMayHaveOvertakenThem() {
+    assertThat(ids(group(5, answers.appendWithoutStamp("a", 1)))).isEmpty();
     assertThat(pending.isEmpty()).isFalse();
   }
 

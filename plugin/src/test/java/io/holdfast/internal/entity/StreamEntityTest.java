@@ -15,6 +15,11 @@ import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.StreamTakenException;
+import io.holdfast.internal.attempt.Attempt;
+import io.holdfast.internal.attempt.AttemptReply;
+import io.holdfast.internal.attempt.Stamp;
+import io.holdfast.internal.attempt.Ticket;
+import io.holdfast.internal.attempt.Unanswered;
 import io.holdfast.internal.cassandra.session.Overloads;
 import io.holdfast.internal.failover.LocalStreams;
 import io.holdfast.internal.journal.OwnerAnswer;
@@ -51,7 +56,7 @@ import org.junit.jupiter.api.Test;
 class StreamEntityTest {
   private final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
   private final BlockingQueue<Object> replies = new LinkedBlockingQueue<>();
-  private final LocalStreams local = new LocalStreams(TestSettings.of(10, 10_000).failover());
+  private final LocalStreams local = new LocalStreams();
   private ActorSystem<Object> system;
   private ActorRef<Object> journal;
   private ActorRef<Object> client;
@@ -76,8 +81,8 @@ class StreamEntityTest {
                 Adapter.toClassic(journal),
                 new StreamReader(system, "holdfast"),
                 InstantSource.system(),
-                InstantSource.system(),
-                local)),
+                local),
+            false),
         name,
         Props.empty());
   }
@@ -126,8 +131,13 @@ class StreamEntityTest {
 
   private void append(String id, ExpectedVersion expected) {
     OptionalLong drawnAt = OptionalLong.of(System.currentTimeMillis());
-    stream.tell(
-        new StreamCommand.Append(Answers.event(id), expected, drawnAt, client.unsafeUpcast()));
+    stream
+        .unsafeUpcast()
+        .tell(
+            new Attempt(
+                new StreamCommand.Append(
+                    Answers.event(id), expected, drawnAt, client.unsafeUpcast()),
+                Answers.WAITING));
   }
 
   private void answer(OwnerRequest request, OwnerAnswer answer) {
@@ -217,11 +227,13 @@ class StreamEntityTest {
 
   @Test
   void repeatsNoWriteThatMayBeStoredAndTakesAStreamBackOnlyOnce() throws Exception {
-    append("a", ExpectedVersion.any());
+    stream.tell(
+        new StreamCommand.Change(
+            new StreamChange.Close(), ExpectedVersion.any(), client.unsafeUpcast()));
     answerWithVersion(request(OwnerRequest.Recover.class), 10);
-    answerTaken(request(OwnerRequest.Append.class), Effect.NONE);
+    answerTaken(request(OwnerRequest.Change.class), Effect.NONE);
     answerWithVersion(request(OwnerRequest.Recover.class), 11);
-    answerTaken(request(OwnerRequest.Append.class), Effect.NONE);
+    answerTaken(request(OwnerRequest.Change.class), Effect.NONE);
     reply(StreamReply.Unavailable.class);
 
     append("b", ExpectedVersion.any());
@@ -229,6 +241,49 @@ class StreamEntityTest {
     answerTaken(request(OwnerRequest.Append.class), Effect.UNKNOWN);
     reply(StreamReply.Unknown.class);
     assertThat(requests).isEmpty();
+  }
+
+  /** As a caller on another node sends it. */
+  private void attempt(ExpectedVersion expected, long term, Unanswered earlier) {
+    StreamCommand append =
+        new StreamCommand.Append(
+            Answers.event("a"), expected, OptionalLong.of(0), client.unsafeUpcast());
+    stream.unsafeUpcast().tell(new Attempt(append, new Stamp(term, earlier, null)));
+  }
+
+  @Test
+  void returnsAnAttemptAfterEachRecovery() throws Exception {
+    attempt(ExpectedVersion.any(), Ticket.NO_TERM, Unanswered.NONE);
+    for (int version = 10; version < 13; version++) {
+      answerWithVersion(request(OwnerRequest.Recover.class), version);
+      Ticket ticket = reply(AttemptReply.Returned.class).ticket();
+      assertThat(ticket.version()).isEqualTo(version);
+      assertThat(requests).isEmpty();
+      attempt(ExpectedVersion.any(), ticket.term(), Unanswered.NONE);
+      answerTaken(request(OwnerRequest.Append.class), Effect.NONE);
+    }
+  }
+
+  /** Otherwise another node could create it with the first attempt. */
+  @Test
+  void createsABlankStreamBeforeItRefusesARetry() throws Exception {
+    Unanswered earlier = Unanswered.NONE.with(Ticket.FIRST);
+    attempt(ExpectedVersion.streamExists(), Ticket.NO_TERM, earlier);
+    answerWithVersion(request(OwnerRequest.Recover.class), 0);
+    attempt(
+        ExpectedVersion.streamExists(),
+        reply(AttemptReply.Returned.class).ticket().term(),
+        earlier);
+    OwnerRequest.Change creation = request(OwnerRequest.Change.class);
+    answer(
+        creation,
+        new OwnerAnswer.State(creation.correlation(), 0, 0, creation.properties().orElseThrow()));
+    OwnerRequest.Confirm confirm = request(OwnerRequest.Confirm.class);
+    answer(confirm, new OwnerAnswer.Confirmed(confirm.correlation()));
+    reply(StreamReply.Conflict.class);
+
+    attempt(ExpectedVersion.streamExists(), Ticket.FIRST.term(), Unanswered.NONE);
+    reply(AttemptReply.Returned.class);
   }
 
   @Test
@@ -304,13 +359,17 @@ class StreamEntityTest {
   @Test
   void waitsForTheDecisionAboutATransaction() throws Exception {
     UUID transaction = UUID.randomUUID();
-    stream.tell(
-        new StreamCommand.Prepare(
-            List.of(Answers.event("a")),
-            ExpectedVersion.exactly(10),
-            OptionalLong.of(System.currentTimeMillis()),
-            Optional.of(transaction),
-            client.unsafeUpcast()));
+    stream
+        .unsafeUpcast()
+        .tell(
+            new Attempt(
+                new StreamCommand.Prepare(
+                    List.of(Answers.event("a")),
+                    ExpectedVersion.exactly(10),
+                    OptionalLong.of(System.currentTimeMillis()),
+                    Optional.of(transaction),
+                    client.unsafeUpcast()),
+                Answers.WAITING));
     answerWithVersion(request(OwnerRequest.Recover.class), 10);
     OwnerRequest.TakePart part = request(OwnerRequest.TakePart.class);
     append("b", ExpectedVersion.exactly(11));
@@ -335,13 +394,17 @@ class StreamEntityTest {
   @Test
   void writesNothingWhenItIsOnlyAskedWhetherAnAppendFits() throws Exception {
     for (long expected : List.of(10L, 9L)) {
-      stream.tell(
-          new StreamCommand.Prepare(
-              List.of(Answers.event("a")),
-              ExpectedVersion.exactly(expected),
-              OptionalLong.of(System.currentTimeMillis()),
-              Optional.empty(),
-              client.unsafeUpcast()));
+      stream
+          .unsafeUpcast()
+          .tell(
+              new Attempt(
+                  new StreamCommand.Prepare(
+                      List.of(Answers.event("a")),
+                      ExpectedVersion.exactly(expected),
+                      OptionalLong.of(System.currentTimeMillis()),
+                      Optional.empty(),
+                      client.unsafeUpcast()),
+                  Answers.WAITING));
     }
     answerWithVersion(request(OwnerRequest.Recover.class), 10);
     OwnerRequest.Confirm confirm = request(OwnerRequest.Confirm.class);

@@ -10,7 +10,7 @@ final class TestSettings {
 
   private TestSettings() {}
 
-  /** The journal may take three seconds; drawn ids are fresh for ten minutes. */
+  /** The journal may take three seconds. */
   static StreamEntitySettings of(int maxBatchEvents, int maxWriteBytes) {
     return new StreamEntitySettings(
         "holdfast",

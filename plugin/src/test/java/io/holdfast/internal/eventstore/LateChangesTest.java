@@ -13,6 +13,8 @@ import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.attempt.Call;
+import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.StreamState;
 import io.holdfast.internal.entity.Streams;
@@ -60,16 +62,20 @@ class LateChangesTest {
                     case "hasEnded" -> false;
                     case "info" -> CompletableFuture.completedFuture(stream.info());
                     case "change" ->
-                        change((StreamChange) arguments[1], (ExpectedVersion) arguments[2]);
+                        change(
+                            (StreamChange) arguments[1],
+                            (ExpectedVersion) arguments[2],
+                            (Call) arguments[3]);
                     default -> throw new UnsupportedOperationException(method.getName());
                   });
     }
 
     private CompletionStage<StreamReply.ToChange> change(
-        StreamChange change, ExpectedVersion expected) {
+        StreamChange change, ExpectedVersion expected, Call call) {
       meanwhile.run();
       meanwhile = () -> {};
       if (late.isEmpty()) {
+        call.addUnanswered("s", new Ticket(2, stream.version(), false));
         late.add(() -> apply(change, expected));
         if (afterFirst != null) {
           apply(change, expected);
@@ -144,6 +150,23 @@ class LateChangesTest {
     StreamInfo info = Patience.get(store.deleteStream("s", ExpectedVersion.exactly(1)));
     assertThat(info.firstVersion()).isEqualTo(2);
     assertThat(stream.version()).isEqualTo(2);
+  }
+
+  @Test
+  void conflictWhereTheEventsWereDeletedBeforeTheCall() {
+    append("a");
+    stream.change(stream.effectOf(new StreamChange.Delete()));
+    append("b");
+    assertThatThrownBy(() -> Patience.get(store.deleteStream("s", ExpectedVersion.exactly(1))))
+        .hasCauseInstanceOf(ConcurrencyException.class);
+  }
+
+  @Test
+  void areNoConflictWhereTheyMayHaveClosedTheStream() {
+    append("a");
+    afterFirst = () -> stream.change(stream.effectOf(new StreamChange.Delete()));
+    assertThatThrownBy(() -> Patience.get(store.closeStream("s", ExpectedVersion.streamExists())))
+        .hasCauseInstanceOf(UnknownOutcomeException.class);
   }
 
   @Test

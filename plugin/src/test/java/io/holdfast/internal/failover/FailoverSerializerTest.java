@@ -4,11 +4,8 @@ package io.holdfast.internal.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import io.holdfast.internal.failover.FailoverMessage.Abandoned;
-import io.holdfast.internal.failover.FailoverMessage.AllSent;
 import io.holdfast.internal.failover.FailoverMessage.Ask;
 import io.holdfast.internal.failover.FailoverMessage.Report;
-import io.holdfast.internal.failover.FailoverMessage.SendAbandoned;
 import io.holdfast.test.Patience;
 import java.util.List;
 import org.apache.pekko.actor.ActorSystem;
@@ -22,15 +19,12 @@ class FailoverSerializerTest {
   void formatStays() throws Exception {
     ActorSystem system = ActorSystem.create("failover");
     try {
-      assertFormat(system, new Ask("a#1", true), "A1", "{'from':'a#1','isFailingOver':true}");
+      assertFormat(system, new Ask("a#1"), "A1", "{'from':'a#1'}");
       assertFormat(
           system,
           new Report("a#1", List.of("b#2"), List.of("7"), true, false, true),
           "r1",
           "{'from':'a#1','reached':['b#2'],'shards':['7'],'isReady':true,'canStandIn':false,'isDiverting':true}");
-      assertFormat(system, new Abandoned(List.of("path")), "X1", "{'replyTo':['path']}");
-      assertFormat(system, new SendAbandoned("a#1", 5), "S1", "{'from':'a#1','askedNanos':5}");
-      assertFormat(system, new AllSent("a#1", 5), "s1", "{'from':'a#1','askedNanos':5}");
     } finally {
       system.terminate();
       Patience.get(system.getWhenTerminated());

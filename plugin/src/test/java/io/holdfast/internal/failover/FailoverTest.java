@@ -9,13 +9,9 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
-/** The fail-over of a node that has joined no cluster. The last test ends its actor system. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+/** The fail-over of a node that has joined no cluster. */
 class FailoverTest {
   private static final ActorSystem<Void> SYSTEM =
       ActorSystem.create(
@@ -52,14 +48,5 @@ class FailoverTest {
     ShardProbes probes = new ShardProbes(settings("", 31 * 31));
     probes.doubtAll();
     assertThat(probes.unconfirmed()).hasSize(31 * 31);
-  }
-
-  @Test
-  @Order(Integer.MAX_VALUE)
-  void heldRequestsAreReleasedWhenTheSystemEnds() throws Exception {
-    Failover failover = new Failover(SYSTEM, settings("", 10));
-    failover.hold(true);
-    SYSTEM.terminate();
-    Patience.get(failover.released());
   }
 }

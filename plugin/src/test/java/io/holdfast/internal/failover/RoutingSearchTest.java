@@ -151,7 +151,7 @@ class RoutingSearchTest {
       if (bug == Bug.EACH_CALLER_STANDS_IN && decision instanceof Divert divert) {
         return new Divert(divert.homes(), List.of(node));
       }
-      return bug == Bug.MINORITY_GOES_ON && decision == All.HELD ? All.SHARDING : decision;
+      return bug == Bug.MINORITY_GOES_ON && decision == All.CUT_OFF ? All.SHARDING : decision;
     }
 
     Optional<String> violation() {
@@ -166,9 +166,10 @@ class RoutingSearchTest {
         for (int i = 0; i < SHARDS; i++) {
           String shard = "" + i;
           String server =
-              decision instanceof Divert divert
-                  ? divert.route(shard).node()
-                  : decision == All.HELD ? null : homes.get(shard);
+              decision instanceof Divert divert ? divert.route(shard).node() : homes.get(shard);
+          if (decision == All.CUT_OFF) {
+            continue; // It gives way to whoever takes its streams.
+          }
           if (server == null || !reaches(caller, server)) {
             if (mustServe) {
               return described("nobody serves shard " + shard + " for " + caller);

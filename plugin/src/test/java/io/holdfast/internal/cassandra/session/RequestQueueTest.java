@@ -12,7 +12,6 @@ import com.datastax.oss.driver.api.core.session.throttling.Throttled;
 import com.datastax.oss.driver.internal.core.context.DefaultDriverContext;
 import io.holdfast.test.Patience;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -41,12 +40,11 @@ class RequestQueueTest {
 
   private static RequestQueue queue(int maxUnderWay, int maxWaiting) {
     String settings =
-        "datastax-java-driver.advanced.throttler { max-concurrent-requests = %d, max-queue-size = %d, holdfast-settings = tenant2.cassandra }";
+        "datastax-java-driver.advanced.throttler { max-concurrent-requests = %s, max-queue-size = %s, holdfast-settings = tenant2.cassandra }"
+            .formatted(maxUnderWay, maxWaiting);
     return new RequestQueue(
         new DefaultDriverContext(
-            DriverConfigLoader.fromString(
-                String.format(Locale.ROOT, settings, maxUnderWay, maxWaiting)),
-            ProgrammaticArguments.builder().build()));
+            DriverConfigLoader.fromString(settings), ProgrammaticArguments.builder().build()));
   }
 
   @Test

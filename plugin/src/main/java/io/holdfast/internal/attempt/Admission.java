@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.attempt;
+
+import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.eventstore.protocol.StreamReply;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides which attempts a stream's actor may decide.
+ *
+ * <p>Each recovery begins a <em>term</em>, so a term lies within one ownership of the stream. A
+ * retry is answered only after the fence has confirmed its owner. Then the terms of all other
+ * owners that the call knows can write no more, and the retry itself has ended that of this owner.
+ *
+ * <p>A stream of which nothing is stored is <em>blank</em>. It has no owner, and each actor that
+ * finds it so begins the term of {@link Ticket#FIRST}. A retry therefore creates the stream before
+ * it is decided. Not thread-safe.
+ */
+public final class Admission {
+  /** The next step for an attempt whose turn has come. */
+  public enum Verdict {
+    DECIDE,
+    /** It goes back to its sender. */
+    RETURN,
+    /** It waits until the stream is no longer blank. */
+    CREATE_STREAM
+  }
+
+  private final LongSupplier newTerms;
+  private long term;
+  private boolean isBlank;
+
+  /** For an actor that has not recovered yet. */
+  public Admission() {
+    this(Admission::randomTerm, randomTerm(), false);
+  }
+
+  /**
+   * @param newTerms gives numbers that no actor of the stream has used
+   */
+  public Admission(LongSupplier newTerms, long term, boolean isBlank) {
+    this.newTerms = newTerms;
+    this.term = term;
+    this.isBlank = isBlank;
+  }
+
+  private static long randomTerm() {
+    return ThreadLocalRandom.current().nextLong(Ticket.FIRST.term() + 1, Long.MAX_VALUE);
+  }
+
+  /** Begins a term. Must be called after each recovery, and may be called at any other time. */
+  public void beginTerm(boolean isStreamBlank) {
+    isBlank = isStreamBlank;
+    term = isBlank ? Ticket.FIRST.term() : newTerms.getAsLong();
+  }
+
+  /** Notes that something of the stream is stored. */
+  public void created() {
+    isBlank = false;
+  }
+
+  /**
+   * Must be called right before an attempt is decided.
+   *
+   * @param stream its acknowledged state
+   */
+  public Verdict admit(Stamp stamp, StreamReply.Info stream) {
+    if (stamp.earlier().terms().contains(term)) {
+      term = newTerms.getAsLong();
+    }
+    if (stamp.sender() == null ? stamp.term() != term : !stamp.sender().test(ticket(stream))) {
+      return Verdict.RETURN;
+    }
+    return isBlank && !stamp.earlier().isEmpty() ? Verdict.CREATE_STREAM : Verdict.DECIDE;
+  }
+
+  /**
+   * @param stream its acknowledged state
+   */
+  public Ticket ticket(StreamReply.Info stream) {
+    return new Ticket(term, stream.version(), deletes(stream));
+  }
+
+  /** Whether the tickets of such a stream are {@linkplain Ticket#isBrief brief}. */
+  public static boolean deletes(StreamReply.Info stream) {
+    StreamMetadata limits = stream.metadata();
+    return stream.deletedTo() > 0 || limits.maxCount().isPresent() || limits.maxAge().isPresent();
+  }
+}

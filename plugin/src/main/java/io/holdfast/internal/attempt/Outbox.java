@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.attempt;
+
+import io.holdfast.eventstore.protocol.StreamReply;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open attempts of this node, and the tickets that it has of streams on other nodes.
+ *
+ * <p>A stream that returns an attempt also returns all that were sent after it. They wait here
+ * until the last one is back, and are then sent again in their order (go-back-N).
+ *
+ * <p>A ticket of any age is safe. It is dropped after some time, because a retry must look at all
+ * events since the ticket's version. Thread-safe.
+ */
+public final class Outbox {
+  private static final int MAX_STREAMS = 50_000;
+  private static final long BRIEF_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+  private final long ticketNanos;
+  private final LongSupplier nanoTime;
+  private volatile long sweptNanos;
+
+  /**
+   * @param ticketAge how long a ticket is used after its stream has last told its version
+   */
+  public Outbox(Duration ticketAge, LongSupplier nanoTime) {
+    this.ticketNanos = ticketAge.toNanos();
+    this.nanoTime = nanoTime;
+    this.sweptNanos = nanoTime.getAsLong();
+  }
+
+  /**
+   * Sends an attempt, now or after those that wait. The result must be closed.
+   *
+   * @param createsStream whether the attempt expects the stream to be new
+   * @param send is called under a lock, once for each message
+   */
+  public Entry open(
+      String streamId, Unanswered earlier, boolean createsStream, BiConsumer<Entry, Stamp> send) {
+    long now = nanoTime.getAsLong();
+    if (now - sweptNanos > ticketNanos) {
+      sweptNanos = now;
+      lanes.values().forEach(lane -> lane.removeIfUnused(now));
+    }
+    while (true) {
+      Lane lane = lanes.computeIfAbsent(streamId, Lane::new);
+      synchronized (lane) {
+        if (!lane.isRemoved) {
+          if (lane.isUnused(now)) {
+            lane.use(createsStream && earlier.isEmpty() ? Ticket.FIRST : null);
+          }
+          Entry entry = new Entry(lane, earlier, send);
+          lane.waiting.put(entry.number, entry);
+          lane.flush();
+          return entry;
+        }
+      }
+    }
+  }
+
+  /** A ticket of several attempts. Its version rises over events that belong to none of them. */
+  private static final class Shared {
+    Ticket ticket;
+
+    Shared(Ticket ticket) {
+      this.ticket = ticket;
+    }
+  }
+
+  /** The attempts to one stream, by their numbers. Its monitor also guards them. */
+  private final class Lane {
+    final String streamId;
+    final TreeMap<Long, Entry> sent = new TreeMap<>();
+    final TreeMap<Long, Entry> waiting = new TreeMap<>();
+    @Nullable Shared current;
+    long heardNanos;
+    long numbers;
+    boolean isRemoved;
+
+    Lane(String streamId) {
+      this.streamId = streamId;
+    }
+
+    void use(@Nullable Ticket ticket) {
+      current = ticket == null ? null : new Shared(ticket);
+      heardNanos = nanoTime.getAsLong();
+    }
+
+    /** Notes that an answered attempt has taken the stream from one version to the other. */
+    void advance(long from, long to) {
+      if (current != null && current.ticket.version() == from) {
+        current.ticket = current.ticket.at(to);
+        heardNanos = nanoTime.getAsLong();
+      } else if (current != null && current.ticket.version() < to) {
+        use(current.ticket.at(to));
+      }
+    }
+
+    void flush() {
+      while (!waiting.isEmpty() && (sent.isEmpty() || sent.lastKey() < waiting.firstKey())) {
+        Entry next = waiting.pollFirstEntry().getValue();
+        sent.put(next.number, next);
+        next.shared = current;
+        long term = current == null ? Ticket.NO_TERM : current.ticket.term();
+        next.send.accept(next, new Stamp(term, next.earlier, next::take));
+      }
+    }
+
+    boolean isUnused(long now) {
+      return sent.isEmpty()
+          && (current == null
+              || now - heardNanos > (current.ticket.isBrief() ? BRIEF_NANOS : ticketNanos));
+    }
+
+    synchronized void removeIfUnused(long now) {
+      if (isUnused(now) || (sent.isEmpty() && lanes.size() > MAX_STREAMS)) {
+        isRemoved = true;
+        lanes.remove(streamId, this);
+      }
+    }
+  }
+
+  /** One open attempt. */
+  public final class Entry {
+    private final Lane lane;
+    private final long number;
+    private final Unanswered earlier;
+    private final BiConsumer<Entry, Stamp> send;
+
+    /** {@code null} while no stream may decide the attempt. */
+    private @Nullable Shared shared;
+
+    private Entry(Lane lane, Unanswered earlier, BiConsumer<Entry, Stamp> send) {
+      this.lane = lane;
+      this.number = lane.numbers++;
+      this.earlier = earlier;
+      this.send = send;
+    }
+
+    /** Takes a ticket from a stream of this node, which needs none in advance. */
+    private boolean take(Ticket ticket) {
+      synchronized (lane) {
+        if (!lane.sent.containsKey(number)) {
+          return false;
+        }
+        shared = new Shared(ticket);
+        lane.current = null;
+        return true;
+      }
+    }
+
+    /** Sends the attempt again, unless it is closed. */
+    public void returned(Ticket ticket) {
+      synchronized (lane) {
+        if (lane.sent.remove(number) != null) {
+          shared = null;
+          lane.waiting.put(number, this);
+          lane.use(ticket);
+          lane.flush();
+        }
+      }
+    }
+
+    /**
+     * Ends the attempt: it gets no other ticket any more.
+     *
+     * @param reply {@code null} if there is none
+     * @param events the number of its events
+     * @return the ticket with which a stream may decide it; empty if none may
+     */
+    public Optional<Ticket> close(@Nullable StreamReply reply, int events) {
+      synchronized (lane) {
+        Optional<Ticket> ticket = shared == null ? Optional.empty() : Optional.of(shared.ticket);
+        lane.sent.remove(number);
+        lane.waiting.remove(number);
+        if (reply instanceof StreamReply.Appended appended) {
+          lane.advance(appended.currentVersion() - events, appended.currentVersion());
+        } else if (reply instanceof StreamReply.Conflict conflict) {
+          lane.advance(conflict.actualVersion(), conflict.actualVersion());
+        } else if (reply == null) {
+          lane.current = null;
+        }
+        lane.flush();
+        lane.removeIfUnused(nanoTime.getAsLong());
+        return ticket;
+      }
+    }
+  }
+}

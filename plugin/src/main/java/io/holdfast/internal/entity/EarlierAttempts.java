@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.entity;
+
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.serialization.EventData;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Finds out whether an unanswered attempt has stored the events of its retry. Unlike the
+ * recognition of an application's retries, this includes events above {@code maxCount}, and it
+ * never takes events for absent that it cannot see.
+ */
+record EarlierAttempts(
+    StreamState stream, List<EventData> events, ExpectedVersion expected, Unanswered earlier) {
+
+  /** Whether {@link #find} needs ids that the stream has not loaded. */
+  boolean needsRecentIds() {
+    return haveRoom()
+        && baseVersion().isEmpty()
+        && stream.needsRecentIds(ExpectedVersion.any(), false);
+  }
+
+  /** The decision about the retry; empty if it is certain that no earlier attempt is stored. */
+  Optional<StreamState.Decision> find() {
+    if (!haveRoom()) {
+      return Optional.empty();
+    } else if (baseVersion().isPresent()) {
+      return Optional.of(compareTo(lowestEnd(), stream.refusal(events, expected)));
+    }
+    RecentIds ids = stream.recentIds();
+    String id = events.get(events.size() - 1).id();
+    long end = ids == null ? 0 : ids.versionOf(id).orElse(0);
+    if (end >= lowestEnd()) {
+      return Optional.of(compareTo(end, Duplicates.standsAt(id, end, expected, stream.version())));
+    }
+    boolean knowsAll = ids != null && ids.reachesBackTo(lowestEnd());
+    return knowsAll ? Optional.empty() : Optional.of(untraceable());
+  }
+
+  /** The only version at which the append can have been stored, if there is such a version. */
+  private OptionalLong baseVersion() {
+    if (expected instanceof ExpectedVersion.Exactly exactly) {
+      return OptionalLong.of(exactly.version());
+    }
+    return expected instanceof ExpectedVersion.NoStream && stream.deletedTo() == 0
+        ? OptionalLong.of(0)
+        : OptionalLong.empty();
+  }
+
+  /** Whether the stream has versions that the events may have. */
+  private boolean haveRoom() {
+    if (earlier.isEmpty() || events.isEmpty()) {
+      return false;
+    }
+    long base = baseVersion().orElse(earlier.afterVersion());
+    return base >= earlier.afterVersion() && base <= stream.version() - events.size();
+  }
+
+  /** The lowest version that the last event may have. */
+  private long lowestEnd() {
+    return baseVersion().orElse(earlier.afterVersion()) + events.size();
+  }
+
+  private StreamState.Decision compareTo(long end, StreamReply.ToAppend otherwise) {
+    return end > stream.deletedTo()
+        ? new StreamState.Compare(Math.max(end - events.size(), stream.deletedTo()) + 1, otherwise)
+        : untraceable();
+  }
+
+  private StreamState.Decision untraceable() {
+    String why =
+        stream.deletedTo() >= lowestEnd()
+            ? "the events up to version %s are deleted".formatted(stream.deletedTo())
+            : "that is beyond the deduplication-window; read the stream to find out";
+    return new StreamState.Untraceable(
+        "an attempt without an answer may have stored the events after version %s, and %s"
+            .formatted(lowestEnd() - events.size(), why));
+  }
+}

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.entity;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.attempt.Attempt;
+import io.holdfast.internal.attempt.AttemptReply;
+import io.holdfast.internal.attempt.Call;
+import io.holdfast.internal.attempt.Outbox;
+import io.holdfast.internal.attempt.Ticket;
+import io.holdfast.internal.failover.Failover;
+import io.holdfast.internal.failover.OpenRequests.Request;
+import io.holdfast.internal.failover.Route;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.scaladsl.AskPattern;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
+import org.apache.pekko.util.Timeout;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.Future;
+import scala.util.Try;
+
+/**
+ * Sends this node's requests to the actors of streams, on the routes that failover gives. A stage
+ * fails if no reply came. Thread-safe.
+ */
+final class StreamRequests {
+  /**
+   * One attempt of a call.
+   *
+   * @param events the number of its events
+   * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
+   */
+  record Write(Call call, int events, boolean createsStream, Consumer<Ticket> mayAct) {}
+
+  private static final long SHORTEST_NANOS = Duration.ofMillis(1).toNanos();
+
+  private final RecipientRef<ShardingEnvelope<Object>> region;
+  private final StreamAccess access;
+  private final Failover failover;
+  private final ReplyDelivery replies;
+  private final Outbox outbox;
+  private final Scheduler scheduler;
+
+  StreamRequests(
+      RecipientRef<ShardingEnvelope<Object>> region,
+      StreamAccess access,
+      Failover failover,
+      ReplyDelivery replies,
+      Outbox outbox,
+      Scheduler scheduler) {
+    this.region = region;
+    this.access = access;
+    this.failover = failover;
+    this.replies = replies;
+    this.outbox = outbox;
+    this.scheduler = scheduler;
+  }
+
+  /** Sends a command that changes nothing. */
+  <R extends StreamReply> CompletableFuture<R> query(
+      String streamId,
+      Class<R> type,
+      Function<ActorRef<R>, StreamCommand> command,
+      Duration timeout) {
+    return whenReachable(
+        type,
+        () -> {
+          Request request = failover.requests().open(streamId, failover.routeOf(streamId));
+          send(
+              request,
+              () -> ask(request, replyTo -> command.apply(replyTo.narrow()), timeout),
+              request::answer);
+          return request.reply().thenApply(type::cast);
+        });
+  }
+
+  /** Sends a command to an actor that was reached on this route before. */
+  <R extends StreamReply> CompletableFuture<R> tell(
+      String streamId,
+      Route route,
+      ActorRef<StreamCommand> actor,
+      Class<R> type,
+      Function<ActorRef<R>, StreamCommand> command,
+      Duration timeout) {
+    Request request = failover.requests().open(streamId, route);
+    send(
+        request,
+        () -> ask(actor, replyTo -> command.apply(replyTo.narrow()), timeout),
+        request::answer);
+    return request.reply().thenApply(type::cast);
+  }
+
+  /** Sends a command as an {@link Attempt}, and again whenever the stream returns it. */
+  <R extends StreamReply> CompletableFuture<R> attempt(
+      String streamId,
+      Class<R> type,
+      Function<ActorRef<R>, StreamCommand> command,
+      Write write,
+      Duration timeout) {
+    return whenReachable(
+        type,
+        () -> {
+          long deadline = System.nanoTime() + timeout.toNanos();
+          boolean mayNeedNoTicket = failover.hasStrangers();
+          Request request = failover.requests().open(streamId, failover.routeOf(streamId));
+          Outbox.Entry entry =
+              outbox.open(
+                  streamId,
+                  write.call().unanswered(streamId),
+                  write.createsStream(),
+                  (sent, stamp) ->
+                      send(
+                          request,
+                          () ->
+                              ask(
+                                  request,
+                                  replyTo -> new Attempt(command.apply(replyTo.narrow()), stamp),
+                                  timeLeft(deadline)),
+                          reply -> onReply(request, sent, write.call(), reply)));
+          return request
+              .reply()
+              .thenApply(type::cast)
+              .whenComplete(
+                  (reply, failure) -> {
+                    Optional<Ticket> ticket = entry.close(reply, write.events());
+                    boolean isUnanswered = reply == null || reply instanceof StreamReply.Unknown;
+                    if (isUnanswered || reply instanceof StreamReply.Prepared) {
+                      ticket.ifPresent(write.mayAct());
+                    }
+                    if (isUnanswered && mayNeedNoTicket) {
+                      write.call().addEarlierRelease();
+                    }
+                  });
+        });
+  }
+
+  private static Duration timeLeft(long deadlineNanos) {
+    return Duration.ofNanos(Math.max(SHORTEST_NANOS, deadlineNanos - System.nanoTime()));
+  }
+
+  private static void onReply(Request request, Outbox.Entry entry, Call call, Object reply) {
+    if (reply instanceof AttemptReply.Returned returned) {
+      entry.returned(returned.ticket());
+    } else if (reply instanceof AttemptReply.Untraceable untraceable) {
+      call.setUntraceable();
+      request.answer(new StreamReply.Unknown(untraceable.reason()));
+    } else {
+      request.answer(reply);
+    }
+  }
+
+  private <R> CompletableFuture<R> whenReachable(
+      Class<R> type, Supplier<CompletableFuture<R>> send) {
+    return access.isOpen()
+        ? send.get()
+        : access
+            .decided()
+            .thenCompose(
+                decided ->
+                    access.isOpen()
+                        ? send.get()
+                        : completedFuture(type.cast(new StreamReply.Unavailable(access.reason()))));
+  }
+
+  private Future<Object> ask(
+      Request request, Function<ActorRef<Object>, Object> message, Duration timeout) {
+    Function<ActorRef<Object>, ShardingEnvelope<Object>> envelope =
+        replyTo -> new ShardingEnvelope<>(request.streamId(), message.apply(replyTo));
+    return request.route().equals(Route.SHARDING)
+        ? ask(region, envelope, timeout)
+        : ask(
+            failover.diversion(),
+            replyTo -> new Failover.Diverted(request.route(), envelope.apply(replyTo)),
+            timeout);
+  }
+
+  /**
+   * The Scala future is not converted to a stage. Scala's converters run each callback on a pool,
+   * which starts a new thread for each callback on a small machine.
+   */
+  private <M> Future<Object> ask(
+      RecipientRef<M> actor, Function<ActorRef<Object>, M> message, Duration timeout) {
+    return new AskPattern.Askable<>(actor)
+        .<Object>ask(message::apply, Timeout.create(timeout), scheduler);
+  }
+
+  /** Runs no callback on the caller's thread. */
+  private void send(Request request, Supplier<Future<Object>> question, Consumer<Object> onReply) {
+    Future<Object> asked;
+    try {
+      asked = question.get();
+    } catch (RuntimeException ended) {
+      // An actor system without its scheduler cannot ask.
+      SharedThreads.workers()
+          .execute(
+              () ->
+                  request.answer(new StreamReply.Unavailable(String.valueOf(ended.getMessage()))));
+      return;
+    }
+    asked.onComplete(
+        (Try<Object> result) -> {
+          replies.deliver(
+              request.streamId(),
+              () -> {
+                if (result.isSuccess()) {
+                  onReply.accept(result.get());
+                } else {
+                  request.fail(result.failed().get());
+                }
+              });
+          return null;
+        },
+        ExecutionContext.parasitic$.MODULE$);
+  }
+}

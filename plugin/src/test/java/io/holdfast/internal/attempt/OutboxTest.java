@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.attempt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.eventstore.protocol.StreamReply;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OutboxTest {
+  private record Sent(int number, Outbox.Entry entry, Stamp stamp) {}
+
+  private final AtomicLong nanos = new AtomicLong();
+  private final Outbox outbox = new Outbox(Duration.ofSeconds(30), nanos::get);
+  private final Deque<Sent> network = new ArrayDeque<>();
+
+  private Outbox.Entry open(int number) {
+    return outbox.open(
+        "s", Unanswered.NONE, false, (entry, stamp) -> network.add(new Sent(number, entry, stamp)));
+  }
+
+  @Test
+  void attemptsAreDecidedOnceAndInTheirOrderWhileTermsEnd() {
+    long seed = Long.getLong("holdfast.test.seed", System.nanoTime());
+    SplittableRandom random = new SplittableRandom(seed);
+    Deque<Runnable> replies = new ArrayDeque<>();
+    List<Integer> decided = new ArrayList<>();
+    long term = 2;
+    int opened = 0;
+    while (opened < 2_000 || !network.isEmpty() || !replies.isEmpty()) {
+      int step = random.nextInt(60);
+      if (step == 0) {
+        term++;
+      } else if (step < 5 && opened < 2_000) {
+        open(opened++);
+      } else if (step < 32 && !network.isEmpty()) {
+        Sent sent = network.remove();
+        Ticket ticket = new Ticket(term, decided.size(), false);
+        if (sent.stamp().term() == term) {
+          decided.add(sent.number());
+          replies.add(
+              () -> sent.entry().close(new StreamReply.Appended(ticket.version() + 1, 0), 1));
+        } else {
+          replies.add(() -> sent.entry().returned(ticket));
+        }
+      } else if (!replies.isEmpty()) {
+        replies.remove().run();
+      }
+    }
+    assertThat(decided)
+        .as("holdfast.test.seed=%s", seed)
+        .isEqualTo(IntStream.range(0, opened).boxed().toList());
+  }
+
+  @Test
+  void aClosedAttemptGetsNoTicket() {
+    Outbox.Entry entry = open(0);
+    Stamp stamp = network.remove().stamp();
+    assertThat(entry.close(null, 1)).isEmpty();
+
+    entry.returned(Ticket.FIRST);
+    assertThat(network).isEmpty();
+    assertThat(stamp.sender()).rejects(Ticket.FIRST);
+  }
+
+  @Test
+  void theVersionOfATicketRisesOnlyOverEventsOfAnsweredAttempts() {
+    Outbox.Entry lost = open(0);
+    lost.returned(new Ticket(2, 10, false));
+    open(1).close(new StreamReply.Appended(12, 0), 2);
+    open(2).close(new StreamReply.Appended(14, 0), 1);
+    Outbox.Entry later = open(3);
+
+    assertThat(lost.close(null, 1)).contains(new Ticket(2, 12, false));
+    assertThat(later.close(null, 1)).contains(new Ticket(2, 14, false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 29, 2", "false, 31, 0", "true, 0, 2", "true, 1, 0"})
+  void aTicketIsUsedUntilItIsOld(boolean isBrief, int seconds, long term) {
+    Outbox.Entry first = open(0);
+    first.returned(new Ticket(2, 10, isBrief));
+    first.close(new StreamReply.Appended(11, 0), 1);
+    nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
+    open(1);
+
+    assertThat(network.getLast().stamp().term()).isEqualTo(term);
+  }
+}
