@@ -4,6 +4,7 @@ package io.holdfast.eventstore;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ public final class ConcurrencyException extends EventStoreException {
 
   private final transient ExpectedVersion expected;
   private final long actualVersion;
+  private final @Nullable String reason;
 
   /**
    * @param reason the event ids in conflict and their versions; {@code null} if only the version
@@ -26,6 +28,7 @@ public final class ConcurrencyException extends EventStoreException {
     super(streamId, message(streamId, expected, actualVersion, reason), null);
     this.expected = requireNonNull(expected, "expected");
     this.actualVersion = actualVersion;
+    this.reason = reason;
   }
 
   private static String message(
@@ -56,5 +59,12 @@ public final class ConcurrencyException extends EventStoreException {
   /** The stream's version when the append was refused. It may have grown since then. */
   public long actualVersion() {
     return actualVersion;
+  }
+
+  /**
+   * The part of the message that names the events in conflict; empty if only the version differs.
+   */
+  public Optional<String> reason() {
+    return Optional.ofNullable(reason);
   }
 }

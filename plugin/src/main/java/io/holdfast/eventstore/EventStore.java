@@ -210,6 +210,19 @@ public interface EventStore {
   CompletionStage<ReadStreamResult> readStream(String streamId, ReadStreamOptions options);
 
   /**
+   * Reads a smaller page, for a caller that continues at {@link ReadStreamResult#continueFrom} and
+   * wants to hold little memory. The store's limits apply, too. The default implementation ignores
+   * the size, so a decorator should pass this call on.
+   *
+   * @param pageBytes the size of events at which the page ends; at least 1. A single event may be
+   *     larger
+   */
+  default CompletionStage<ReadStreamResult> readStream(
+      String streamId, ReadStreamOptions options, long pageBytes) {
+    return readStream(streamId, options);
+  }
+
+  /**
    * Reads a stream from its first event, up to {@code holdfast.event-store.max-read-events} (10,000
    * by default) events. For a longer stream this is the first page: {@link
    * ReadStreamResult#continueFrom} says where the next page begins, and {@link #streamEvents} reads

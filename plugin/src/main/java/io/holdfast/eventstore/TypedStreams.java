@@ -205,7 +205,7 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
   private CompletionStage<TypedEvents<E>> readFrom(
       String streamId, long version, List<StreamDomainEvent<E>> earlier) {
     return store
-        .readStream(streamId, StreamPages.from(version))
+        .readStream(streamId, ReadStreamOptions.all().fromVersion(version), StreamPages.PAGE_BYTES)
         .thenCompose(
             page -> {
               for (StreamDomainEvent<?> event : page.events()) {

@@ -11,12 +11,6 @@ import org.jspecify.annotations.Nullable;
 public final class DamageException extends StorageException {
   private static final long serialVersionUID = 1L;
 
-  /**
-   * Begins the reason of a stream's reply about damage. A new reply or field could not be read by
-   * every release. Other nodes parse this text, so it never changes.
-   */
-  private static final String REASON = "stored data is damaged: ";
-
   private final @Nullable String persistenceId;
 
   /**
@@ -39,17 +33,5 @@ public final class DamageException extends StorageException {
       }
     }
     return Optional.empty();
-  }
-
-  /** This damage as the reason of a stream's reply. */
-  public String reason() {
-    return REASON + getMessage();
-  }
-
-  /** The message of the damage that a {@link #reason} reports; empty for any other reason. */
-  public static Optional<String> messageIn(String reason) {
-    return reason.startsWith(REASON)
-        ? Optional.of(reason.substring(REASON.length()))
-        : Optional.empty();
   }
 }

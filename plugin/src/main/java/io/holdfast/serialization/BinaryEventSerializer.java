@@ -67,7 +67,7 @@ public final class BinaryEventSerializer implements EventSerializer {
   public SerializedPayload serialize(String type, Object payload) {
     Format<?> format = format(type);
     if (!format.payloadClass().isInstance(payload)) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           "event type '%s' is registered for %s, and its payload is a %s"
               .formatted(type, format.payloadClass().getName(), payload.getClass().getName()));
     }
@@ -77,7 +77,7 @@ public final class BinaryEventSerializer implements EventSerializer {
   @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     if (!payload.mediaType().equals(MediaType.nameOf(contentType))) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           "event type '%s' has content type '%s'; this serializer reads '%s' only"
               .formatted(type, payload.contentType(), contentType));
     }
@@ -87,9 +87,9 @@ public final class BinaryEventSerializer implements EventSerializer {
       return List.of(
           new TypedPayload(type, ErrorsAsExceptions.call(() -> format.reader().read(bytes))));
     } catch (Exception e) { // any exception of a reader
-      throw new SerializationException(
-          "event type '%s' cannot be read as %s: %s"
-              .formatted(type, format.payloadClass().getName(), e.getMessage()),
+      throw SerializationException.withSummary(
+          "event type '%s' cannot be read as %s".formatted(type, format.payloadClass().getName()),
+          e.getMessage(),
           e);
     }
   }
@@ -97,7 +97,7 @@ public final class BinaryEventSerializer implements EventSerializer {
   private Format<?> format(String type) {
     Format<?> format = formats.get(type);
     if (format == null) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           "event type '%s' is not registered for content type '%s'; register it"
               .formatted(type, contentType));
     }

@@ -57,6 +57,11 @@ public final class CompositeEventSerializer implements EventSerializer {
   }
 
   @Override
+  public boolean drops(String type, int schemaVersion) {
+    return byMediaType.getOrDefault(SerializedPayload.JSON, otherwise).drops(type, schemaVersion);
+  }
+
+  @Override
   public List<TypeChange> typeChanges() {
     return Stream.concat(Stream.of(otherwise), byMediaType.values().stream())
         .flatMap(serializer -> serializer.typeChanges().stream())
@@ -73,7 +78,7 @@ public final class CompositeEventSerializer implements EventSerializer {
     EventSerializer writer = writerOf(payload);
     SerializedPayload serialized = writer.serialize(type, payload);
     if (readerOf(serialized) != writer) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           "event type '%s' was written with content type '%s', which another serializer would read; register its serializer for that media type"
               .formatted(type, serialized.contentType()));
     }

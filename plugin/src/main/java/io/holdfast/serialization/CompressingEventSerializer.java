@@ -70,6 +70,11 @@ public final class CompressingEventSerializer implements EventSerializer {
   }
 
   @Override
+  public boolean drops(String type, int schemaVersion) {
+    return inner.drops(type, schemaVersion);
+  }
+
+  @Override
   public List<TypeChange> typeChanges() {
     return inner.typeChanges();
   }
@@ -93,7 +98,7 @@ public final class CompressingEventSerializer implements EventSerializer {
       return plain;
     }
     if (plain.bytes().size() > maxBytes) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           String.format(
               Locale.ROOT,
               "payload of event type '%s' has %,d bytes before compression, above the limit of %,d; make it smaller, or raise maxBytes",
@@ -127,7 +132,7 @@ public final class CompressingEventSerializer implements EventSerializer {
             .parameter(CONTENT)
             .orElseThrow(
                 () ->
-                    new SerializationException(
+                    SerializationException.withSummary(
                         "event type '%s' has content type '%s', which does not say what is compressed"
                             .formatted(type, payload.contentType())));
     return new SerializedPayload(contentType, decompress(type, payload.bytes()));
@@ -149,11 +154,11 @@ public final class CompressingEventSerializer implements EventSerializer {
         new GZIPInputStream(new ByteArrayInputStream(compressed.toArrayUnsafe()))) {
       bytes = gzip.readNBytes(maxBytes + 1);
     } catch (IOException e) {
-      throw new SerializationException(
-          "event type '%s' cannot be decompressed: %s".formatted(type, e.getMessage()), e);
+      throw SerializationException.withSummary(
+          "event type '%s' cannot be decompressed".formatted(type), e.getMessage(), e);
     }
     if (bytes.length > maxBytes) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           String.format(
               Locale.ROOT,
               "event type '%s' has more than %,d bytes when it is decompressed, which is the limit; raise maxBytes if it is to be trusted",

@@ -71,6 +71,11 @@ public final class EncryptingEventSerializer implements EventSerializer {
   }
 
   @Override
+  public boolean drops(String type, int schemaVersion) {
+    return inner.drops(type, schemaVersion);
+  }
+
+  @Override
   public List<TypeChange> typeChanges() {
     return inner.typeChanges();
   }
@@ -102,9 +107,9 @@ public final class EncryptingEventSerializer implements EventSerializer {
               : AesGcmCipher.encrypt(bytes(key), header, plaintext);
       return new SerializedPayload(contentType, ByteString.fromArrayUnsafe(encrypted));
     } catch (GeneralSecurityException e) {
-      throw new SerializationException(
-          "event type '%s' cannot be encrypted with key '%s': %s"
-              .formatted(type, keyId.get(), e.getMessage()),
+      throw SerializationException.withSummary(
+          "event type '%s' cannot be encrypted with key '%s'".formatted(type, keyId.get()),
+          e.getMessage(),
           e);
     }
   }
@@ -142,7 +147,7 @@ public final class EncryptingEventSerializer implements EventSerializer {
   private static byte[] decrypt(
       String type, SerializedPayload payload, String keyId, SecretKey key) {
     if (!Tink.IS_PRESENT && payload.mediaType().equals(AES_SIV)) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           "event type '%s' is encrypted with AES-SIV, which %s".formatted(type, Tink.NEEDED));
     }
     byte[] header = header(type, payload.contentType());
@@ -152,9 +157,10 @@ public final class EncryptingEventSerializer implements EventSerializer {
           ? AesGcmCipher.decrypt(bytes(key), header, encrypted)
           : AesSivCipher.decrypt(bytes(key), header, encrypted);
     } catch (GeneralSecurityException e) {
-      throw new SerializationException(
-          "event type '%s' cannot be decrypted with key '%s'; it is another key, or what is stored was changed: %s"
-              .formatted(type, keyId, e.getMessage()),
+      throw SerializationException.withSummary(
+          "event type '%s' cannot be decrypted with key '%s'; it is another key, or what is stored was changed"
+              .formatted(type, keyId),
+          e.getMessage(),
           e);
     }
   }
@@ -174,13 +180,13 @@ public final class EncryptingEventSerializer implements EventSerializer {
         .parameter(name)
         .orElseThrow(
             () ->
-                new SerializationException(
+                SerializationException.withSummary(
                     "event type '%s' has content type '%s', which has no parameter '%s'"
                         .formatted(type, payload.contentType(), name)));
   }
 
   private static SerializationException deleted(String type, String keyId) {
-    return new SerializationException(
+    return SerializationException.withSummary(
         "event type '%s' needs key '%s', which is not there (any more)".formatted(type, keyId));
   }
 

@@ -56,4 +56,13 @@ public interface EventSerializer {
   default List<TypeChange> typeChanges() {
     return List.of();
   }
+
+  /**
+   * Whether {@link #deserialize} is declared to return nothing for JSON of this type and schema
+   * version. Such an event stays hidden when its subject is erased, and its payload cannot be read
+   * to find out. A serializer that wraps another one passes the call on.
+   */
+  default boolean drops(String type, int schemaVersion) {
+    return false;
+  }
 }

@@ -148,7 +148,7 @@ final class HiddenFields extends BeanSerializerModifier {
     for (int i = 0; i < owners.size(); i++) {
       Optional<Field> lost = lostField(owners.get(i), copies, i);
       if (lost.isPresent()) {
-        throw new SerializationException(
+        throw SerializationException.withSummary(
             "payload of event type '%s' (%s) would lose the field '%s' of %s, which Jackson does not write; add a getter or @JsonProperty, or make the field transient if it need not be stored"
                 .formatted(
                     type,

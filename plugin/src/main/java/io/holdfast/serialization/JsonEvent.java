@@ -39,7 +39,7 @@ public record JsonEvent(String type, int schemaVersion, JsonNode payload) {
     if (payload instanceof ObjectNode object) {
       return object;
     }
-    throw new SerializationException(
+    throw SerializationException.withSummary(
         "the payload of event type '%s', schema version %s, is no JSON object but %s"
             .formatted(type, schemaVersion, payload.getNodeType()));
   }

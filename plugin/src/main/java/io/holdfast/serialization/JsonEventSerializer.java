@@ -118,6 +118,16 @@ public final class JsonEventSerializer implements EventSerializer {
   }
 
   @Override
+  public boolean drops(String type, int schemaVersion) {
+    return upcasters.drop(
+        type,
+        schemaVersion,
+        name ->
+            classes.containsKey(name)
+                && !upcasters.take(name, schemaVersions.getOrDefault(name, 1)));
+  }
+
+  @Override
   public Optional<String> typeOf(Object payload) {
     return Optional.ofNullable(names.get(classOf(payload)));
   }
@@ -139,11 +149,11 @@ public final class JsonEventSerializer implements EventSerializer {
     int schemaVersion = schemaVersions.getOrDefault(type, 1);
     String name = names.get(classOf(payload));
     if (name != null && refusals.containsKey(name)) {
-      throw new SerializationException(refusals.get(name));
+      throw SerializationException.withSummary(refusals.get(name));
     }
     boolean isUpcast = upcasters.take(type, schemaVersion);
     if (name != null && !name.equals(type) && !isUpcast) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           "the payload is a %s, which is registered as '%s', and the event has type '%s', under which it would not be read as one; leave the type out"
               .formatted(payload.getClass().getName(), name, type));
     }
@@ -175,9 +185,10 @@ public final class JsonEventSerializer implements EventSerializer {
     try {
       return ErrorsAsExceptions.call(() -> writer.writeValueAsBytes(payload));
     } catch (Exception e) { // any exception of the payload's classes
-      throw new SerializationException(
-          "payload of event type '%s' (%s) cannot be written as JSON: %s"
-              .formatted(type, payload.getClass().getName(), reason(e)),
+      throw SerializationException.withSummary(
+          "payload of event type '%s' (%s) cannot be written as JSON"
+              .formatted(type, payload.getClass().getName()),
+          reason(e),
           e);
     }
   }
@@ -189,15 +200,16 @@ public final class JsonEventSerializer implements EventSerializer {
     try (JsonParser written = parser(bytes)) {
       StoredJson.Shape shape = StoredJson.check(written);
       if (isBound && shape.levels() > MAX_OBJECT_NESTING) {
-        throw new SerializationException(
+        throw SerializationException.withSummary(
             "it is nested %s levels deep, above the limit of %s for objects; make it flatter, for example a list with references"
                 .formatted(shape.levels(), MAX_OBJECT_NESTING));
       }
       return shape;
     } catch (IOException | NumberFormatException | SerializationException e) {
-      throw new SerializationException(
-          "payload of event type '%s' (%s) gives JSON that could not be read again: %s"
-              .formatted(type, payload.getClass().getName(), reason(e)),
+      throw SerializationException.withSummary(
+          "payload of event type '%s' (%s) gives JSON that could not be read again"
+              .formatted(type, payload.getClass().getName()),
+          reason(e),
           e);
     }
   }
@@ -212,7 +224,7 @@ public final class JsonEventSerializer implements EventSerializer {
   @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     if (!payload.isJson()) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           "event type '%s' has content type '%s'; this serializer reads '%s' only"
               .formatted(type, payload.contentType(), SerializedPayload.JSON));
     }
@@ -268,7 +280,7 @@ public final class JsonEventSerializer implements EventSerializer {
     }
     int known = schemaVersions.getOrDefault(type, 1);
     if (schemaVersion > known) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           "event type '%s' has schema version %s, and version %s is registered: a newer program wrote it; update this one"
               .formatted(type, schemaVersion, known));
     }
@@ -280,9 +292,8 @@ public final class JsonEventSerializer implements EventSerializer {
       return ErrorsAsExceptions.call(
           () -> requireNonNullElse(reader.read(target), mapper.nullNode()));
     } catch (Exception e) { // any exception of the payload's classes
-      throw new SerializationException(
-          "event type '%s' cannot be read as %s: %s".formatted(type, target.getName(), reason(e)),
-          e);
+      throw SerializationException.withSummary(
+          "event type '%s' cannot be read as %s".formatted(type, target.getName()), reason(e), e);
     }
   }
 
@@ -417,7 +428,8 @@ public final class JsonEventSerializer implements EventSerializer {
      * conditions then read its events only if they ask for one of these types. An event for which
      * it returns yet another type cannot be read.
      *
-     * @param produces empty if the upcaster keeps the type or drops the event
+     * @param produces empty if the upcaster keeps a type that has a class, or drops the event. To
+     *     keep a type without a class, name it here; otherwise its erased events count as dropped
      * @throws IllegalArgumentException if the type and version already have an upcaster
      */
     public Builder upcaster(
@@ -429,6 +441,16 @@ public final class JsonEventSerializer implements EventSerializer {
     private Builder upcaster(TypeChange change, Upcaster upcaster) {
       upcasters = upcasters.with(change, requireNonNull(upcaster, "upcaster"));
       return this;
+    }
+
+    /**
+     * Reads the events of one type and schema version as no events, also after their subject is
+     * erased.
+     *
+     * @throws IllegalArgumentException if the type and version already have an upcaster
+     */
+    public Builder drop(String type, int schemaVersion) {
+      return upcaster(type, schemaVersion, Set.of(), Upcasters.Drop.ALL);
     }
 
     /**

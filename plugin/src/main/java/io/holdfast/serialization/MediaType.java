@@ -27,7 +27,7 @@ record MediaType(String name, Map<String, String> parameters) {
 
   MediaType with(String parameter, String value) {
     if (!Utf8.isEncodable(value)) {
-      throw new SerializationException(
+      throw SerializationException.withSummary(
           "'%s' has half of a surrogate pair, which cannot be stored; it is to be the parameter '%s' of media type '%s'"
               .formatted(value, parameter, name));
     }
@@ -152,7 +152,7 @@ record MediaType(String name, Map<String, String> parameters) {
     }
 
     private SerializationException malformed(String problem) {
-      return new SerializationException(
+      return SerializationException.withSummary(
           "content type '%s' is malformed at character %s: %s".formatted(text, position, problem));
     }
   }

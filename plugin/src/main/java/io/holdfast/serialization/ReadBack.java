@@ -60,9 +60,12 @@ final class ReadBack {
     JsonNode before = StoredJson.tree(written);
     JsonNode after = StoredJson.tree(again);
     if (!ordered(before).equals(ordered(after))) {
-      throw new SerializationException(
-          "payload of event type '%s' (%s) would lose something: %s; make its class one that Jackson reads as it writes it, by its annotations or a record"
-              .formatted(type, payload.getClass().getName(), difference("", before, after)));
+      throw SerializationException.withSummary(
+          "payload of event type '%s' (%s) would lose something"
+              .formatted(type, payload.getClass().getName()),
+          difference("", before, after)
+              + "; make its class one that Jackson reads as it writes it, by its annotations or a record",
+          null);
     }
   }
 

@@ -10,6 +10,7 @@ public final class SerializationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient @Nullable Offset offset;
+  private final @Nullable String summary;
 
   public SerializationException(String message, Throwable cause) {
     this(message, cause, null);
@@ -20,11 +21,42 @@ public final class SerializationException extends RuntimeException {
       String message, @Nullable Throwable cause, @Nullable Offset offset) {
     super(message, cause);
     this.offset = offset;
+    this.summary = null;
   }
 
   public SerializationException(String message) {
     super(message);
     this.offset = null;
+    this.summary = null;
+  }
+
+  private SerializationException(String message, String summary) {
+    super(message);
+    this.offset = null;
+    this.summary = summary;
+  }
+
+  /** A failure whose whole message is its {@link #summary}. */
+  public static SerializationException withSummary(String summary) {
+    return new SerializationException(summary, summary);
+  }
+
+  /**
+   * A failure whose message is its {@link #summary}, followed by details that may quote a payload.
+   */
+  public static SerializationException withSummary(
+      String summary, @Nullable String details, @Nullable Throwable cause) {
+    SerializationException failure = new SerializationException(summary + ": " + details, summary);
+    failure.initCause(cause);
+    return failure;
+  }
+
+  /**
+   * The part of the message that quotes no payload; empty if the thrower has named none. If the
+   * payload belongs to a subject, the rest is withheld, because it would outlast an erasure.
+   */
+  public Optional<String> summary() {
+    return Optional.ofNullable(summary);
   }
 
   /**

@@ -108,7 +108,7 @@ public record SerializedPayload(String contentType, ByteString bytes) {
     } catch (NumberFormatException e) {
       // The exception below handles this case too.
     }
-    throw new SerializationException(
+    throw SerializationException.withSummary(
         "content type '%s' has schema '%s'; a schema version is a number from 1"
             .formatted(contentType, version));
   }

@@ -13,7 +13,7 @@ import java.util.List;
  *     // one to one: a new field
  *     .upcaster("OrderPlaced", 1, event -> List.of(event.next(event.object().put("currency", "EUR"))))
  *     // dropped
- *     .upcaster("OrderViewed", 1, event -> List.of());
+ *     .drop("OrderViewed", 1);
  * }</pre>
  *
  * <p>Must be thread-safe and have no side effects.

@@ -6,11 +6,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Upcasters by event type and schema version. They run one after the other until no upcaster takes
@@ -29,6 +31,16 @@ final class Upcasters {
     @Override
     public String toString() {
       return "event type '%s', schema version %s".formatted(type, schemaVersion);
+    }
+  }
+
+  /** The upcaster that is known to return no event. */
+  enum Drop implements Upcaster {
+    ALL;
+
+    @Override
+    public List<JsonEvent> upcast(JsonEvent event) {
+      return List.of();
     }
   }
 
@@ -61,6 +73,34 @@ final class Upcasters {
     return upcasters.containsKey(new Source(type, schemaVersion));
   }
 
+  /**
+   * Whether the declarations leave no type that a stored event could be read as.
+   *
+   * @param hasClass whether events of a type can reach a registered class
+   */
+  boolean drop(String type, int schemaVersion, Predicate<String> hasClass) {
+    Step step = upcasters.get(new Source(type, schemaVersion));
+    return step != null
+        && (step.upcaster() instanceof Drop || !mayBeRead(type, hasClass, new HashSet<>()));
+  }
+
+  /** An upcaster may keep its type without declaring it, so all upcasters of a type count. */
+  private boolean mayBeRead(String type, Predicate<String> hasClass, Set<String> path) {
+    List<TypeChange> changes =
+        typeChanges().stream().filter(change -> change.type().equals(type)).toList();
+    if (changes.isEmpty() || hasClass.test(type) || !path.add(type)) {
+      return true;
+    }
+    for (TypeChange change : changes) {
+      Set<String> produced = change.produces().orElse(null);
+      if (produced == null || produced.stream().anyMatch(next -> mayBeRead(next, hasClass, path))) {
+        return true;
+      }
+    }
+    path.remove(type);
+    return false;
+  }
+
   /** Converts a stored event to its current form: events in order. */
   List<JsonEvent> upcast(JsonEvent stored) {
     List<JsonEvent> done = new ArrayList<>();
@@ -76,7 +116,7 @@ final class Upcasters {
       }
       steps++;
       if (steps > MAX_STEPS) {
-        throw new SerializationException(
+        throw SerializationException.withSummary(
             String.format(
                 Locale.ROOT,
                 "%s was upcast %,d times and has come to %s; upcasters must not lead in a circle",
@@ -98,12 +138,12 @@ final class Upcasters {
     try {
       results = ErrorsAsExceptions.call(() -> List.copyOf(step.upcaster().upcast(event)));
     } catch (Exception e) { // any exception of an upcaster
-      throw new SerializationException(
-          "the upcaster of %s failed: %s".formatted(source, e.getMessage()), e);
+      throw SerializationException.withSummary(
+          "the upcaster of %s failed".formatted(source), e.getMessage(), e);
     }
     for (JsonEvent result : results) {
       if (Source.of(result).equals(source)) {
-        throw new SerializationException(
+        throw SerializationException.withSummary(
             "the upcaster of %s returned the same type and version; it must change one of them"
                 .formatted(source));
       }
@@ -111,7 +151,7 @@ final class Upcasters {
       if (declared != null
           && !declared.contains(result.type())
           && !result.type().equals(source.type())) {
-        throw new SerializationException(
+        throw SerializationException.withSummary(
             "the upcaster of %s returned type '%s', but declares only %s; add the type where the upcaster is registered"
                 .formatted(source, result.type(), new TreeSet<>(declared)));
       }

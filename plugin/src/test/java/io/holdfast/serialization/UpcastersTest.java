@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.pekko.util.ByteString;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
@@ -255,5 +256,27 @@ class UpcastersTest {
     assertThatExceptionOfType(SerializationException.class)
         .isThrownBy(() -> serializer.deserialize("Placed", json(1, "{}")))
         .withMessageContaining("failed: java.lang.UnsupportedOperationException");
+  }
+
+  record Kept(int number) {}
+
+  @Test
+  void dropsOnlyWhatTheDeclarationsLeaveNoTypeFor() {
+    Upcaster next = event -> List.of(event.next(event.payload()));
+    EventSerializer json =
+        JsonEventSerializer.builder()
+            .register("Kept", Kept.class, 3)
+            .drop("Kept", 1)
+            .upcaster("Kept", 2, Set.of(), next)
+            .upcaster("Tree", 1, Set.of("Tree"), next)
+            .upcaster("Undeclared", 1, next)
+            .upcaster("Renamed", 1, Set.of("Other"), next)
+            .build();
+    EventSerializer wrapped = CompressingEventSerializer.of(CompositeEventSerializer.of(json));
+    assertThat(wrapped.drops("Kept", 1)).isTrue();
+    assertThat(wrapped.deserialize("Kept", json.serialize("Other", 1))).isEmpty();
+    assertThat(List.of(2, 3)).noneMatch(version -> wrapped.drops("Kept", version));
+    assertThat(List.of("Tree", "Undeclared", "Renamed", "Other"))
+        .noneMatch(type -> wrapped.drops(type, 1));
   }
 }

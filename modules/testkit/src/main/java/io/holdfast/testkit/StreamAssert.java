@@ -64,8 +64,9 @@ public final class StreamAssert {
     long version = 0;
     OptionalLong next = OptionalLong.of(1);
     while (next.isPresent()) {
-      ReadStreamOptions unread = StreamPages.from(next.getAsLong());
-      ReadStreamResult read = await(store.readStream(streamId, unread), streamId, timeout);
+      ReadStreamOptions unread = ReadStreamOptions.all().fromVersion(next.getAsLong());
+      ReadStreamResult read =
+          await(store.readStream(streamId, unread, StreamPages.PAGE_BYTES), streamId, timeout);
       events.addAll(read.events());
       version = read.currentVersion();
       next = read.continueFrom();

@@ -101,8 +101,14 @@ final class Folding<S, E> {
 
   private CompletionStage<Void> readPage() {
     ReadStreamOptions unread =
-        StreamPages.from(folded.version() + 1).limit(PAGE_EVENTS).matching(query);
-    return service.store.readStream(streamId, unread).thenCompose(this::fold);
+        ReadStreamOptions.all()
+            .fromVersion(folded.version() + 1)
+            .limit(PAGE_EVENTS)
+            .matching(query);
+    return service
+        .store
+        .readStream(streamId, unread, StreamPages.PAGE_BYTES)
+        .thenCompose(this::fold);
   }
 
   private CompletionStage<Void> fold(ReadStreamResult read) {

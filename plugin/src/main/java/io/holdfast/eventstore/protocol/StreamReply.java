@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamMetadata;
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.entity.Reason;
 import io.holdfast.serialization.RecordedEvent;
 import java.util.List;
 import java.util.OptionalLong;
@@ -116,7 +116,7 @@ public sealed interface StreamReply extends StreamMessage {
      * again until an operator has followed the remedy in the reason.
      */
     public boolean isDamage() {
-      return DamageException.messageIn(reason).isPresent();
+      return Reason.decode(reason) instanceof Reason.Damage;
     }
   }
 

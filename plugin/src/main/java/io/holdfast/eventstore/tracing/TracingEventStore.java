@@ -285,10 +285,21 @@ public final class TracingEventStore implements EventStore {
 
   @Override
   public CompletionStage<ReadStreamResult> readStream(String streamId, ReadStreamOptions options) {
+    return read(streamId, () -> store.readStream(streamId, options));
+  }
+
+  @Override
+  public CompletionStage<ReadStreamResult> readStream(
+      String streamId, ReadStreamOptions options, long pageBytes) {
+    return read(streamId, () -> store.readStream(streamId, options, pageBytes));
+  }
+
+  private CompletionStage<ReadStreamResult> read(
+      String streamId, Supplier<CompletionStage<ReadStreamResult>> page) {
     return call(
         "holdfast.read",
         streamId,
-        () -> store.readStream(streamId, options),
+        page,
         (read, span) -> {
           span.setAttribute(SpanAttributes.EVENT_COUNT, (long) read.events().size());
           span.setAttribute(SpanAttributes.STREAM_VERSION, read.currentVersion());

@@ -46,7 +46,7 @@ public final class Duplicates {
         }
         long at = stored.get(j).version();
         if (!isSame(event, other)) {
-          return conflict(expected, version, ConflictReasons.differs(event.id(), at));
+          return conflict(expected, version, new Reason.Differs(event.id(), at).encode());
         }
         if (i == gone + j) {
           same++;

@@ -4,7 +4,6 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
@@ -119,8 +118,7 @@ final class StoredEvents {
   static StreamReply.ToAny refusalFor(String reason, Throwable cause) {
     return StreamReader.isOverload(cause)
         ? new StreamReply.Overloaded(reason)
-        : new StreamReply.Unavailable(
-            DamageException.in(cause).map(DamageException::reason).orElse(reason));
+        : new StreamReply.Unavailable(Reason.of(cause, reason).encode());
   }
 
   private static StreamReply.EventAt at(VersionedEvent event) {

@@ -222,13 +222,16 @@ public record StreamEntitySettings(
    * @param isAuto whether the application has not chosen a limit, and so may not expect one
    */
   public record ReadBytes(long page, long result, boolean isAuto) {
+    public static final long AUTO_PAGE = 8 << 20;
+
     static ReadBytes of(Section eventStore, Section cassandra) {
-      int bytes = eventStore.bytes("max-read-bytes", 1 << 10, 1 << 30);
-      if (!eventStore.isDefault("max-read-bytes")) {
+      if (!eventStore.text("max-read-bytes").equals("auto")) {
+        int bytes = eventStore.bytes("max-read-bytes", 1 << 10, 1 << 30);
         return new ReadBytes(bytes, bytes, false);
       }
       // Events count twice, so the largest result takes half of the node's budget.
-      return new ReadBytes(bytes, Math.max(bytes, ReadSettings.maxReadBytes(cassandra) / 4), true);
+      return new ReadBytes(
+          AUTO_PAGE, Math.max(AUTO_PAGE, ReadSettings.maxReadBytes(cassandra) / 4), true);
     }
   }
 }

@@ -228,7 +228,8 @@ public final class StreamState {
   }
 
   private Decision conflict(ExpectedVersion.NoneMatching condition, EventIndex.Entry match) {
-    return conflict(condition, ConflictReasons.matches(match.version(), match.type(), match.id()));
+    return conflict(
+        condition, new Reason.Matches(match.version(), match.type(), match.id()).encode());
   }
 
   private Decision conflict(ExpectedVersion.NoneMatching condition, String reason) {

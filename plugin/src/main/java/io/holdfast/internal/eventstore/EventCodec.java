@@ -17,9 +17,13 @@ import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypedPayload;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -29,16 +33,31 @@ import org.jspecify.annotations.Nullable;
  *
  * @param encryption {@code null} if no payload is encrypted for a subject. Otherwise, only a codec
  *     from {@link #toEncode} or {@link #toDecode} has the keys
+ * @param written the payloads that were serialized; {@code null} if they are not kept
  */
 record EventCodec(
-    EventSerializer serializer, IdGenerator idGenerator, @Nullable SubjectEncryption encryption) {
+    EventSerializer serializer,
+    IdGenerator idGenerator,
+    @Nullable SubjectEncryption encryption,
+    @Nullable Map<NewEvent<?>, SerializedPayload> written) {
+  EventCodec(
+      EventSerializer serializer, IdGenerator idGenerator, @Nullable SubjectEncryption encryption) {
+    this(serializer, idGenerator, encryption, null);
+  }
+
   /** A codec that encrypts nothing for subjects. */
   EventCodec(EventSerializer serializer, IdGenerator idGenerator) {
     this(serializer, idGenerator, null);
   }
 
   private EventCodec with(EventSerializer loaded) {
-    return new EventCodec(loaded, idGenerator, encryption);
+    return new EventCodec(loaded, idGenerator, encryption, written);
+  }
+
+  /** A codec for all rounds of one append. It serializes each event once. */
+  EventCodec forOneAppend() {
+    return new EventCodec(
+        serializer, idGenerator, encryption, Collections.synchronizedMap(new IdentityHashMap<>()));
   }
 
   /**
@@ -89,7 +108,9 @@ record EventCodec(
     return new EventData(
         id,
         type,
-        serializer.serialize(type, event.payload()),
+        written == null
+            ? serializer.serialize(type, event.payload())
+            : written.computeIfAbsent(event, first -> serializer.serialize(type, first.payload())),
         MetadataJson.write(event.metadata()),
         event.tags());
   }

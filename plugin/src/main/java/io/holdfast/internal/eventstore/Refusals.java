@@ -14,6 +14,7 @@ import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.entity.Reason;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.serialization.SerializationException;
 import java.util.Optional;
@@ -59,11 +60,11 @@ final class Refusals {
   }
 
   private static Optional<UnavailableException> damageIn(String streamId, String reason) {
-    return DamageException.messageIn(reason)
-        .map(
-            message ->
-                new DamagedDataException(
-                    streamId, message, new DamageException(streamId, message)));
+    return Reason.decode(reason) instanceof Reason.Damage damage
+        ? Optional.of(
+            new DamagedDataException(
+                streamId, damage.message(), new DamageException(streamId, damage.message())))
+        : Optional.empty();
   }
 
   /** Throws the exception for input that has a problem. */

@@ -10,7 +10,7 @@ import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.attempt.Call;
-import io.holdfast.internal.entity.ConflictReasons;
+import io.holdfast.internal.entity.Reason;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.internal.query.StreamReader;
@@ -28,7 +28,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -110,9 +109,8 @@ record Retries(Streams streams, EventCodec codec, Call call) {
 
   private static StreamReply.ToAppend notCompared(Throwable failure) {
     return new StreamReply.Unavailable(
-        DamageException.in(failure)
-            .map(DamageException::reason)
-            .orElse("whether the events are stored already could not be read: " + failure));
+        Reason.of(failure, "whether the events are stored already could not be read: " + failure)
+            .encode());
   }
 
   private CompletionStage<List<Part>> withStoredBytes(
@@ -132,15 +130,12 @@ record Retries(Streams streams, EventCodec codec, Call call) {
 
   private CompletionStage<List<EventData>> withStoredBytes(
       String streamId, List<EventData> events, StreamReply.@Nullable ToAppend reply) {
-    if (!(reply instanceof StreamReply.Conflict conflict)) {
+    if (!(reply instanceof StreamReply.Conflict conflict
+        && Reason.decode(conflict.reason()) instanceof Reason.Differs differs)) {
       return completedFuture(events);
     }
-    OptionalLong from = ConflictReasons.differingVersion(conflict.reason());
-    if (from.isEmpty()) {
-      return completedFuture(events);
-    }
-    long to = Math.min(conflict.actualVersion(), from.getAsLong() + events.size() - 1);
-    StreamReader.Range range = StreamReader.Range.of(from.getAsLong(), to, false);
+    long to = Math.min(conflict.actualVersion(), differs.version() + events.size() - 1);
+    StreamReader.Range range = StreamReader.Range.of(differs.version(), to, false);
     return streams
         .stored()
         .readPage(streamId, range, events.size(), PAGE_BYTES)

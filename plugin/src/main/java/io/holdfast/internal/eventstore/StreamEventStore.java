@@ -176,8 +176,9 @@ final class StreamEventStore implements EventStore {
   }
 
   /** The store for a round of an append, which has all of its time only in the first one. */
-  private StreamEventStore forRound(Duration left) {
-    return left.equals(appendTimeout) ? this : within(left);
+  private StreamAppends forRound(EventCodec once, Duration left) {
+    StreamEventStore view = left.equals(appendTimeout) ? this : within(left);
+    return new StreamAppends(view.appends.attempts(), once, limits, measurements);
   }
 
   /** Views of one store are equal, so that subscriptions know them for one. */
@@ -229,12 +230,12 @@ final class StreamEventStore implements EventStore {
 
   private CompletionStage<AppendOutcome> tryAppend(
       String streamId, List<? extends NewEvent<?>> events, ExpectedVersion expected) {
-    return upcastAppends.affect(expected)
-        ? upcastAppends.tryAppend(
-            streamId,
-            expected,
-            (sent, left) -> forRound(left).appends.tryAppend(streamId, events, sent))
-        : appends.tryAppend(streamId, events, expected);
+    if (!upcastAppends.affect(expected)) {
+      return appends.tryAppend(streamId, events, expected);
+    }
+    EventCodec once = codec.forOneAppend();
+    return upcastAppends.tryAppend(
+        streamId, expected, (sent, left) -> forRound(once, left).tryAppend(streamId, events, sent));
   }
 
   @Override
@@ -254,20 +255,34 @@ final class StreamEventStore implements EventStore {
   @Override
   public CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     requireNonNull(input, "input");
-    return upcastAppends.affect(input)
-        ? upcastAppends.tryAppendAll(
-            input, (sent, left) -> forRound(left).severalAppends.tryAppendAll(sent))
-        : severalAppends.tryAppendAll(input);
+    if (!upcastAppends.affect(input)) {
+      return severalAppends.tryAppendAll(input);
+    }
+    EventCodec once = codec.forOneAppend();
+    return upcastAppends.tryAppendAll(
+        input, (sent, left) -> new SeveralAppends(forRound(once, left)).tryAppendAll(sent));
   }
 
   @Override
   public CompletionStage<ReadStreamResult> readStream(String streamId, ReadStreamOptions options) {
+    return readStream(streamId, options, Long.MAX_VALUE);
+  }
+
+  @Override
+  public CompletionStage<ReadStreamResult> readStream(
+      String streamId, ReadStreamOptions options, long pageBytes) {
     requireNonNull(streamId, "streamId");
     requireNonNull(options, "options");
     return answered(
         streamId,
         () -> {
           checkRead(streamId, options);
+          if (pageBytes < 1) {
+            throw new RejectedException(
+                streamId,
+                "stream '%s': pageBytes is %s, and must be at least 1"
+                    .formatted(streamId, pageBytes));
+          }
           int maxEvents = Math.min(options.limit().orElse(maxReadEvents), maxReadEvents);
           TypeSelection types = new TypeSelection(typeChanges, options.query());
           return infos
@@ -276,7 +291,7 @@ final class StreamEventStore implements EventStore {
                   info -> {
                     StreamReader.Range range = range(options, types, info);
                     return pages
-                        .read(streamId, options, range, maxEvents, types, codec)
+                        .read(streamId, range, maxEvents, pageBytes, types, codec)
                         .thenCompose(
                             page ->
                                 codec

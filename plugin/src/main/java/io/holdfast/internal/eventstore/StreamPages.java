@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.StreamEntitySettings.ReadBytes;
 import io.holdfast.internal.entity.Streams;
@@ -9,6 +8,7 @@ import io.holdfast.internal.query.StreamReader.Page;
 import io.holdfast.internal.query.StreamReader.Range;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +23,8 @@ public final class StreamPages {
   private static final Logger LOG = LoggerFactory.getLogger(StreamPages.class);
   private static final int GROWTH = 4;
 
-  /** No stream reaches this version, so it can mark options that pass through any decorator. */
-  private static final long PAGED_END = Long.MAX_VALUE - 1;
+  /** The size of a page for Holdfast's own readers, which continue at {@code continueFrom}. */
+  public static final long PAGE_BYTES = ReadBytes.AUTO_PAGE;
 
   private final Streams streams;
   private final ReadBytes bytes;
@@ -36,53 +36,42 @@ public final class StreamPages {
     this.section = settings.section();
   }
 
-  /** Options for a reader that continues at {@code continueFrom}. Its pages stay small. */
-  public static ReadStreamOptions from(long version) {
-    return ReadStreamOptions.all().fromVersion(version).toVersion(PAGED_END);
-  }
-
-  CompletionStage<Page> read(String streamId, ReadStreamOptions options, Range range, int limit) {
-    return options.toVersion() == PAGED_END || !bytes.isAuto()
-        ? streams.stored().readPage(streamId, range, limit, bytes.page())
-        : readGrowing(streamId, range, limit, bytes.page());
-  }
-
-  /** The same, with only the events that a selection includes. */
+  /**
+   * Reads the events that a selection includes.
+   *
+   * @param pageBytes the caller's limit
+   */
   CompletionStage<Page> read(
       String streamId,
-      ReadStreamOptions options,
       Range range,
       int limit,
+      long pageBytes,
       TypeSelection types,
       EventCodec codec) {
-    if (!types.isWider()) {
-      return read(streamId, options, range, limit);
-    }
-    long maxBytes =
-        options.toVersion() == PAGED_END || !bytes.isAuto() ? bytes.page() : bytes.result();
-    return new SelectedPage(
-            streamId,
-            types,
-            codec,
-            limit,
-            maxBytes,
-            (rest, count) -> read(streamId, options, rest, count))
-        .read(range);
+    long first = Math.min(pageBytes, bytes.page());
+    BiFunction<Range, Integer, CompletionStage<Page>> pages =
+        (rest, count) -> readGrowing(streamId, rest, count, first, pageBytes);
+    return types.isWider()
+        ? new SelectedPage(
+                streamId, types, codec, limit, Math.min(pageBytes, bytes.result()), pages)
+            .read(range)
+        : pages.apply(range, limit);
   }
 
   private CompletionStage<Page> readGrowing(
-      String streamId, Range range, int limit, long maxBytes) {
+      String streamId, Range range, int limit, long maxBytes, long pageBytes) {
     return streams
         .stored()
         .readPage(streamId, range, limit, maxBytes)
         .thenCompose(
             page -> {
               if (page.continueFrom().isPresent() && page.events().size() < limit) {
-                if (maxBytes < bytes.result()) {
-                  long larger = Math.min(GROWTH * maxBytes, bytes.result());
-                  return readGrowing(streamId, range, limit, larger);
+                long larger = Math.min(GROWTH * maxBytes, Math.min(pageBytes, bytes.result()));
+                if (larger > maxBytes) {
+                  return readGrowing(streamId, range, limit, larger, pageBytes);
+                } else if (bytes.isAuto() && maxBytes < pageBytes) {
+                  warn(streamId, page);
                 }
-                warn(streamId, page);
               }
               return CompletableFuture.completedFuture(page);
             });

@@ -9,10 +9,8 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import io.holdfast.internal.serialization.EncryptedPayloads;
-import io.holdfast.internal.serialization.GzipPayloads;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializationException;
-import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypeChange;
 import java.util.Collections;
 import java.util.HashSet;
@@ -106,12 +104,6 @@ public final class TypeSelection {
         : filter;
   }
 
-  /** The same selection, as if nothing changed events of one type. */
-  TypeSelection without(String type) {
-    return new TypeSelection(
-        changes.stream().filter(change -> !change.type().equals(type)).toList(), wanted);
-  }
-
   /** Whether an event is wanted as it is stored. */
   boolean isNamed(EventData event) {
     return wanted.matches(event.type(), event.tags());
@@ -124,7 +116,7 @@ public final class TypeSelection {
 
   /** Whether an upcaster takes the event, as far as its type and content type tell. */
   boolean mayChange(EventData event) {
-    int version = jsonVersion(event.payload());
+    int version = EncryptedPayloads.jsonVersion(event.payload());
     for (TypeChange change : changes) {
       if (change.type().equals(event.type())
           && (version == 0 || version == change.schemaVersion())) {
@@ -132,20 +124,6 @@ public final class TypeSelection {
       }
     }
     return false;
-  }
-
-  /** The schema version of JSON, which may be compressed or encrypted; 0 for other payloads. */
-  private static int jsonVersion(SerializedPayload payload) {
-    try {
-      SerializedPayload inner = payload;
-      while (EncryptedPayloads.isEncrypted(inner)
-          || inner.mediaType().equals(GzipPayloads.MEDIA_TYPE)) {
-        inner = new SerializedPayload(inner.parameter("content").orElse(""), inner.bytes());
-      }
-      return inner.isJson() ? inner.schemaVersion() : 0;
-    } catch (SerializationException malformed) {
-      return 0;
-    }
   }
 
   /**

@@ -30,7 +30,7 @@ import java.util.function.Function;
 
 /**
  * Sends appends with an {@link UpcastCondition}, until they are stored or their conflict is real.
- * Thread-safe.
+ * If other appends overtake one in every round, it is refused as unavailable. Thread-safe.
  *
  * @param timeout for all rounds of an append together
  */
@@ -41,8 +41,10 @@ record UpcastAppends(
     List<TypeChange> changes,
     Clocks clocks,
     Duration timeout) {
-  /** After so many rounds, a conflict stands. */
-  private static final int MAX_ROUNDS = 10;
+  /** An append gets these rounds even if the first one has read a long history. */
+  private static final int MIN_ROUNDS = 10;
+
+  private static final int MAX_ROUNDS = 100;
 
   /** Whether upcasters may matter for a condition. */
   boolean affect(ExpectedVersion expected) {
@@ -173,16 +175,30 @@ record UpcastAppends(
       UpcastCondition condition = conditions.get(streamId);
       if (condition == null || !(refusal instanceof ConcurrencyException conflict)) {
         return completedFuture(Optional.of(refusal));
-      } else if (round == MAX_ROUNDS) {
-        return completedFuture(Optional.of(condition.restated(conflict)));
       }
       CompletableFuture<Optional<EventStoreException>> checked =
           condition
               .check(conflict)
+              .thenApply(real -> real.or(() -> overtaken(streamId)))
               .exceptionally(failure -> Optional.of(Refusals.readFailure(streamId, failure)))
               .toCompletableFuture();
       clocks.onTimeout(checked, left(), () -> checked.complete(Optional.of(late(streamId))));
       return checked;
+    }
+
+    /**
+     * The refusal after the last round. A round close to the timeout could have an unknown outcome.
+     */
+    private Optional<EventStoreException> overtaken(String streamId) {
+      boolean hasTime = left().compareTo(timeout.dividedBy(2)) > 0;
+      if (round < (hasTime ? MAX_ROUNDS : MIN_ROUNDS)) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new UnavailableException(
+              streamId,
+              "the condition on stream '%s' was checked %s times, and each time the stream had new events that upcasters may turn into matching ones; try again, narrow the condition with tags, or declare which types each upcaster produces"
+                  .formatted(streamId, round)));
     }
 
     private EventStoreException late(String streamId) {

@@ -11,8 +11,8 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ExpectedVersion.NoneMatching;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.RejectedException;
-import io.holdfast.internal.entity.ConflictReasons;
 import io.holdfast.internal.entity.KeptEvents;
+import io.holdfast.internal.entity.Reason;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.query.StreamReader.Range;
@@ -20,7 +20,6 @@ import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import io.holdfast.serialization.EventData;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -42,9 +41,6 @@ final class UpcastCondition {
   private final NoneMatching condition;
   private final TypeSelection types;
 
-  /** The types that the stream is still asked for. */
-  private TypeSelection asked;
-
   /** No event up to this version matches. */
   private long checkedTo;
 
@@ -61,13 +57,12 @@ final class UpcastCondition {
     this.streamId = streamId;
     this.condition = condition;
     this.types = types;
-    this.asked = types;
     this.checkedTo = condition.afterVersion();
   }
 
   /** The condition for the stream. If the stored types are too many, it asks for tags only. */
   ExpectedVersion toSend() {
-    ExpectedVersion wide = ExpectedVersion.noneMatching(asked.stored(), checkedTo);
+    ExpectedVersion wide = ExpectedVersion.noneMatching(types.stored(), checkedTo);
     if (limits.checkExpectedVersion(wide).isEmpty()) {
       return wide;
     } else if (limits.checkExpectedVersion(condition).isPresent()) {
@@ -81,9 +76,9 @@ final class UpcastCondition {
   }
 
   /** The stream's conflict, with the condition of the caller. */
-  ConcurrencyException restated(ConcurrencyException conflict) {
+  private ConcurrencyException restated(ConcurrencyException conflict) {
     return new ConcurrencyException(
-        streamId, condition, conflict.actualVersion(), ConflictReasons.of(conflict));
+        streamId, condition, conflict.actualVersion(), conflict.reason().orElse(null));
   }
 
   /**
@@ -93,11 +88,10 @@ final class UpcastCondition {
    *     read
    */
   CompletionStage<Optional<EventStoreException>> check(ConcurrencyException conflict) {
-    OptionalLong match = ConflictReasons.matchingVersion(ConflictReasons.of(conflict));
-    if (match.isEmpty()) {
+    if (!(Reason.decode(conflict.reason().orElse(null)) instanceof Reason.Matches match)) {
       return completedFuture(Optional.of(restated(conflict)));
     }
-    long last = match.getAsLong();
+    long last = match.version();
     return new StreamInfos(streams)
         .info(streamId, ReadConsistency.OWNER)
         .thenCompose(
@@ -147,11 +141,6 @@ final class UpcastCondition {
     if (types.isNamed(data)) {
       return true;
     } else if (!types.mayChange(data)) {
-      // This type is being appended during the call, in a version that no upcaster takes. If the
-      // stream were asked for it again, a busy stream would never take the append.
-      if (checkedTo > condition.afterVersion() && !types.isDeclared(data)) {
-        asked = asked.without(data.type());
-      }
       return false;
     } else if (types.isDeclared(data)) {
       return types.includes(ready, streamId, event);
@@ -178,6 +167,6 @@ final class UpcastCondition {
         streamId,
         condition,
         version,
-        ConflictReasons.matches(event.version(), data.type(), data.id()));
+        new Reason.Matches(event.version(), data.type(), data.id()).encode());
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import io.holdfast.serialization.SerializationException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -15,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * a log or a table would outlast the subject's erasure. A description has only names from code:
  * classes, fields, and the places of the throws.
  *
- * <p>The messages of Holdfast's own serializers are kept up to their first colon. So these
- * serializers must put values, and the messages of others, after a colon.
+ * <p>A {@linkplain SerializationException#summary summary} is kept.
  */
 public final class WithheldFailures {
-  private static final String NOTE = " (messages are withheld: they may quote a subject's data)";
+  private static final String NOTE =
+      "messages are withheld, because they may quote a subject's data";
   private static final int MAX_CAUSES = 5;
   private static final List<String> LIBRARIES =
       List.of("java.", "jdk.", "sun.", "scala.", "com.fasterxml.", "io.holdfast.internal.");
@@ -41,34 +42,27 @@ public final class WithheldFailures {
 
   /** An exception that has the description of a failure, and no cause. */
   public static SerializationException replace(Throwable failure) {
-    return new SerializationException(describe(failure));
+    return SerializationException.withSummary(summary(failure), NOTE, null);
   }
 
   /** The description of a failure and its causes. Never throws. */
   public static String describe(Throwable failure) {
+    return summary(failure) + ": " + NOTE;
+  }
+
+  private static String summary(Throwable failure) {
     try {
       StringJoiner text = new StringJoiner(", caused by ");
       Throwable next = failure;
       for (int i = 0; next != null && i <= MAX_CAUSES; i++, next = next.getCause()) {
-        String thrower = next instanceof SerializationException ? thrower(next) : "";
-        String message = thrower.isEmpty() ? "" : String.valueOf(next.getMessage());
-        if (thrower.equals(WithheldFailures.class.getName())) {
-          return text.add(message).toString();
-        }
-        text.add(
-            thrower.startsWith("io.holdfast.serialization.")
-                ? message.split(": ", 2)[0]
-                : next.getClass().getName() + field(next) + place(next));
+        Optional<String> summary =
+            next instanceof SerializationException known ? known.summary() : Optional.empty();
+        text.add(summary.orElse(next.getClass().getName() + field(next) + place(next)));
       }
-      return text + NOTE;
+      return text.toString();
     } catch (RuntimeException | StackOverflowError e) { // an exception may override its methods
-      return failure.getClass().getName() + NOTE;
+      return failure.getClass().getName();
     }
-  }
-
-  private static String thrower(Throwable failure) {
-    StackTraceElement[] frames = failure.getStackTrace();
-    return frames.length == 0 ? "" : frames[0].getClassName();
   }
 
   private static String place(Throwable failure) {

@@ -140,13 +140,6 @@ public final class Section {
     return root.hasPath(pathOf(key));
   }
 
-  /**
-   * Whether the value comes from {@code reference.conf}, so that the application has not set it.
-   */
-  public boolean isDefault(String key) {
-    return "reference.conf".equals(value(Config::getValue, key).origin().resource());
-  }
-
   /** The full path of a key. */
   public String pathOf(String key) {
     String full = path + "." + key;

@@ -16,8 +16,7 @@ class StreamEntitySettingsTest {
     Config defaults =
         ConfigFactory.parseString("holdfast.cassandra.max-read-bytes = 256 MiB")
             .withFallback(ConfigFactory.load());
-    // Applications read this value, and refer to it in their own settings.
-    assertThat(defaults.getBytes("holdfast.event-store.max-read-bytes")).isEqualTo(8 << 20);
+    assertThat(defaults.getString("holdfast.event-store.max-read-bytes")).isEqualTo("auto");
     assertThat(StreamEntitySettings.of(defaults).readBytes().result()).isEqualTo(64 << 20);
 
     Config chosen =

@@ -13,11 +13,13 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
+import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Stages;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.testkit.TestClock;
 import java.time.Instant;
@@ -163,5 +165,33 @@ class InMemoryEventStoreTest extends EventStoreContract {
     assertThat(get(CommandService.of(counter.store(), count, String.class).load("Large|1")).state())
         .isEqualTo(60);
     assertThat(counter.reads()).isEqualTo(2);
+  }
+
+  @Test
+  void theSizeOfAResultDependsOnlyOnValues() {
+    String path = "holdfast.event-store.max-read-bytes";
+    for (String copied :
+        List.of("", path + " = " + ConfigFactory.defaultReference().getString(path))) {
+      EventStore large = withLargeStream("512 MiB\n" + copied);
+      for (long end : List.of(Long.MAX_VALUE, Long.MAX_VALUE - 1)) {
+        assertThat(
+                get(large.readStream("Large|1", ReadStreamOptions.all().toVersion(end)))
+                    .continueFrom())
+            .isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void aCallerMayAskForSmallerPages() {
+    EventStore large = withLargeStream("40 MiB");
+    ReadStreamOptions all = ReadStreamOptions.all();
+    assertThat(get(large.readStream("Large|1", all, 1)).continueFrom()).hasValue(2);
+    assertThat(get(large.readStream("Large|1", all, 9_100_000)).continueFrom()).hasValue(46);
+    assertThat(get(large.readStream("Large|1", all, 1 << 30)).continueFrom()).hasValue(53);
+    assertThat(large.readStream("Large|1", all, 0))
+        .failsWithin(Patience.LIMIT)
+        .withThrowableThat()
+        .withCauseInstanceOf(RejectedException.class);
   }
 }

@@ -6,12 +6,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandService;
@@ -29,6 +31,8 @@ import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.MasterKey;
 import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.serialization.TypeChange;
+import io.holdfast.serialization.TypedPayload;
 import io.holdfast.serialization.Upcaster;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
@@ -37,16 +41,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Types that upcasters produce, where they meet deciders, erasure, parking and busy streams. */
 class UpcastTypesTest {
@@ -228,6 +238,133 @@ class UpcastTypesTest {
       assertThat(calls).containsExactly("1.1", "2.0", "1.1");
     } finally {
       Stages.end(system);
+    }
+  }
+
+  record Packed(Set<String> items) {}
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ar-EG", "ar-SA", "fa-IR", "mr-IN", "bn-BD", "ne-NP"})
+  void retriesAndConditionsDoNotDependOnTheLocale(String locale) {
+    Locale before = Locale.getDefault();
+    Locale.setDefault(Locale.forLanguageTag(locale));
+    try {
+      EventStore store = store(withPlaced().register(Packed.class).build());
+      append(store, "Placed");
+      assertThat(List.of(pack(store, "a", "b"), pack(store, "b", "a"), shipOnce(store)))
+          .hasExactlyElementsOfTypes(
+              AppendOutcome.Appended.class,
+              AppendOutcome.AlreadyAppended.class,
+              AppendOutcome.Appended.class);
+    } finally {
+      Locale.setDefault(before);
+    }
+  }
+
+  private static AppendOutcome pack(EventStore store, String... items) {
+    return get(
+        store.tryAppend(
+            AppendBatchInput.of(
+                STREAM,
+                List.of(NewEvent.of("Packed", Map.of("items", List.of(items))).withId("packed")))));
+  }
+
+  /**
+   * A stream that others append to during each check of a condition. "Placed" was once a shipment,
+   * and is written in that former version with the payload "former".
+   */
+  private static EventStore busy(ObjIntConsumer<EventStore> duringCheck) {
+    AtomicReference<EventStore> store = new AtomicReference<>();
+    Set<Integer> checks = ConcurrentHashMap.newKeySet();
+    EventSerializer json =
+        json()
+            .register("Placed", Placed.class, 2)
+            .upcaster("Placed", 1, to("Shipped"))
+            .upcaster(
+                "Tick",
+                1,
+                tick -> {
+                  if (checks.add(tick.payload().asInt())) {
+                    duringCheck.accept(store.get(), tick.payload().asInt());
+                  }
+                  return List.of();
+                })
+            .build();
+    EventStore started = store(new WithFormerWriter(json));
+    store.set(started);
+    tick(started, 1);
+    return started;
+  }
+
+  private static void tick(EventStore store, int number) {
+    append(store, "Placed");
+    get(store.append(AppendEventInput.of(STREAM, "Tick", number)));
+  }
+
+  private record WithFormerWriter(EventSerializer json) implements EventSerializer {
+    @Override
+    public Optional<String> typeOf(Object payload) {
+      return json.typeOf(payload);
+    }
+
+    @Override
+    public SerializedPayload serialize(String type, Object payload) {
+      return payload.equals("former")
+          ? JsonEventSerializer.create().serialize(type, Map.of())
+          : json.serialize(type, payload);
+    }
+
+    @Override
+    public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
+      return json.deserialize(type, payload);
+    }
+
+    @Override
+    public List<TypeChange> typeChanges() {
+      return json.typeChanges();
+    }
+  }
+
+  @Test
+  void aConditionSeesAFormerVersionOfABusyType() {
+    EventStore store =
+        busy(
+            (others, check) -> {
+              if (check < 3) {
+                tick(others, check + 1);
+              } else {
+                get(others.append(AppendEventInput.of(STREAM, "Placed", "former")));
+              }
+            });
+    assertThat(shipOnce(store)).isInstanceOf(AppendOutcome.Conflict.class);
+  }
+
+  @Test
+  void aConditionThatIsAlwaysOvertakenIsUnavailable() {
+    assertThat(shipOnce(busy((others, check) -> tick(others, check + 1))))
+        .isInstanceOfSatisfying(
+            AppendOutcome.Unavailable.class,
+            refused ->
+                assertThat(refused.exception()).hasMessageContainingAll("checked", "declare"));
+  }
+
+  private static int eventsAfterErasure(Path folder, JsonEventSerializer.Builder json)
+      throws IOException {
+    String key = Base64.getEncoder().encodeToString(new byte[32]);
+    MasterKey master = MasterKey.ofFile(Files.writeString(folder.resolve("key"), key));
+    return get(erased(master, json, "Placed").readStream(STREAM)).events().size();
+  }
+
+  @Test
+  void aDroppedEventStaysDroppedAfterItsErasure(@TempDir Path folder) throws IOException {
+    for (JsonEventSerializer.Builder dropping :
+        List.of(
+            json().upcaster("Placed", 1, Set.of(), to()),
+            json().register(Placed.class).upcaster("Placed", 1, Set.of(), to()),
+            json()
+                .upcaster("Placed", 1, Set.of("Seen"), to("Seen"))
+                .upcaster("Seen", 1, Set.of(), to()))) {
+      assertThat(eventsAfterErasure(folder, dropping)).isZero();
     }
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.internal.eventstore.encryption;
 
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.internal.eventstore.encryption.SubjectKeys.SubjectKey;
+import io.holdfast.internal.serialization.EncryptedPayloads;
 import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.internal.serialization.Tink;
 import io.holdfast.serialization.EncryptingEventSerializer;
@@ -90,8 +91,12 @@ final class SubjectSerializer implements EventSerializer {
           "it is encrypted for subject '%s', which was not erased and has no key: restore the table subject_keys from a backup"
               .formatted(subject));
     }
-    return key.isErased()
-        ? List.of(new TypedPayload(type, new ErasedPayload(subject)))
-        : encrypting.deserialize(type, payload);
+    if (!key.isErased()) {
+      return encrypting.deserialize(type, payload);
+    }
+    int schemaVersion = EncryptedPayloads.jsonVersion(payload);
+    return schemaVersion > 0 && plain.drops(type, schemaVersion)
+        ? List.of()
+        : List.of(new TypedPayload(type, new ErasedPayload(subject)));
   }
 }

@@ -66,6 +66,11 @@ public record WithholdingSerializer(
   }
 
   @Override
+  public boolean drops(String type, int schemaVersion) {
+    return plain.drops(type, schemaVersion);
+  }
+
+  @Override
   public List<TypeChange> typeChanges() {
     return plain.typeChanges();
   }

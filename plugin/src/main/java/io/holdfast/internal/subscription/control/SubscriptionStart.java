@@ -15,11 +15,12 @@ import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.SubscriptionFailures;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -41,8 +42,7 @@ final class SubscriptionStart {
 
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStart.class);
 
-  /** Also a hexadecimal one. */
-  private static final Pattern NUMBER = Pattern.compile("\\w*\\d\\w*");
+  private static final int MAX_CAUSES = 10;
 
   private final ActorSystem<?> system;
   private final EventConsumer consumer;
@@ -50,8 +50,10 @@ final class SubscriptionStart {
   private final FeedOffset from;
   private final CompletableFuture<Started> started = new CompletableFuture<>();
 
-  /** The failures that were logged. One attempt follows the other, so this needs no lock. */
-  private final Set<String> logged = new HashSet<>();
+  /**
+   * The kinds of failures that were logged. One attempt follows the other, so this needs no lock.
+   */
+  private final Set<List<Class<?>>> logged = new HashSet<>();
 
   /** All attempts share it, because Sharding keeps the first one. */
   private @Nullable LocalSubscription local;
@@ -121,9 +123,15 @@ final class SubscriptionStart {
     Stages.after(registry.settings().backoff(attempt)).thenRun(() -> register(attempt + 1));
   }
 
-  /** Logs each failure once. Its texts differ in numbers, such as that of the attempt. */
+  /** Logs each kind of failure once. The classes of a failure and its causes are its kind. */
   private void warn(Throwable failure) {
-    if (logged.add(NUMBER.matcher(failure.toString()).replaceAll(""))) {
+    List<Class<?>> kind = new ArrayList<>();
+    for (Throwable next = failure;
+        next != null && kind.size() < MAX_CAUSES;
+        next = next.getCause()) {
+      kind.add(next.getClass());
+    }
+    if (logged.add(kind)) {
       LOG.warn(
           "Subscription '{}' cannot be started yet; it is tried again: {}",
           consumer.name(),

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.entity;
+
+import io.holdfast.internal.DamageException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reasons of a stream's replies that the caller's node acts on, and their only codec.
+ *
+ * <p>A reason travels as a string: replies are released records, which get no new components, and
+ * nodes of earlier builds read and write these strings. So they never change. Only the two ends of
+ * a string are interpreted, and never the ids and types between them. Every other reason must begin
+ * with words of its own.
+ */
+public sealed interface Reason {
+  /** The string in a reply. */
+  String encode();
+
+  /** A stored event has the id of an appended one, but another type or payload. */
+  record Differs(String id, long version) implements Reason {
+    private static final Pattern FORM =
+        form("event id '(.*)' stands at version (\\d{1,18}) already, with another type or payload");
+
+    @Override
+    public String encode() {
+      return "event id '%s' stands at version %s already, with another type or payload"
+          .formatted(id, version);
+    }
+  }
+
+  /**
+   * A stored event matches the query of an append's condition.
+   *
+   * @param description its type and id, only for people
+   */
+  record Matches(long version, String description) implements Reason {
+    private static final Pattern FORM = form("event (\\d{1,18}) of type ('.*')");
+
+    public Matches(long version, String type, String id) {
+      this(version, "'%s' matches, with the id '%s'".formatted(type, id));
+    }
+
+    @Override
+    public String encode() {
+      return "event %s of type %s".formatted(version, description);
+    }
+  }
+
+  /** Stored data is lost or was changed. */
+  record Damage(String message) implements Reason {
+    private static final String PREFIX = "stored data is damaged: ";
+
+    @Override
+    public String encode() {
+      return PREFIX + message;
+    }
+  }
+
+  /** A reason that is only for people. */
+  record Other(String message) implements Reason {
+    @Override
+    public String encode() {
+      return message;
+    }
+  }
+
+  /** The damage among the causes of a failure, or else the given message. */
+  static Reason of(Throwable failure, String otherwise) {
+    return DamageException.in(failure)
+        .<Reason>map(damage -> new Damage(String.valueOf(damage.getMessage())))
+        .orElse(new Other(otherwise));
+  }
+
+  /** Reads the reason of a reply, from this build or an earlier one. */
+  static Reason decode(@Nullable String reason) {
+    if (reason == null) {
+      return new Other("");
+    } else if (reason.startsWith(Damage.PREFIX)) {
+      return new Damage(reason.substring(Damage.PREFIX.length()));
+    }
+    Matcher differs = Differs.FORM.matcher(reason);
+    if (differs.matches()) {
+      return new Differs(differs.group(1), Long.parseLong(differs.group(2)));
+    }
+    Matcher matches = Matches.FORM.matcher(reason);
+    return matches.matches()
+        ? new Matches(Long.parseLong(matches.group(1)), matches.group(2))
+        : new Other(reason);
+  }
+
+  /** Earlier builds write the digits of their default locale, which {@code parseLong} reads. */
+  private static Pattern form(String regex) {
+    return Pattern.compile(regex, Pattern.DOTALL | Pattern.UNICODE_CHARACTER_CLASS);
+  }
+}
