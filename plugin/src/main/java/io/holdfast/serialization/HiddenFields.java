@@ -19,7 +19,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import io.holdfast.internal.serialization.ObjectFields;
-import io.holdfast.internal.serialization.SameValues;
+import io.holdfast.internal.serialization.StrictWrites;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -29,36 +29,46 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds values that a payload would lose because Jackson does not write their fields. The JSON does
  * not show this, and neither does the class: such a field may be derived from others. So a payload
- * with such fields is read back each time, and the fields are compared. Thread-safe.
+ * with such fields is read back each time, and the fields are compared.
+ *
+ * <p>A loss that a program can see is rejected: Jackson reads the field, or its public accessor
+ * returns another value. Other losses are logged, unless the write is strict. Thread-safe.
  */
 final class HiddenFields extends BeanSerializerModifier {
   private static final long serialVersionUID = 1L;
+  private static final Logger LOG = LoggerFactory.getLogger(JsonEventSerializer.class);
 
   /**
    * @param wanted the fields that the class does not declare as ignored
    * @param hidden those of them that no property stands for
    */
-  private record Bean(List<Field> wanted, List<Field> hidden) {}
+  private record Bean(List<Field> wanted, List<HiddenField> hidden) {}
 
   private final ObjectMapper mapper;
 
   /** The classes that the mapper writes as beans. */
   private final Map<Class<?>, Bean> beans = new ConcurrentHashMap<>();
 
+  private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
+  private final boolean isStrict;
   private volatile boolean hasFoundAny;
 
-  private HiddenFields(ObjectMapper mapper) {
+  private HiddenFields(ObjectMapper mapper, boolean isStrict) {
     this.mapper = mapper;
+    this.isStrict = isStrict;
   }
 
   /** Watches which classes a mapper writes from now on. Its JSON stays the same. */
-  static HiddenFields of(ObjectMapper mapper) {
-    HiddenFields fields = new HiddenFields(mapper);
+  static HiddenFields of(ObjectMapper mapper, boolean isStrict) {
+    HiddenFields fields = new HiddenFields(mapper, isStrict);
     mapper.setSerializerFactory(mapper.getSerializerFactory().withSerializerModifier(fields));
     return fields;
   }
@@ -81,7 +91,11 @@ final class HiddenFields extends BeanSerializerModifier {
                               || isIgnored(config, description, field)))
               .toList();
       // A property stands for one field, not for another one of its name in a superclass.
-      List<Field> hidden = wanted.stream().filter(f -> !written.remove(f.getName())).toList();
+      List<HiddenField> hidden =
+          wanted.stream()
+              .filter(field -> !written.remove(field.getName()))
+              .map(field -> HiddenField.of(field, description, mapper))
+              .toList();
       beans.put(description.getBeanClass(), new Bean(wanted, hidden));
       if (!hidden.isEmpty()) {
         hasFoundAny = true;
@@ -94,8 +108,7 @@ final class HiddenFields extends BeanSerializerModifier {
     JsonIncludeProperties.Value only =
         config.getDefaultPropertyInclusions(bean.getBeanClass(), bean.getClassInfo());
     AnnotatedClass type = config.introspectClassAnnotations(field.getType()).getClassInfo();
-    return ObjectFields.isCache(field)
-        || (only != null
+    return (only != null
             && only.getIncluded() != null
             && !only.getIncluded().contains(field.getName()))
         || Boolean.TRUE.equals(config.getAnnotationIntrospector().isIgnorableType(type))
@@ -140,13 +153,16 @@ final class HiddenFields extends BeanSerializerModifier {
    * @throws SerializationException if a field would come back with another value
    */
   void check(String type, Object payload, Supplier<Object> readBack) {
+    boolean rejectsAll = isStrict || StrictWrites.areRequested();
+    Predicate<HiddenField> isRejected = field -> rejectsAll || field.isVisible();
     List<Object> owners = hasFoundAny ? owners(payload) : List.of();
     if (owners.isEmpty()) {
       return;
     }
     List<Object> copies = owners(readBack.get());
     for (int i = 0; i < owners.size(); i++) {
-      Optional<Field> lost = lostField(owners.get(i), copies, i);
+      Object owner = owners.get(i);
+      Optional<Field> lost = lostField(owner, copies, i, isRejected);
       if (lost.isPresent()) {
         throw SerializationException.withSummary(
             "payload of event type '%s' (%s) would lose the field '%s' of %s, which Jackson does not write; add a getter or @JsonProperty, or make the field transient if it need not be stored"
@@ -155,6 +171,16 @@ final class HiddenFields extends BeanSerializerModifier {
                     payload.getClass().getName(),
                     lost.get().getName(),
                     lost.get().getDeclaringClass().getName()));
+      }
+      Class<?> ownerClass = owner.getClass();
+      if (!reported.contains(ownerClass)
+          && lostField(owner, copies, i, isRejected.negate()).isPresent()
+          && reported.add(ownerClass)) {
+        LOG.warn(
+            "Events of type '{}' lose a value, because Jackson does not write the fields {} of {}; add a getter or @JsonProperty, or make a field transient if it need not be stored. JsonEventSerializer.Builder.strict() rejects such events",
+            type,
+            bean(ownerClass).hidden().stream().map(one -> one.field().getName()).toList(),
+            ownerClass.getName());
       }
     }
   }
@@ -174,36 +200,41 @@ final class HiddenFields extends BeanSerializerModifier {
   /**
    * @param likely the index of the owner's copy, unless a set has changed its order
    */
-  private Optional<Field> lostField(Object owner, List<Object> copies, int likely) {
+  private Optional<Field> lostField(
+      Object owner, List<Object> copies, int likely, Predicate<HiddenField> counts) {
     Optional<Field> lost = Optional.empty();
     for (int i = 0; i < copies.size(); i++) {
       Object copy = copies.get((likely + i) % copies.size());
       if (copy.getClass() == owner.getClass()) {
-        Optional<Field> differing = differingField(owner, copy);
+        Optional<Field> differing = differingField(owner, copy, counts);
         if (differing.isEmpty()) {
           return differing;
         }
         lost = lost.or(() -> differing);
       }
     }
-    return lost.or(() -> lostAlone(owner));
+    return lost.or(() -> lostAlone(owner, counts));
   }
 
   /** For an object that comes back as another class, such as a map in an {@code Object}. */
-  private Optional<Field> lostAlone(Object owner) {
+  private Optional<Field> lostAlone(Object owner, Predicate<HiddenField> counts) {
     try {
       return differingField(
-          owner, mapper.readValue(mapper.writeValueAsString(owner), owner.getClass()));
+          owner, mapper.readValue(mapper.writeValueAsString(owner), owner.getClass()), counts);
     } catch (IOException isNeverRead) {
       return Optional.empty();
     }
   }
 
-  private Optional<Field> differingField(Object owner, Object copy) {
-    return SameValues.differingField(
-        owner,
-        copy,
-        bean(owner.getClass()).hidden(),
-        type -> beans.containsKey(type) ? bean(type).wanted() : ObjectFields.data(type));
+  private Optional<Field> differingField(Object owner, Object copy, Predicate<HiddenField> counts) {
+    return bean(owner.getClass()).hidden().stream()
+        .filter(counts)
+        .filter(field -> field.isLost(owner, copy, this::compared))
+        .map(HiddenField::field)
+        .findFirst();
+  }
+
+  private List<Field> compared(Class<?> type) {
+    return beans.containsKey(type) ? bean(type).wanted() : ObjectFields.data(type);
   }
 }

@@ -318,7 +318,20 @@ public final class JsonEventSerializer implements EventSerializer {
     private final Map<String, Integer> schemaVersions = new HashMap<>();
     private Upcasters upcasters = Upcasters.none();
 
+    private boolean isStrict;
+
     private Builder() {}
+
+    /**
+     * Rejects each payload that would lose the value of a field that Jackson does not write, unless
+     * the field is transient or ignored. Recommended. Without this option, such a loss is rejected
+     * only if Jackson reads the field or if it has a public accessor. Other losses are logged once
+     * for each class.
+     */
+    public Builder strict() {
+      isStrict = true;
+      return this;
+    }
 
     /**
      * Replaces the mapper. The default mapper writes times as ISO-8601 text with their offset and
@@ -464,7 +477,7 @@ public final class JsonEventSerializer implements EventSerializer {
     public JsonEventSerializer build() {
       schemaVersions.forEach(this::checkEarlierVersions);
       ObjectMapper complete = SortedContents.in(mapper).registerModules(modules);
-      HiddenFields hiddenFields = HiddenFields.of(complete);
+      HiddenFields hiddenFields = HiddenFields.of(complete, isStrict);
       Set<String> open = new HashSet<>();
       Map<String, String> refusals = new HashMap<>();
       classes.forEach(

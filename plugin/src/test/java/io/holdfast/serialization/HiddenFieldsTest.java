@@ -4,6 +4,9 @@ package io.holdfast.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -15,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Fields that Jackson does not write. */
 @SuppressWarnings({"ArrayRecordComponent", "UnusedVariable", "UnusedMethod", "FieldCanBeLocal"})
@@ -38,7 +43,7 @@ class HiddenFieldsTest {
       return this;
     }
 
-    long cents() {
+    public long cents() {
       return cents;
     }
   }
@@ -131,13 +136,16 @@ class HiddenFieldsTest {
   }
 
   @Test
-  void takesNeitherAnInitialValueNorACounterForACache() {
+  void refusesEveryLossIfItIsStrict() {
+    EventSerializer strict =
+        JsonEventSerializer.builder().strict().register("T", Switched.class).build();
+    strict.serialize("T", new Switched());
     Switched off = new Switched();
     off.active = false;
-    assertRefused(serializer(Switched.class), off, "active");
+    assertRefused(strict, off, "active");
     Switched used = new Switched();
     used.use();
-    assertRefused(serializer(Switched.class), used, "uses");
+    assertRefused(strict, used, "uses");
   }
 
   @Test
@@ -204,5 +212,91 @@ class HiddenFieldsTest {
     invoice.secret = 5;
     assertThat(serializer(Invoice.class).serialize("T", invoice).bytes().utf8String())
         .isEqualTo("{\"lines\":[{\"cents\":5}]}");
+  }
+
+  static class Noted extends Coded {
+    private final Map<String, Integer> memo = new HashMap<>();
+    private final long createdNanos = System.nanoTime();
+    private boolean validated;
+  }
+
+  @Test
+  void writesPrivateNotesAndReportsThemOnce() {
+    Logger logger = (Logger) LoggerFactory.getLogger(JsonEventSerializer.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      EventSerializer serializer = serializer(Noted.class);
+      for (int i = 0; i < 3; i++) {
+        Noted noted = new Noted();
+        noted.memo.put("used", i);
+        noted.validated = true;
+        assertThat(serializer.serialize("T", noted).bytes().utf8String())
+            .isEqualTo("{\"code\":\"v\"}");
+      }
+    } finally {
+      logger.detachAppender(lines);
+    }
+    assertThat(lines.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .singleElement()
+        .asString()
+        .contains("Noted", "memo", "createdNanos", "validated", "transient");
+  }
+
+  static class Billed extends Coded {
+    static final AtomicInteger DRAWN = new AtomicInteger();
+
+    private @Nullable String label;
+
+    public String label() {
+      if (label == null) {
+        label = "bill " + getCode();
+      }
+      return label;
+    }
+
+    private String drawInvoiceNumber() {
+      return "no. " + DRAWN.incrementAndGet();
+    }
+
+    public String drawReceiptNumber() {
+      return drawInvoiceNumber();
+    }
+  }
+
+  @Test
+  void callsNoMethodButTheAccessor() {
+    Billed billed = new Billed();
+    assertThat(billed.label()).isEqualTo("bill v");
+    serializer(Billed.class).serialize("T", billed);
+    assertThat(Billed.DRAWN).hasValue(0);
+  }
+
+  static class Found extends Coded {
+    private String geocache = "";
+
+    public String geocache() {
+      return geocache;
+    }
+  }
+
+  static class Priced extends Coded {
+    private long cachedAmount;
+
+    public void setCents(long cents) {
+      cachedAmount = cents;
+    }
+  }
+
+  @Test
+  void judgesNoFieldByItsName() {
+    Found found = new Found();
+    found.geocache = "under the oak";
+    assertRefused(serializer(Found.class), found, "geocache");
+    Priced priced = new Priced();
+    priced.setCents(5);
+    assertRefused(serializer(Priced.class), priced, "cachedAmount");
   }
 }

@@ -4,9 +4,9 @@ package io.holdfast.testkit;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.decider.Decider;
-import io.holdfast.internal.serialization.Application;
-import io.holdfast.internal.serialization.DeepCopy;
-import io.holdfast.internal.serialization.SameValues;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.internal.eventstore.states.HeldState;
+import io.holdfast.internal.eventstore.states.Imprint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Events and states are compared with {@code equals}. An expectation that is not met throws an
  * {@link AssertionError} whose message shows the whole example, and so does a function that changes
- * the state that it is given. Immutable, so that one specification can be the start of many
- * examples. Thread-safe if the decider's functions are pure, as they should be.
+ * a state that is declared immutable. Other states are treated as a command service treats them.
+ * Immutable, so that one specification can be the start of many examples. Thread-safe if the
+ * decider's functions are pure, as they should be.
  */
 public final class DeciderSpecification<C, S, E> {
   private final Decider<C, S, E> decider;
@@ -60,50 +61,57 @@ public final class DeciderSpecification<C, S, E> {
    * Folds the given events and decides the command.
    *
    * @throws RuntimeException the exception of {@code evolve}, if it did not accept an event
-   * @throws AssertionError if {@code evolve} or {@code decide} has changed its state
+   * @throws AssertionError if {@code evolve} or {@code decide} has changed a state that is declared
+   *     immutable
    */
   public Then<C, S, E> when(C command) {
-    S before = fold(decider.initialState(), given);
+    HeldState<S> before =
+        HeldState.of(
+                decider.initialState(),
+                decider.statePolicy(),
+                decider::initialState,
+                decider.getClass(),
+                given.isEmpty() ? decider.getClass() : given.get(0).getClass())
+            .afterNew(given, this::evolve);
     List<E> events;
     try {
-      events = List.copyOf(pure("decide", command, before, () -> decider.decide(command, before)));
+      events =
+          List.copyOf(
+              before.<List<E>>show(
+                  state ->
+                      checked("decide", command, state, () -> decider.decide(command, state))));
     } catch (RuntimeException refusal) {
-      return new Then<>(this, command, before, List.of(), refusal);
+      return new Then<>(this, command, before.state(), List.of(), refusal);
     }
-    return new Then<>(this, command, fold(before, events), events, null);
+    return new Then<>(this, command, before.afterNew(events, this::evolve).state(), events, null);
   }
 
-  private S fold(S from, List<E> events) {
-    S state = from;
-    for (E event : events) {
-      S before = state;
-      state = pure("evolve", event, before, () -> decider.evolve(before, event));
-    }
-    return state;
+  private S evolve(S state, E event) {
+    return checked("evolve", event, state, () -> decider.evolve(state, event));
   }
 
-  /** The result of a function that must not change the state, even if it throws an exception. */
-  private <R> R pure(String function, Object input, S state, Supplier<R> call) {
-    Application application =
-        new Application(decider.getClass(), input == null ? Object.class : input.getClass());
-    S copy = new DeepCopy(application).evenOfConstant(state);
+  /** The result of a function. It must not change an immutable state, even if it throws. */
+  private <R> R checked(String function, Object input, S state, Supplier<R> call) {
+    if (!(decider.statePolicy() instanceof StatePolicy.Immutable<?>)) {
+      return call.get();
+    }
+    Imprint before = Imprint.of(state, decider.getClass());
     R result;
     try {
       result = call.get();
     } catch (RuntimeException thrown) {
-      requireUnchanged(function, input, application, state, copy);
+      requireUnchanged(function, input, state, before);
       throw thrown;
     }
-    requireUnchanged(function, input, application, state, copy);
+    requireUnchanged(function, input, state, before);
     return result;
   }
 
-  private void requireUnchanged(
-      String function, Object input, Application application, S state, S copy) {
-    if (SameValues.differ(application, state, copy)) {
+  private void requireUnchanged(String function, Object input, S state, Imprint before) {
+    if (before.hasChanged()) {
       throw new AssertionError(
-          "given events%s\n%s changed the state that it was given, for %s\nfrom %s\nto %s\nonly evolve leads to another state, by returning a new object"
-              .formatted(Then.lines(given), function, input, copy, state));
+          "given events%s\n%s changed the state that it was given, for %s\nto %s\nthe state is declared immutable; return a new object, or declare StatePolicy.copiedBy"
+              .formatted(Then.lines(given), function, input, state));
     }
   }
 

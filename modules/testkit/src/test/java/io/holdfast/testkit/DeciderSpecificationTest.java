@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -136,8 +137,18 @@ class DeciderSpecificationTest {
 
   private static <S> DeciderSpecification<String, S, String> evolving(
       Supplier<S> initial, BiFunction<S, String, S> evolve) {
+    return evolving(StatePolicy.undeclared(), initial, evolve);
+  }
+
+  private static <S> DeciderSpecification<String, S, String> evolving(
+      StatePolicy<S> policy, Supplier<S> initial, BiFunction<S, String, S> evolve) {
     return DeciderSpecification.of(
         new Decider<>() {
+          @Override
+          public StatePolicy<S> statePolicy() {
+            return policy;
+          }
+
           @Override
           public S initialState() {
             return initial.get();
@@ -174,9 +185,10 @@ class DeciderSpecificationTest {
   }
 
   @Test
-  void failsIfAFunctionChangesItsState() {
+  void failsIfAFunctionChangesAStateThatIsDeclaredImmutable() {
     DeciderSpecification<String, Cart, String> carts =
         evolving(
+            StatePolicy.immutable(),
             () -> new Cart(new ArrayList<>()),
             (cart, item) -> {
               cart.items().add(item);
@@ -187,6 +199,7 @@ class DeciderSpecificationTest {
     assertThat(message(() -> carts.when("refused"))).contains("decide changed");
     DeciderSpecification<String, Count, String> counts =
         evolving(
+            StatePolicy.immutable(),
             Count::new,
             (count, event) -> {
               count.value++;
@@ -208,5 +221,23 @@ class DeciderSpecificationTest {
         .given("a", "b")
         .when("c")
         .thenEvents("c");
+  }
+
+  @Test
+  void runsADeciderThatChangesItsStateAsAServiceDoes() {
+    Cart none = new Cart(new ArrayList<>());
+    for (Supplier<Cart> initial :
+        List.<Supplier<Cart>>of(() -> none, () -> new Cart(new ArrayList<>()))) {
+      DeciderSpecification<String, Cart, String> carts =
+          evolving(
+                  initial,
+                  (cart, item) -> {
+                    cart.items().add(item);
+                    return cart;
+                  })
+              .given("a");
+      carts.when("b").thenEvents("b").thenState(new Cart(List.of("a", "b")));
+      carts.when("refused").thenState(new Cart(List.of("a")));
+    }
   }
 }

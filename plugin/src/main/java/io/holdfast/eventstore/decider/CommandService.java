@@ -251,14 +251,17 @@ public final class CommandService<C, S, E> {
     Folding<S, E> stream;
     try {
       id = streamIds.apply(streamId);
-      stream = new Folding<>(this, id, decider.model(command));
+      stream = new Folding<>(this, id, () -> decider.model(command));
     } catch (Throwable thrown) {
       return CompletableFuture.failedFuture(thrown);
     }
     return new Handling<>(
             this,
             Map.of(id, stream),
-            () -> Map.of(id, stream.decided(decider.decide(command, stream.state()), metadata)),
+            () ->
+                Map.of(
+                    id,
+                    stream.decided(stream.show(state -> decider.decide(command, state)), metadata)),
             appended -> new Decided<>(stored(appended.get(id)), stream.state(), stream.version()))
         .start();
   }

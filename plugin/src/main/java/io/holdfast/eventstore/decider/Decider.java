@@ -9,7 +9,7 @@ import java.util.List;
  * href="https://thinkbeforecoding.com/post/2021/12/17/functional-event-sourcing-decider">Functional
  * Event Sourcing Decider</a> (2021).
  *
- * <p>All three functions are pure: they change nothing, not even the state that they are given, and
+ * <p>All three functions are pure: they change nothing but a mutable state that they are given, and
  * always return the same result for the same arguments. This matters because a {@link
  * CommandService} decides a command again, on a newer state, if another writer was faster. If a
  * decision needs more than the state, such as the current time, put it into the command. The
@@ -17,8 +17,8 @@ import java.util.List;
  *
  * @param <C> the type of the commands
  * @param <S> the type of the state, which holds only the data that decisions need. It should be
- *     immutable, because a service keeps states and uses them for later commands. Mutable parts are
- *     copied for each use, unless their classes are those of a library
+ *     immutable, because a service keeps states and uses them for later commands. Declare that, or
+ *     how it is copied, in {@link #statePolicy}
  * @param <E> the type of the events
  */
 public interface Decider<C, S, E> {
@@ -37,4 +37,9 @@ public interface Decider<C, S, E> {
    * because an event that is stored can no longer be refused.
    */
   S evolve(S state, E event);
+
+  /** Says that the state is immutable, or how it is copied. Always the same. */
+  default StatePolicy<S> statePolicy() {
+    return StatePolicy.undeclared();
+  }
 }

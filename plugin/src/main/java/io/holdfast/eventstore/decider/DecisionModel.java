@@ -6,12 +6,12 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.serialization.Application;
-import io.holdfast.internal.serialization.DeepCopy;
-import io.holdfast.internal.serialization.SameValues;
+import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The events on which a decision depends, and the state that they lead to. Small models are
@@ -23,7 +23,8 @@ import java.util.function.BiFunction;
  *         EventQuery.types("StudentSubscribed").withTags("course:c1"),
  *         StudentSubscribed.class,
  *         0,
- *         (taken, event) -> taken + 1);
+ *         (taken, event) -> taken + 1,
+ *         StatePolicy.immutable());
  * }</pre>
  *
  * @param <S> the type of the state. It should be immutable, as that of a {@link Decider}
@@ -41,25 +42,31 @@ public abstract class DecisionModel<S> {
    */
   public static <S, P> DecisionModel<S> of(
       EventQuery query, Class<P> payloadType, S initialState, BiFunction<S, P, S> evolve) {
-    return of(
-        query, payloadType, initialState, evolve, requireNonNull(evolve, "evolve").getClass());
+    return of(query, payloadType, initialState, evolve, StatePolicy.undeclared());
   }
 
-  /**
-   * @param owner a class of the application that has the state
-   */
-  static <S, P> DecisionModel<S> of(
+  /** The same with a declaration that the state is immutable, or how it is copied. */
+  public static <S, P> DecisionModel<S> of(
       EventQuery query,
       Class<P> payloadType,
       S initialState,
       BiFunction<S, P, S> evolve,
-      Class<?> owner) {
-    return new Part<>(
-        requireNonNull(query, "query"),
-        requireNonNull(payloadType, "payloadType"),
-        new GuardedState<>(
-            requireNonNull(initialState, "initialState"), new Application(owner, payloadType)),
+      StatePolicy<S> policy) {
+    requireNonNull(query, "query");
+    requireNonNull(payloadType, "payloadType");
+    requireNonNull(initialState, "initialState");
+    requireNonNull(evolve, "evolve");
+    requireNonNull(policy, "policy");
+    return holding(
+        query,
+        payloadType,
+        HeldState.of(initialState, policy, () -> initialState, evolve.getClass(), payloadType),
         evolve);
+  }
+
+  static <S, P> DecisionModel<S> holding(
+      EventQuery query, Class<P> payloadType, HeldState<S> state, BiFunction<S, P, S> evolve) {
+    return new Part<>(query, payloadType, state, evolve);
   }
 
   /**
@@ -81,7 +88,13 @@ public abstract class DecisionModel<S> {
   /** The model after a further event, which is ignored if it does not match or is erased. */
   public abstract DecisionModel<S> after(StreamDomainEvent<?> event);
 
-  /** The same for several events. */
+  /** Shows the state to a function. Its changes to the state do not last. */
+  abstract <V> V show(Function<S, V> function);
+
+  /** Whether the states of all parts pass a test. */
+  abstract boolean all(Predicate<HeldState<?>> test);
+
+  /** The model after several events. This one is used up, unless its states are shareable. */
   abstract DecisionModel<S> afterAll(List<StreamDomainEvent<?>> events);
 
   /** The model after events that are not stored yet, and that all match. */
@@ -90,11 +103,10 @@ public abstract class DecisionModel<S> {
   private static final class Part<S, P> extends DecisionModel<S> {
     private final EventQuery query;
     private final Class<P> payloadType;
-    private final GuardedState<S> state;
+    private final HeldState<S> state;
     private final BiFunction<S, P, S> evolve;
 
-    Part(
-        EventQuery query, Class<P> payloadType, GuardedState<S> state, BiFunction<S, P, S> evolve) {
+    Part(EventQuery query, Class<P> payloadType, HeldState<S> state, BiFunction<S, P, S> evolve) {
       this.query = query;
       this.payloadType = payloadType;
       this.state = state;
@@ -108,16 +120,27 @@ public abstract class DecisionModel<S> {
 
     @Override
     public S state() {
-      return state.copy();
+      return state.export();
+    }
+
+    @Override
+    <V> V show(Function<S, V> function) {
+      return state.show(function);
+    }
+
+    @Override
+    boolean all(Predicate<HeldState<?>> test) {
+      return test.test(state);
     }
 
     @Override
     public DecisionModel<S> after(StreamDomainEvent<?> event) {
-      return afterAll(List.of(event));
+      Part<S, P> next = afterAll(List.of(event));
+      return next.equals(this) ? this : with(next.state.asConstant());
     }
 
     @Override
-    DecisionModel<S> afterAll(List<StreamDomainEvent<?>> events) {
+    Part<S, P> afterAll(List<StreamDomainEvent<?>> events) {
       List<P> payloads = new ArrayList<>(events.size());
       for (StreamDomainEvent<?> event : events) {
         if (query.matches(event.type(), event.tags())
@@ -125,19 +148,18 @@ public abstract class DecisionModel<S> {
           payloads.add(event.payloadAs(payloadType));
         }
       }
-      return evolved(payloads);
+      return payloads.isEmpty() ? this : with(state.after(payloads, evolve));
     }
 
     @Override
     DecisionModel<S> afterNew(List<?> payloads) {
-      // A state may keep a part of an event, and change it before the event is written.
-      return evolved(payloads.stream().map(payloadType::cast).map(state::copyOf).toList());
-    }
-
-    private DecisionModel<S> evolved(List<P> payloads) {
       return payloads.isEmpty()
           ? this
-          : new Part<>(query, payloadType, state.after(payloads, evolve), evolve);
+          : with(state.afterNew(payloads.stream().map(payloadType::cast).toList(), evolve));
+    }
+
+    private Part<S, P> with(HeldState<S> next) {
+      return new Part<>(query, payloadType, next, evolve);
     }
   }
 
@@ -164,7 +186,17 @@ public abstract class DecisionModel<S> {
 
     @Override
     public DecisionModel<R> after(StreamDomainEvent<?> event) {
-      return afterAll(List.of(event));
+      return new Joined<>(one.after(event), other.after(event), join);
+    }
+
+    @Override
+    <V> V show(Function<R, V> function) {
+      return one.show(first -> other.show(second -> function.apply(join.apply(first, second))));
+    }
+
+    @Override
+    boolean all(Predicate<HeldState<?>> test) {
+      return one.all(test) && other.all(test);
     }
 
     @Override
@@ -175,74 +207,6 @@ public abstract class DecisionModel<S> {
     @Override
     DecisionModel<R> afterNew(List<?> payloads) {
       return new Joined<>(one.afterNew(payloads), other.afterNew(payloads), join);
-    }
-  }
-
-  /**
-   * A state that never changes, even if its class is mutable: the application's code gets only
-   * {@linkplain DeepCopy copies}. So commands, attempts and snapshots can share it. Thread-safe.
-   */
-  @SuppressWarnings("ReferenceEquality")
-  private static final class GuardedState<S> {
-    private final S state;
-    private final Application application;
-
-    /** Whether the state is known to be its own copy, as an immutable one is. */
-    private volatile boolean isShared;
-
-    GuardedState(S state, Application application) {
-      this.state = state;
-      this.application = application;
-    }
-
-    S copy() {
-      if (isShared) {
-        return state;
-      }
-      S copy = copyOf(state);
-      isShared = copy == state;
-      return copy;
-    }
-
-    <T> T copyOf(T value) {
-      return new DeepCopy(application).of(value);
-    }
-
-    <P> GuardedState<S> after(List<P> events, BiFunction<S, P, S> evolve) {
-      S next = copy();
-      for (P event : events) {
-        next =
-            DeepCopy.isConstant(next)
-                ? afterConstant(next, event, evolve)
-                : evolve.apply(next, event);
-      }
-      return new GuardedState<>(next, application);
-    }
-
-    /**
-     * A pure function may recognize a constant by its identity, and another one may change it. So a
-     * mutable constant is passed only after the function has left a copy of it unchanged.
-     */
-    private <P> S afterConstant(S constant, P event, BiFunction<S, P, S> evolve) {
-      S copy = new DeepCopy(application).evenOfConstant(constant);
-      if (copy != constant) {
-        try {
-          S next = evolve.apply(copy, event);
-          if (isChanged(copy, constant)) {
-            return next;
-          }
-        } catch (RuntimeException thrown) {
-          if (isChanged(copy, constant)) {
-            throw thrown;
-          }
-        }
-      }
-      return evolve.apply(constant, event);
-    }
-
-    private boolean isChanged(S copy, S constant) {
-      return SameValues.differ(
-          application, copy, new DeepCopy(application).evenOfConstant(constant));
     }
   }
 }

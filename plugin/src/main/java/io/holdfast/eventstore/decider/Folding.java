@@ -11,24 +11,28 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.internal.eventstore.StreamPages;
+import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One stream on which a command depends, and its state so far. It begins with a remembered state or
- * a snapshot, and reads the events that the state lacks. Call one method after the other.
+ * a snapshot, and reads the events that the state lacks. Call one method after the other, and
+ * {@link #release} at the end.
  */
 final class Folding<S, E> {
   private static final int PAGE_EVENTS = 1_000;
 
   private final CommandService<?, S, E> service;
   private final String streamId;
-  private final DecisionModel<S> initial;
+  private final Supplier<DecisionModel<S>> initial;
   private final EventQuery query;
   private FoldedState<S> folded;
 
@@ -40,20 +44,35 @@ final class Folding<S, E> {
 
   private boolean hasSoughtSnapshot;
 
+  /** Whether the state is the initial one, and has not seen any event. */
+  private boolean isFresh = true;
+
+  /** Whether this command alone has the state, and no read is changing it. */
+  private volatile boolean isToRelease;
+
   /** The model after the events of the last decision, if they are evolved before their append. */
   private @Nullable DecisionModel<S> evolved;
 
-  Folding(CommandService<?, S, E> service, String streamId, DecisionModel<S> initial) {
+  Folding(CommandService<?, S, E> service, String streamId, Supplier<DecisionModel<S>> initial) {
     this.service = service;
     this.streamId = streamId;
     this.initial = initial;
-    this.query = initial.query();
-    this.folded = FoldedState.unread(initial);
+    this.folded = FoldedState.unread(initial.get());
+    this.query = folded.model().query();
     this.before = folded;
   }
 
   S state() {
     return folded.model().state();
+  }
+
+  /** Shows the state to a decision. Its changes to the state do not last. */
+  <R> R show(Function<S, R> decision) {
+    return folded.model().show(decision);
+  }
+
+  private DecisionModel<S> initialModel() {
+    return isFresh ? folded.model() : initial.get();
   }
 
   long version() {
@@ -64,12 +83,14 @@ final class Folding<S, E> {
   boolean recall() {
     Optional<FoldedState<S>> remembered = service.states.get(streamId);
     remembered.ifPresent(this::goOnWith);
+    isToRelease = remembered.isPresent() && !folded.model().all(HeldState::isShareable);
     return remembered.isPresent();
   }
 
   private void goOnWith(FoldedState<S> known) {
     if (known.isNewerThan(folded)) {
       folded = known;
+      isFresh = false;
       eventsBefore = known.events();
     }
   }
@@ -77,8 +98,11 @@ final class Folding<S, E> {
   /** Reads the stream to its end. */
   CompletionStage<Void> read() {
     before = folded;
-    if (folded.isExpiring()) {
-      folded = FoldedState.unread(initial);
+    isToRelease = false;
+    if (folded.isExpiring() || !folded.model().all(HeldState::takeBack)) {
+      folded = FoldedState.unread(initial.get());
+      isFresh = true;
+      hasSoughtSnapshot &= before.isExpiring();
     }
     return folded.isReusable() ? readPage() : readMany();
   }
@@ -117,12 +141,14 @@ final class Folding<S, E> {
       // This is the first read, or events of the state were deleted.
       service.states.remove(streamId);
       boolean hasFirstEvent = stream.firstVersion() > folded.version();
-      folded = FoldedState.begin(initial, stream);
+      folded = FoldedState.begin(initialModel(), stream);
+      isFresh = true;
       eventsBefore = 0;
       if (!hasFirstEvent) {
         return readMany();
       }
     }
+    isFresh = false;
     try {
       // The stream's last events may be deleted or expired, or may not match.
       folded = folded.after(read.events(), read.readTo());
@@ -140,10 +166,30 @@ final class Folding<S, E> {
     if (!folded.isReusable()) {
       return;
     }
-    service.states.add(streamId, folded);
-    if (service.snapshots != null) {
-      service.snapshots.save(service.store, streamId, folded, eventsBefore);
-      eventsBefore = folded.events();
+    isToRelease = !folded.model().all(HeldState::isShareable);
+    if (!isToRelease) {
+      publish();
+    }
+  }
+
+  /** Leaves a state that commands cannot share to the next command. */
+  void release() {
+    if (isToRelease) {
+      isToRelease = false;
+      if (folded.model().all(HeldState::takeBack)) {
+        publish();
+      }
+    }
+  }
+
+  private void publish() {
+    boolean isSaved =
+        service.snapshots != null
+            && service.snapshots.save(service.store, streamId, folded, eventsBefore);
+    eventsBefore = folded.events();
+    // A snapshot is written in the background, so it keeps a state that cannot be copied.
+    if (!isSaved || folded.model().all(HeldState::isCopyable)) {
+      service.states.add(streamId, folded);
     }
   }
 

@@ -90,7 +90,7 @@ final class Handling<R> {
               streams.size() == 1 || streams.values().stream().noneMatch(Folding::hasChanged);
           decide();
         },
-        result::completeExceptionally);
+        this::fail);
   }
 
   private CompletionStage<Void> readAll() {
@@ -106,14 +106,14 @@ final class Handling<R> {
     if (events.values().stream().anyMatch(batch -> !batch.isEmpty())) {
       ask(() -> append(events), this::appended, this::refused);
     } else if (isCertain) {
-      result.complete(answer.apply(Map.of()));
+      complete(answer.apply(Map.of()));
     } else if (reads <= maxAttempts) {
       read();
     } else {
       streams.values().stream()
           .filter(Folding::hasChanged)
           .findFirst()
-          .ifPresent(stream -> result.completeExceptionally(stream.change()));
+          .ifPresent(stream -> fail(stream.change()));
     }
   }
 
@@ -149,7 +149,7 @@ final class Handling<R> {
             stream.append(events);
           }
         });
-    result.complete(answer.apply(appended));
+    complete(answer.apply(appended));
   }
 
   private void refused(Throwable failure) {
@@ -160,7 +160,7 @@ final class Handling<R> {
       long pauseMillis = ThreadLocalRandom.current().nextLong(maxPauseMillis(reads) + 1);
       Stages.after(Duration.ofMillis(pauseMillis)).thenRun(this::read);
     } else {
-      result.completeExceptionally(failure);
+      fail(failure);
     }
   }
 
@@ -196,7 +196,20 @@ final class Handling<R> {
     try {
       step.run();
     } catch (Throwable thrown) {
-      result.completeExceptionally(thrown);
+      fail(thrown);
+    }
+  }
+
+  private void complete(R value) {
+    streams.values().forEach(Folding::release);
+    result.complete(value);
+  }
+
+  private void fail(Throwable failure) {
+    try {
+      streams.values().forEach(Folding::release);
+    } finally {
+      result.completeExceptionally(failure);
     }
   }
 }

@@ -44,7 +44,12 @@ public final class SeveralStreams<S> {
   private final Supplier<Begun<S>> begin;
 
   /** The streams of a decision in progress, by their ids, and their states together. */
-  private record Begun<S>(Map<String, Folding<?, ?>> streams, Supplier<S> state) {}
+  private record Begun<S>(Map<String, Folding<?, ?>> streams, Supplier<S> state, Shown<S> shown) {}
+
+  /** Shows the states to a decision, as {@link Folding#show} does. */
+  private interface Shown<S> {
+    Map<String, ? extends List<?>> to(Function<S, Map<String, ? extends List<?>>> decision);
+  }
 
   private SeveralStreams(
       CommandService<?, ?, ?> service, Set<String> ids, Supplier<Begun<S>> begin) {
@@ -62,8 +67,8 @@ public final class SeveralStreams<S> {
         service,
         Set.of(streamId),
         () -> {
-          Folding<S, E> stream = new Folding<>(service, streamId, initial.get());
-          return new Begun<>(Map.of(streamId, stream), stream::state);
+          Folding<S, E> stream = new Folding<>(service, streamId, initial);
+          return new Begun<>(Map.of(streamId, stream), stream::state, stream::show);
         });
   }
 
@@ -93,7 +98,15 @@ public final class SeveralStreams<S> {
           Begun<T> those = others.begin.get();
           Map<String, Folding<?, ?>> streams = new LinkedHashMap<>(these.streams());
           streams.putAll(those.streams());
-          return new Begun<>(streams, () -> join.apply(these.state().get(), those.state().get()));
+          return new Begun<>(
+              streams,
+              () -> join.apply(these.state().get(), those.state().get()),
+              decision ->
+                  these
+                      .shown()
+                      .to(
+                          one ->
+                              those.shown().to(other -> decision.apply(join.apply(one, other)))));
         });
   }
 
@@ -128,7 +141,7 @@ public final class SeveralStreams<S> {
     return new Handling<>(
             service,
             begun.streams(),
-            () -> newEvents(begun, decision.apply(begun.state().get()), metadata),
+            () -> newEvents(begun, begun.shown().to(decision), metadata),
             appended -> decided(begun, appended))
         .start();
   }

@@ -94,20 +94,21 @@ final class SnapshotKeeper<S> {
    * subject's key. A state with data of several subjects is not saved.
    *
    * @param eventsBefore the number of events after which this method had its last chance
+   * @return whether the state is being saved
    */
-  void save(EventStore store, String streamId, FoldedState<S> state, long eventsBefore) {
+  boolean save(EventStore store, String streamId, FoldedState<S> state, long eventsBefore) {
     boolean isDue = state.events() / options.interval() > eventsBefore / options.interval();
     if (!isDue
         || state.hasSeveralSubjects()
         || saving.size() >= MAX_SAVES
         || !saving.add(streamId)) {
-      return;
+      return false;
     }
     // In the stage, because the events are stored: no failure may reach their caller.
     var unused =
         CompletableFuture.completedFuture(state)
-            .thenComposeAsync(
-                due -> store.saveSnapshot(snapshot(streamId, due)), SharedThreads.workers())
+            .thenApply(due -> snapshot(streamId, due)) // now, before the state changes again
+            .thenComposeAsync(store::saveSnapshot, SharedThreads.workers())
             .whenComplete(
                 (saved, failure) -> {
                   saving.remove(streamId);
@@ -115,6 +116,7 @@ final class SnapshotKeeper<S> {
                     report(Stages.unwrap(failure));
                   }
                 });
+    return true;
   }
 
   private void report(Throwable failure) {

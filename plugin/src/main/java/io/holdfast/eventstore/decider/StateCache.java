@@ -2,6 +2,7 @@
 package io.holdfast.eventstore.decider;
 
 import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,11 +20,17 @@ final class StateCache<S> {
     this.states = new RecentEntries<>(maxStreams);
   }
 
+  /**
+   * The state of a stream. One that commands cannot share leaves the cache until it is added again.
+   */
   synchronized Optional<FoldedState<S>> get(String streamId) {
     FoldedState<S> state = states.get(streamId);
     if (state != null && state.isOutdated()) {
       states.remove(streamId);
       return Optional.empty();
+    }
+    if (state != null && !state.model().all(HeldState::isShareable)) {
+      states.remove(streamId);
     }
     return Optional.ofNullable(state);
   }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.EventQuery;
+import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.List;
 import java.util.Set;
 
@@ -19,8 +22,13 @@ record WholeStream<C, S, E>(Decider<C, S, E> decider, Class<E> eventType)
 
   /** The model that continues from a state. */
   DecisionModel<S> modelFrom(S state) {
-    return DecisionModel.of(
-        EventQuery.all(), eventType, state, decider::evolve, decider.getClass());
+    requireNonNull(state, "initialState");
+    return DecisionModel.holding(
+        EventQuery.all(),
+        eventType,
+        HeldState.of(
+            state, decider.statePolicy(), decider::initialState, decider.getClass(), eventType),
+        decider::evolve);
   }
 
   @Override

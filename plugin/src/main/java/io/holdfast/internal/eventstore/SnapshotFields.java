@@ -113,7 +113,6 @@ final class SnapshotFields {
         ? List.of()
         : ObjectFields.data(type).stream()
             .filter(field -> !field.isAnnotationPresent(JsonIgnore.class))
-            .filter(field -> type.isRecord() || !ObjectFields.isCache(field))
             .toList();
   }
 

@@ -16,6 +16,7 @@ import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import io.holdfast.internal.serialization.SerializedSnapshot;
+import io.holdfast.internal.serialization.StrictWrites;
 import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.TypedPayload;
@@ -100,10 +101,10 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
         SnapshotFields.marked(serializer, type, serializer.serialize(type, snapshot.state())));
   }
 
-  /** The result of the call, which may fail with any exception of a serializer. */
+  /** The result of a call to the serializer, which must not lose any field of the state. */
   private static <T> T taken(StreamSnapshot<?> snapshot, Callable<T> call) {
     try {
-      return ErrorsAsExceptions.call(call);
+      return ErrorsAsExceptions.call(() -> StrictWrites.during(call));
     } catch (Exception e) { // a serializer may throw any exception
       throw new RejectedException(
           snapshot.streamId(),

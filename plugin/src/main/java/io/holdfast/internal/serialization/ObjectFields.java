@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of an application's objects by reflection. Thread-safe. */
 public final class ObjectFields {
-  private static final Pattern CACHE = Pattern.compile("_?(cached|memoized).*|.*[cC]ache|.*\\$.*");
+
   private static final Pattern SEPARATORS = Pattern.compile("[-_.]");
 
   private static final ClassValue<List<Field>> FIELDS =
@@ -50,13 +50,13 @@ public final class ObjectFields {
 
   private ObjectFields() {}
 
-  static boolean isJdk(Class<?> type) {
+  public static boolean isJdk(Class<?> type) {
     ClassLoader loader = type.getClassLoader();
     return loader == null || loader == ClassLoader.getPlatformClassLoader();
   }
 
   /** The instance fields, also inherited ones; none that the JDK or a closed module declares. */
-  static List<Field> all(Class<?> type) {
+  public static List<Field> all(Class<?> type) {
     return FIELDS.get(type);
   }
 
@@ -67,9 +67,18 @@ public final class ObjectFields {
         .toList();
   }
 
-  /** Whether the name says that a field is a cache, or that a compiler has generated it. */
-  public static boolean isCache(Field field) {
-    return CACHE.matcher(field.getName()).matches();
+  /** The class itself, or its nearest superclass that belongs to the JDK. */
+  public static Class<?> jdkBase(Class<?> type) {
+    return isJdk(type) ? type : jdkBase(type.getSuperclass());
+  }
+
+  /** Whether a class inherits no data from the JDK, so that {@link #all} has all of it. */
+  public static boolean hasOnlyOwnFields(Class<?> type) {
+    Class<?> base = jdkBase(type);
+    return !type.isArray()
+        && base != type
+        && base != Enum.class
+        && (base == Object.class || Modifier.isAbstract(base.getModifiers()));
   }
 
   /** The name of a field or a property, in the same form for all naming strategies. */
@@ -77,7 +86,7 @@ public final class ObjectFields {
     return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
   }
 
-  static @Nullable Object get(Field field, Object owner) {
+  public static @Nullable Object get(Field field, Object owner) {
     try {
       return field.get(owner);
     } catch (IllegalAccessException e) {
@@ -86,7 +95,7 @@ public final class ObjectFields {
   }
 
   /** The elements of a collection, an array of objects or a reference; otherwise {@code null}. */
-  static @Nullable Collection<?> elements(Object value) {
+  public static @Nullable Collection<?> elements(Object value) {
     if (value instanceof Collection<?> collection) {
       return collection;
     } else if (value instanceof Object[] array) {

@@ -4,10 +4,7 @@ package io.holdfast.internal.serialization;
 import static io.holdfast.internal.serialization.ObjectFields.get;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
@@ -15,21 +12,19 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares an object with a copy of it. The application's classes are compared field by field,
+ * Compares an object with a copy of it. Classes outside the JDK are compared field by field,
  * because they may have no {@code equals}, or one that compares only ids. Not thread-safe.
  */
 @SuppressWarnings("ReferenceEquality")
 public final class SameValues {
   private static final int MAX_DEPTH = 200;
 
-  private final Application application;
   private final Function<Class<?>, List<Field>> fields;
 
   /** The answer for objects that cannot be compared. */
@@ -40,96 +35,24 @@ public final class SameValues {
 
   private int depth;
 
-  private SameValues(
-      Application application, Function<Class<?>, List<Field>> fields, boolean inDoubt) {
-    this.application = application;
+  private SameValues(Function<Class<?>, List<Field>> fields, boolean inDoubt) {
     this.fields = fields;
     this.inDoubt = inDoubt;
   }
 
   /** Whether two objects certainly have the same values. */
   public static boolean certainly(Object one, Object other) {
-    return new SameValues(new Application(one.getClass()), ObjectFields::data, false)
-        .same(one, other);
+    return new SameValues(ObjectFields::data, false).same(one, other);
   }
 
   /**
-   * Whether an object certainly differs from its copy, apart from caches. The copy may be changed.
+   * Whether two objects certainly differ.
+   *
+   * @param fields the fields by which the objects of a class are compared
    */
   public static boolean differ(
-      Application application, @Nullable Object original, @Nullable Object copy) {
-    Function<Class<?>, List<Field>> compared =
-        type -> ObjectFields.data(type).stream().filter(f -> !ObjectFields.isCache(f)).toList();
-    return !new SameValues(application, compared, true).same(original, copy);
-  }
-
-  /**
-   * The first of some fields in which an object certainly differs from its copy. The copy may be
-   * changed.
-   *
-   * @param nested the fields by which the values of these fields are compared
-   */
-  public static Optional<Field> differingField(
-      Object original, Object copy, List<Field> compared, Function<Class<?>, List<Field>> nested) {
-    return new SameValues(new Application(original.getClass()), nested, true)
-        .differing(original, copy, compared);
-  }
-
-  private Optional<Field> differing(Object original, Object copy, List<Field> compared) {
-    List<Field> differing = differingNow(original, copy, compared);
-    if (differing.isEmpty() || !inDoubt) {
-      return differing.stream().findFirst();
-    }
-    differing.forEach(field -> fillIfLazy(copy, field));
-    differing = differingNow(original, copy, differing);
-    Object filled = differing.isEmpty() ? original : new DeepCopy(application).of(original);
-    if (filled != original) {
-      differing.stream()
-          .filter(field -> isUnset(get(field, filled)))
-          .forEach(field -> fillIfLazy(filled, field));
-      differing = differingNow(filled, copy, differing);
-    }
-    return differing.stream().findFirst();
-  }
-
-  private static boolean isUnset(@Nullable Object value) {
-    return value == null || (value instanceof Number number && number.doubleValue() == 0);
-  }
-
-  private List<Field> differingNow(Object one, Object other, List<Field> compared) {
-    return compared.stream().filter(field -> !same(get(field, one), get(field, other))).toList();
-  }
-
-  /**
-   * Fills a field that caches the result of a method without parameters. Such a method returns the
-   * field's value, and the same one when it is called again.
-   */
-  private static void fillIfLazy(Object owner, Field field) {
-    Class<?> type = boxed(field.getType());
-    if (Modifier.isFinal(field.getModifiers()) || field.getType() == boolean.class) {
-      return;
-    }
-    for (Method method : field.getDeclaringClass().getDeclaredMethods()) {
-      if (method.getParameterCount() == 0
-          && !Modifier.isStatic(method.getModifiers())
-          && boxed(method.getReturnType()).isAssignableFrom(type)
-          && method.trySetAccessible()) {
-        Object before = get(field, owner);
-        try {
-          Object result = method.invoke(owner);
-          if (!Objects.equals(result, method.invoke(owner))
-              || !Objects.equals(result, get(field, owner))) {
-            field.set(owner, before);
-          }
-        } catch (ReflectiveOperationException e) {
-          // A method that fails fills no cache.
-        }
-      }
-    }
-  }
-
-  private static Class<?> boxed(Class<?> type) {
-    return MethodType.methodType(type).wrap().returnType();
+      @Nullable Object one, @Nullable Object other, Function<Class<?>, List<Field>> fields) {
+    return !new SameValues(fields, true).same(one, other);
   }
 
   private boolean same(@Nullable Object one, @Nullable Object other) {
@@ -162,15 +85,24 @@ public final class SameValues {
               : sameInOrder(elements, others));
     } else if (one instanceof JsonNode tree) {
       return other instanceof JsonNode others && StoredJson.sameMeaning(tree, others);
-    } else if (application.has(one.getClass())) {
+    } else if (isComparedByFields(one.getClass())) {
       return one.getClass() == other.getClass()
-          && differing(one, other, fields.apply(one.getClass())).isEmpty();
+          && fields.apply(one.getClass()).stream()
+              .allMatch(field -> same(get(field, one), get(field, other)));
     } else if (one instanceof Number) {
       return other instanceof Number && one.toString().equals(other.toString());
     } else if (one instanceof CharSequence || one instanceof AtomicBoolean) {
       return one.getClass() == other.getClass() && one.toString().equals(other.toString());
     }
     return Objects.deepEquals(one, other) || (inDoubt && hasOnlyIdentity(one.getClass()));
+  }
+
+  /** Transient fields may have data, too. Then only the class itself can compare. */
+  private static boolean isComparedByFields(Class<?> type) {
+    List<Field> data = ObjectFields.data(type);
+    return ObjectFields.hasOnlyOwnFields(type)
+        && !data.isEmpty()
+        && (data.size() == ObjectFields.all(type).size() || hasOnlyIdentity(type));
   }
 
   private static boolean hasOnlyIdentity(Class<?> type) {

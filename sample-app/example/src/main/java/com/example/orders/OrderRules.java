@@ -6,18 +6,24 @@ import com.example.orders.OrderCommand.Ship;
 import com.example.orders.OrderEvent.OrderPlaced;
 import com.example.orders.OrderEvent.OrderShipped;
 import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.spring.Aggregate;
 import java.util.List;
 
 /**
- * The rules of an order. A command that is retried leads to no further event, so clients may
- * retry a request that got no answer.
+ * The rules of an order. A command that is retried leads to no further event, so clients may retry
+ * a request that got no answer.
  */
 @Aggregate(entityType = "Order")
 final class OrderRules implements Decider<OrderCommand, Order, OrderEvent> {
   @Override
   public Order initialState() {
     return Order.NEW;
+  }
+
+  @Override
+  public StatePolicy<Order> statePolicy() {
+    return StatePolicy.immutable();
   }
 
   @Override

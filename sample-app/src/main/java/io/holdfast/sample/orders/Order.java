@@ -2,6 +2,7 @@
 package io.holdfast.sample.orders;
 
 import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.sample.orders.OrderCommand.Pay;
 import io.holdfast.sample.orders.OrderCommand.Pick;
 import io.holdfast.sample.orders.OrderCommand.Place;
@@ -35,6 +36,11 @@ public final class Order implements Decider<OrderCommand, OrderState, OrderEvent
   @Override
   public OrderState initialState() {
     return OrderState.NEW;
+  }
+
+  @Override
+  public StatePolicy<OrderState> statePolicy() {
+    return StatePolicy.immutable();
   }
 
   @Override

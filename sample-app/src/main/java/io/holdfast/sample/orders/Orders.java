@@ -37,7 +37,11 @@ public final class Orders {
 
   public static Orders start(ActorSystem<?> system) {
     JsonEventSerializer serializer =
-        JsonEventSerializer.builder().mapper(OrderJson.MAPPER).register(OrderEvent.class).build();
+        JsonEventSerializer.builder()
+            .strict()
+            .mapper(OrderJson.MAPPER)
+            .register(OrderEvent.class)
+            .build();
     return new Orders(system, EventStore.builder(system).serializer(serializer).start());
   }
 

@@ -2,6 +2,7 @@
 package io.holdfast.it.eventstore;
 
 import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
 import java.util.List;
 
 /** An account that never goes below zero: the example of docs/modelling.md, as it stands there. */
@@ -17,6 +18,11 @@ class Account implements Decider<Account.Post, Long, Account.Event> {
   @Override
   public Long initialState() {
     return 0L;
+  }
+
+  @Override
+  public StatePolicy<Long> statePolicy() {
+    return StatePolicy.immutable();
   }
 
   @Override

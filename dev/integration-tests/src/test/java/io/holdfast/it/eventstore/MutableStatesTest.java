@@ -6,33 +6,52 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.DecisionModel;
 import io.holdfast.eventstore.decider.ModelDecider;
+import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
-/** Deciders that change the state that they are given. */
+/** Deciders whose states can be changed. */
+@SuppressWarnings("ReferenceEquality")
 class MutableStatesTest {
   private static final String CART = "Cart|1";
 
@@ -40,7 +59,7 @@ class MutableStatesTest {
 
   private final EventStore store =
       InMemoryEventStore.builder()
-          .serializer(JsonEventSerializer.create(String.class, Cart.class))
+          .serializer(JsonEventSerializer.create(String.class, Cart.class, Place.class))
           .start();
   private final AtomicInteger evolved = new AtomicInteger();
 
@@ -50,9 +69,19 @@ class MutableStatesTest {
   /** Each word of a command is an event. */
   private <S> CommandService<String, S, String> service(
       Supplier<S> initial, BiFunction<S, String, S> evolve) {
+    return service(StatePolicy.undeclared(), initial, evolve);
+  }
+
+  private <S> CommandService<String, S, String> service(
+      StatePolicy<S> policy, Supplier<S> initial, BiFunction<S, String, S> evolve) {
     return CommandService.of(
         store,
         new Decider<String, S, String>() {
+          @Override
+          public StatePolicy<S> statePolicy() {
+            return policy;
+          }
+
           @Override
           public S initialState() {
             return initial.get();
@@ -264,5 +293,284 @@ class MutableStatesTest {
             });
     get(service.handle(CART, "a"));
     assertThat(get(service.handle(CART, "b")).state()).isEqualTo("[a, b] [a, b]");
+  }
+
+  private <S, E> CommandService<String, S, E> deciding(
+      Class<E> eventType,
+      Supplier<S> initial,
+      BiFunction<String, S, List<E>> decide,
+      BiFunction<S, E, S> evolve) {
+    return CommandService.of(
+        store,
+        new Decider<String, S, E>() {
+          @Override
+          public S initialState() {
+            return initial.get();
+          }
+
+          @Override
+          public List<E> decide(String command, S state) {
+            return decide.apply(command, state);
+          }
+
+          @Override
+          public S evolve(S state, E event) {
+            evolved.incrementAndGet();
+            return evolve.apply(state, event);
+          }
+        },
+        eventType);
+  }
+
+  private static Cart add(Cart cart, String item) {
+    cart.items().add(item);
+    return cart;
+  }
+
+  /** No class of a state or of a decider leads to these constants. */
+  static final class Elsewhere {
+    static final Cart NONE = new Cart(new ArrayList<>());
+    static final Cart CLOSED = new Cart(new ArrayList<>());
+    static final Door NO_DOOR = new Door();
+
+    private Elsewhere() {}
+  }
+
+  private <S> void assertOpensOnce(String stream, S none, Supplier<S> opened) {
+    CommandService<String, S, String> service =
+        deciding(
+            String.class,
+            () -> none,
+            (command, state) -> {
+              if (command.equals("open") != (state == none)) {
+                throw new IllegalStateException(command);
+              }
+              return List.of(command);
+            },
+            (state, event) -> state == none ? opened.get() : state);
+    failure(service.handle(stream, "add"), IllegalStateException.class);
+    assertThat(get(service.load(stream)).state()).isSameAs(none);
+    get(service.handle(stream, "open"));
+    failure(service.handle(stream, "open"), IllegalStateException.class);
+    assertThat(get(service.handle(stream, "add")).version()).isEqualTo(2);
+  }
+
+  @Test
+  void keepsTheIdentityOfAnInitialRecord() {
+    assertOpensOnce(CART, Elsewhere.NONE, () -> new Cart(new ArrayList<>()));
+    assertThat(evolved).hasValue(2);
+  }
+
+  @Test
+  void keepsTheIdentityOfAnInitialBean() {
+    assertOpensOnce(CART, Elsewhere.NO_DOOR, Door::new);
+  }
+
+  @Test
+  void keepsTheIdentityOfAConstantInsideOfAStateThatChanges() {
+    CommandService<String, List<Cart>, String> service =
+        deciding(
+            String.class,
+            ArrayList::new,
+            (command, carts) ->
+                carts.stream().anyMatch(cart -> cart == Elsewhere.CLOSED)
+                    ? List.of()
+                    : List.of(command),
+            (carts, event) -> {
+              carts.add(Elsewhere.CLOSED);
+              return carts;
+            });
+    get(service.handle(CART, "close"));
+    assertThat(get(service.handle(CART, "close")).events()).isEmpty();
+  }
+
+  @Test
+  void showsTheConstantToAnEvolveThatChangesOtherStates() {
+    CommandService<String, Cart, String> carts =
+        service(
+            () -> Elsewhere.NONE,
+            (cart, item) ->
+                add(
+                    cart == Elsewhere.NONE ? new Cart(new ArrayList<>(List.of("bag"))) : cart,
+                    item));
+    assertThat(get(carts.handle(CART, "a b")).state().items()).containsExactly("bag", "a", "b");
+  }
+
+  @Test
+  void keepsStreamsApartThatChangeOneInitialStateAtOnce() {
+    Cart none = new Cart(new ArrayList<>());
+    CommandService<String, Cart, String> carts =
+        service(
+            () -> none,
+            (cart, item) ->
+                switch (item) {
+                  case "clear" -> none;
+                  case "open" -> new Cart(cart.items());
+                  default -> add(cart, item);
+                });
+    IntStream.range(0, 200)
+        .parallel()
+        .forEach(
+            i -> {
+              failure(carts.handle("Cart|" + i, "refused"), IllegalStateException.class);
+              get(carts.handle("Cart|" + i, "open"));
+              assertThat(get(carts.handle("Cart|" + i, "a clear " + i)).state().items())
+                  .containsExactly("" + i);
+            });
+    assertThat(none.items()).isEmpty();
+  }
+
+  @Test
+  void foldsAStateAgainIfItCannotTakeAnAttemptBack() {
+    CommandService<String, LongAdder, String> counts =
+        service(
+            LongAdder::new,
+            (count, event) -> {
+              count.increment();
+              return count;
+            });
+    get(counts.handle(CART, "a"));
+    get(carts().handle(CART, "b"));
+    assertThat(get(counts.handle(CART, "c")).state().sum()).isEqualTo(3);
+    failure(counts.handle(CART, "unfoldable"), IllegalStateException.class);
+    assertThat(get(counts.load(CART)).state().sum()).isEqualTo(3);
+    get(store.deleteStream(CART, ExpectedVersion.any()));
+    assertThat(get(counts.handle(CART, "d")).state().sum()).isEqualTo(1);
+  }
+
+  @Test
+  void foldsOnlyTheNewEventsAfterAConflict() {
+    CommandService<String, Cart, String> carts = carts();
+    get(carts.handle(CART, "a b c d e"));
+    get(carts().handle(CART, "f"));
+    evolved.set(0);
+    assertThat(String.join("", get(carts.handle(CART, "g")).state().items())).isEqualTo("abcdefg");
+    assertThat(evolved).as("g, which is taken back, then f and g").hasValue(3);
+  }
+
+  @Test
+  void storesEventsAsDecidedAlthoughTheyShareAListWithTheState() {
+    CommandService<String, Cart, Cart> carts =
+        deciding(
+            Cart.class,
+            () -> new Cart(new ArrayList<>()),
+            (item, cart) -> List.of(add(cart, item)),
+            (cart, event) -> {
+              cart.items().clear();
+              return add(event, "evolved");
+            });
+    get(carts.handle(CART, "a"));
+    get(carts.handle(CART, "b"));
+    assertThat(get(store.readStream(CART)).events())
+        .extracting(event -> event.payloadAs(Cart.class).items())
+        .containsExactly(List.of("a"), List.of("a", "evolved", "b"));
+  }
+
+  static final class Place {
+    public String name = "";
+    private String geocache = "";
+  }
+
+  @Test
+  void savesNoSnapshotThatWouldLoseAField() {
+    get(carts().handle(CART, "a"));
+    Place place = new Place();
+    place.geocache = "under the oak";
+    assertThat(
+            failure(
+                store.saveSnapshot(new StreamSnapshot<>(CART, "place", 1, 1, 1, place)),
+                RejectedException.class))
+        .hasMessageContaining("'geocache'")
+        .hasMessageNotContaining(place.geocache);
+  }
+
+  @Test
+  void copiesAStateAsDeclared() {
+    StringJoiner none = new StringJoiner(" ");
+    CommandService<String, StringJoiner, String> words =
+        service(
+            StatePolicy.copiedBy(all -> new StringJoiner(" ").merge(all)),
+            () -> none,
+            StringJoiner::add);
+    StringJoiner first = get(words.handle(CART, "a")).state().add("of the caller");
+    failure(words.handle(CART, "refused"), IllegalStateException.class);
+    meanwhile = () -> get(words.handle(CART, "b"));
+    assertThat(get(words.handle(CART, "c")).state()).hasToString("a b c");
+    assertThat(first).hasToString("a of the caller");
+    assertThat(none).hasToString("");
+  }
+
+  @Test
+  void neverCopiesAStateThatIsDeclaredImmutable() {
+    CommandService<String, Cart, String> carts =
+        service(StatePolicy.immutable(), () -> Elsewhere.NONE, (cart, event) -> Elsewhere.CLOSED);
+    assertThat(get(carts.handle(CART, "a")).state()).isSameAs(Elsewhere.CLOSED);
+  }
+
+  @Test
+  void reportsOnceThatItCannotCopyAState() {
+    Logger logger = (Logger) LoggerFactory.getLogger(StatePolicy.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      CommandService<String, StringJoiner, String> words =
+          service(() -> new StringJoiner(" "), StringJoiner::add);
+      get(words.handle(CART, "a"));
+      get(words.handle(CART, "b"));
+    } finally {
+      logger.detachAppender(lines);
+    }
+    assertThat(lines.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .singleElement()
+        .asString()
+        .contains("StringJoiner", "StatePolicy.copiedBy");
+  }
+
+  @SuppressWarnings("ArrayRecordComponent")
+  record Mixed(
+      AtomicLong count,
+      BitSet bits,
+      byte[] bytes,
+      AtomicReference<String> last,
+      Optional<Deque<String>> queue,
+      List<String> fixed,
+      ObjectNode tree) {
+    Mixed() {
+      this(
+          new AtomicLong(),
+          new BitSet(),
+          new byte[1],
+          new AtomicReference<>(),
+          Optional.of(new ArrayDeque<>()),
+          Arrays.asList("", ""),
+          JsonNodeFactory.instance.objectNode());
+    }
+
+    Mixed add(String item) {
+      bits.set((int) count.incrementAndGet());
+      bytes[0]++;
+      last.set(item);
+      queue.orElseThrow().add(item);
+      fixed.set(0, item);
+      tree.put(item, 1);
+      return this;
+    }
+
+    String describe() {
+      return "%s %s %s %s %s %s %s".formatted(count, bits, bytes[0], last, queue, fixed, tree);
+    }
+  }
+
+  @Test
+  void undoesAndCopiesTheContainersOfTheJdk() {
+    CommandService<String, Mixed, String> mixed = service(Mixed::new, Mixed::add);
+    Mixed first = get(mixed.handle(CART, "a")).state();
+    failure(mixed.handle(CART, "refused"), IllegalStateException.class);
+    failure(mixed.handle(CART, "unfoldable"), IllegalStateException.class);
+    assertThat(get(mixed.load(CART)).state().describe()).isEqualTo(first.describe());
+    get(mixed.handle(CART, "b"));
+    assertThat(first.describe()).isEqualTo(new Mixed().add("a").describe());
   }
 }

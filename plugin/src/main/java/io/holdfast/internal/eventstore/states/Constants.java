@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore.states;
+
+import io.holdfast.internal.serialization.ObjectFields;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects that the states of all streams may have in common: those of an initial state that is
+ * always the same, and static final fields of their own class or of the decider. Thread-safe.
+ */
+@SuppressWarnings("ReferenceEquality")
+final class Constants {
+  /** One for all deciders, because they may share a constant, and one decision may use several. */
+  private static final Object LOCK = new Object();
+
+  /** The static final fields that the code of a class can use by their simple names. */
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          return Stream.<Class<?>>iterate(
+                  type, one -> one != null && !ObjectFields.isJdk(one), Class::getSuperclass)
+              .flatMap(
+                  one ->
+                      Stream.concat(
+                          Stream.of(one, one.getEnclosingClass(), one.getNestHost()),
+                          Stream.of(one.getInterfaces())))
+              .filter(Objects::nonNull)
+              .distinct()
+              .flatMap(one -> Stream.of(one.getDeclaredFields()))
+              .filter(
+                  field ->
+                      Modifier.isStatic(field.getModifiers())
+                          && Modifier.isFinal(field.getModifiers())
+                          && field.trySetAccessible())
+              .toList();
+        }
+      };
+
+  final Parts parts;
+  private final Supplier<?> initialState;
+  private volatile @Nullable Imprint initial;
+
+  Constants(Parts parts, Supplier<?> initialState) {
+    this.parts = parts;
+    this.initialState = initialState;
+  }
+
+  static boolean isFieldOf(Class<?> type, Object value) {
+    for (Field field : FIELDS.get(type)) {
+      if (field.getType().isInstance(value) && ObjectFields.get(field, value) == value) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isField(Object value) {
+    return isFieldOf(value.getClass(), value) || isFieldOf(parts.decider(), value);
+  }
+
+  boolean has(@Nullable Object value) {
+    return value != null && !Parts.isValue(value) && (isField(value) || initial().has(value));
+  }
+
+  /** Whether callers get the object itself. They get a copy of a list that has no name. */
+  boolean keepsIdentity(Object value) {
+    return ObjectFields.isJdk(value.getClass()) ? isField(value) : has(value);
+  }
+
+  private Imprint initial() {
+    Imprint known = initial;
+    if (known == null) {
+      synchronized (LOCK) {
+        known = new Imprint(parts, Collections.singleton(initialState.get()), part -> false);
+      }
+      initial = known;
+    }
+    return known;
+  }
+
+  /** These constants, or none if they cannot be changed. */
+  List<Object> mutable(List<Object> constants) {
+    return constants.isEmpty() || guarding(constants, Imprint::isMutable) ? constants : List.of();
+  }
+
+  /** Gives constants to one function at a time, and undoes its changes to them. */
+  <R> R guarding(List<Object> constants, Function<Imprint, R> function) {
+    if (constants.isEmpty()) {
+      return function.apply(new Imprint(parts, constants, part -> false));
+    }
+    synchronized (LOCK) {
+      Imprint before = new Imprint(parts, constants, part -> false);
+      before.reportUnknown();
+      try {
+        return function.apply(before);
+      } finally {
+        before.undoing().run();
+      }
+    }
+  }
+}

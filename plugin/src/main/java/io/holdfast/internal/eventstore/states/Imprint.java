@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore.states;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects of a state, each with the {@link Parts} that it had at one moment. An imprint finds
+ * later changes, undoes them, and makes copies. It calls no method of the state but those of
+ * collections and the constructors of records.
+ */
+@SuppressWarnings("ReferenceEquality")
+public final class Imprint {
+  private record Node(Object object, List<?> parts, List<Node> owners) {}
+
+  private final Parts parts;
+  private final List<Node> nodes = new ArrayList<>();
+  private final IdentityHashMap<Object, Node> byObject = new IdentityHashMap<>(2);
+  private final List<Object> skipped = new ArrayList<>();
+  private boolean isMutable;
+
+  /** The class of an object that cannot be inspected or copied. */
+  private volatile @Nullable Class<?> unknown;
+
+  Imprint(Parts parts, Collection<?> roots, Predicate<Object> isSkipped) {
+    this.parts = parts;
+    roots.forEach(root -> add(root, null, isSkipped));
+    for (int i = 0; i < nodes.size(); i++) {
+      Node owner = nodes.get(i);
+      owner.parts().forEach(part -> add(part, owner, isSkipped));
+    }
+  }
+
+  /** The imprint of a decider's state. */
+  public static Imprint of(@Nullable Object state, Class<?> decider) {
+    return new Imprint(new Parts(decider, decider), Collections.singleton(state), part -> false);
+  }
+
+  private void add(@Nullable Object object, @Nullable Node owner, Predicate<Object> isSkipped) {
+    if (object == null || Parts.isValue(object)) {
+      return;
+    }
+    Node node = byObject.get(object);
+    if (node == null) {
+      if (owner != null && Constants.isFieldOf(object.getClass(), object)) {
+        return; // A state only refers to a singleton, as it does to the constant of an enum.
+      } else if (isSkipped.test(object)) {
+        skipped.add(object);
+        return;
+      } else if (!parts.knows(object)) {
+        unknown = object.getClass();
+        return;
+      }
+      node = new Node(object, Parts.of(object), new ArrayList<>(1));
+      nodes.add(node);
+      byObject.put(object, node);
+      isMutable |= Parts.isMutable(object);
+    }
+    if (owner != null) {
+      node.owners().add(owner);
+    }
+  }
+
+  boolean has(Object object) {
+    return byObject.containsKey(object);
+  }
+
+  List<Object> skipped() {
+    return skipped;
+  }
+
+  boolean isMutable() {
+    return isMutable;
+  }
+
+  boolean isComplete() {
+    return unknown == null;
+  }
+
+  void reportUnknown() {
+    Class<?> type = unknown;
+    if (type != null) {
+      parts.report(type);
+    }
+  }
+
+  /** Whether any object has other parts now. */
+  public boolean hasChanged() {
+    return nodes.stream().anyMatch(Imprint::isChanged);
+  }
+
+  private static boolean isChanged(Node node) {
+    return !Parts.areSame(node.parts(), Parts.of(node.object()));
+  }
+
+  /** An action that undoes the changes up to now. */
+  Runnable undoing() {
+    List<Node> changed =
+        nodes.stream().filter(node -> Parts.isMutable(node.object()) && isChanged(node)).toList();
+    return () -> {
+      // Inner objects come first, because a set or a map needs their hash codes.
+      for (int i = changed.size() - 1; i >= 0; i--) {
+        Parts.fill(changed.get(i).object(), changed.get(i).parts());
+      }
+    };
+  }
+
+  /**
+   * The root with copies of the chosen mutable objects. A failure is reported, and returns the root
+   * itself.
+   */
+  <T> T copy(T root, Predicate<Object> isChosen) {
+    try {
+      return isMutable || nodes.stream().anyMatch(node -> JdkParts.isView(node.object()))
+          ? new Copy(
+                  part -> (Parts.isMutable(part) || JdkParts.isView(part)) && isChosen.test(part),
+                  false)
+              .of(root)
+          : root;
+    } catch (ReflectiveOperationException | RuntimeException | StackOverflowError e) {
+      unknown = nodes.get(0).object().getClass();
+      reportUnknown();
+      return root;
+    }
+  }
+
+  /** A later state, with copies of the objects of this imprint that have changed. */
+  <T> T withChangesCopied(T state) {
+    if (!hasChanged()) {
+      return state;
+    }
+    Imprint later = new Imprint(parts, Collections.singleton(state), part -> false);
+    try {
+      return later
+          .new Copy(
+              part -> {
+                Node node = byObject.get(part);
+                return node != null && isChanged(node);
+              },
+              true)
+          .of(state);
+    } catch (ReflectiveOperationException | RuntimeException | StackOverflowError e) {
+      throw new IllegalStateException(
+          "%s has changed a state that all streams share, and that cannot be copied; %s"
+              .formatted(parts.decider().getName(), Parts.REMEDY),
+          e);
+    }
+  }
+
+  /** Copies some objects and all that contain them. The others keep their identity. */
+  private final class Copy {
+    private final IdentityHashMap<Object, Node> due = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Object> made = new IdentityHashMap<>();
+
+    /** Whether the copy gets further events, so that its views must follow their collections. */
+    private final boolean isEvolved;
+
+    Copy(Predicate<Object> isChosen, boolean isEvolved) {
+      this.isEvolved = isEvolved;
+      Deque<Node> waiting = new ArrayDeque<>();
+      nodes.stream().filter(node -> isChosen.test(node.object())).forEach(waiting::add);
+      while (!waiting.isEmpty()) {
+        Node node = waiting.remove();
+        if (due.put(node.object(), node) == null) {
+          waiting.addAll(node.owners());
+        }
+      }
+    }
+
+    @SuppressWarnings("unchecked") // A copy has the type of its original.
+    <T> T of(T object) throws ReflectiveOperationException {
+      Node node = due.get(object);
+      if (node == null) {
+        return object;
+      }
+      Object copy = made.get(object);
+      if (copy == null) {
+        copy = create(node);
+        made.put(object, copy);
+      }
+      return (T) copy;
+    }
+
+    private Object create(Node node) throws ReflectiveOperationException {
+      if (isEvolved && JdkParts.isView(node.object())) {
+        List<Node> shown =
+            due.values().stream()
+                .filter(
+                    other ->
+                        JdkParts.mayShow(node.object(), other.object())
+                            && Parts.areSame(node.parts(), other.parts()))
+                .toList();
+        if (shown.size() != 1) {
+          throw new InstantiationException("a view does not tell which collection it shows");
+        }
+        return JdkParts.readOnly(of(shown.get(0).object()));
+      }
+      Object blank = Parts.blank(node.object());
+      if (blank != null) {
+        made.put(node.object(), blank); // Its parts may refer to it.
+      }
+      List<@Nullable Object> copies = new ArrayList<>();
+      for (Object part : node.parts()) {
+        copies.add(
+            part instanceof Parts.Outer outer
+                ? new Parts.Outer(made.getOrDefault(outer.object(), outer.object()))
+                : of(part));
+      }
+      if (blank == null) {
+        return Parts.construct(node.object(), copies);
+      }
+      Parts.fill(blank, copies);
+      return blank;
+    }
+  }
+}

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore.states;
+
+import io.holdfast.internal.serialization.ObjectFields;
+import java.lang.reflect.Array;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Date;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of arrays and of the JDK's containers, whose fields cannot be read. */
+@SuppressWarnings({
+  "unchecked",
+  "JavaUtilDate"
+}) // A container is filled only with parts of its own kind.
+final class JdkParts {
+  /** A container with one part. */
+  private record Cell<T, V>(Class<T> type, Function<T, V> get, BiConsumer<T, V> set) {}
+
+  private static final List<Cell<?, ?>> CELLS =
+      List.of(
+          new Cell<>(AtomicInteger.class, AtomicInteger::get, AtomicInteger::set),
+          new Cell<>(AtomicLong.class, AtomicLong::get, AtomicLong::set),
+          new Cell<>(AtomicBoolean.class, AtomicBoolean::get, AtomicBoolean::set),
+          new Cell<>(
+              Date.class,
+              Date::getTime,
+              (date, millis) -> {
+                if (date.getTime() != millis) { // A Timestamp would lose its nanoseconds.
+                  date.setTime(millis);
+                }
+              }),
+          new Cell<>(Calendar.class, Calendar::getTimeInMillis, Calendar::setTimeInMillis),
+          new Cell<StringBuilder, String>(
+              StringBuilder.class,
+              Object::toString,
+              (all, text) -> all.replace(0, all.length(), text)),
+          new Cell<byte[], ByteString>(
+              byte[].class,
+              ByteString::fromArray,
+              (array, bytes) -> bytes.asByteBuffer().get(array)),
+          new Cell<BitSet, ByteString>(
+              BitSet.class,
+              bits -> ByteString.fromArray(bits.toByteArray()),
+              (bits, bytes) -> {
+                bits.clear();
+                bits.or(BitSet.valueOf(bytes.asByteBuffer()));
+              }));
+
+  private JdkParts() {}
+
+  private static @Nullable Cell<Object, Object> cell(Object object) {
+    for (Cell<?, ?> cell : CELLS) {
+      if (cell.type().isInstance(object)) {
+        return (Cell<Object, Object>) cell;
+      }
+    }
+    return null;
+  }
+
+  static boolean has(Object object) {
+    return object.getClass().isArray()
+        || (!ObjectFields.hasOnlyOwnFields(object.getClass())
+            && (object instanceof Collection<?>
+                || object instanceof Map<?, ?>
+                || object instanceof Optional<?>
+                || object instanceof AtomicReference<?>
+                || cell(object) != null));
+  }
+
+  /** Whether the object shows another collection, and changes with it. */
+  static boolean isView(Object object) {
+    String name = object.getClass().getName();
+    return name.startsWith("java.util.")
+        && !name.contains("Immutable")
+        && (name.contains("$Unmodifiable")
+            || name.endsWith("SubList")
+            || name.endsWith("KeySet")
+            || name.endsWith("Values"));
+  }
+
+  static boolean mayShow(Object view, Object other) {
+    return has(other)
+        && !isReadOnly(other)
+        && Stream.of(List.class, Set.class, Map.class)
+            .anyMatch(kind -> kind.isInstance(view) && kind.isInstance(other));
+  }
+
+  static boolean isReadOnly(Object object) {
+    String name = object.getClass().getName();
+    return object instanceof Optional<?>
+        || name.startsWith("java.util.ImmutableCollections$")
+        || name.startsWith("java.util.Collections$Empty")
+        || name.startsWith("java.util.Collections$Singleton")
+        || isView(object);
+  }
+
+  static Collection<?> of(Object object) {
+    Cell<Object, Object> cell = cell(object);
+    if (cell != null) {
+      return List.of(cell.get().apply(object));
+    } else if (object instanceof Map<?, ?> map) {
+      return map.entrySet().stream()
+          .flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()))
+          .toList();
+    }
+    Collection<?> elements = ObjectFields.elements(object);
+    return elements != null
+        ? elements
+        : IntStream.range(0, Array.getLength(object)).mapToObj(i -> Array.get(object, i)).toList();
+  }
+
+  static void fill(Object object, List<?> parts) {
+    Cell<Object, Object> cell = cell(object);
+    if (cell != null) {
+      cell.set().accept(object, parts.get(0));
+    } else if (object instanceof AtomicReference<?>) {
+      ((AtomicReference<Object>) object).set(parts.get(0));
+    } else if (object instanceof Map<?, ?> map) {
+      map.clear();
+      for (int i = 0; i < parts.size(); i += 2) {
+        ((Map<Object, Object>) map).put(parts.get(i), parts.get(i + 1));
+      }
+    } else if (object instanceof List<?> list && list.size() == parts.size()) {
+      Collections.copy((List<Object>) list, parts); // Its size may be fixed.
+    } else if (object instanceof Collection<?> collection) {
+      collection.clear();
+      ((Collection<Object>) collection).addAll(parts);
+    } else {
+      for (int i = 0; i < parts.size(); i++) {
+        Array.set(object, i, parts.get(i));
+      }
+    }
+  }
+
+  /** A container to fill. It has the same order, and the same class if code can name that class. */
+  static Object blank(Object like) throws ReflectiveOperationException {
+    Class<?> type = like.getClass();
+    if (type.isArray()) {
+      return Array.newInstance(type.getComponentType(), Array.getLength(like));
+    } else if (like instanceof EnumSet<?> set) {
+      return set.clone();
+    } else if (like instanceof Cloneable) {
+      return ObjectFields.jdkBase(type).getMethod("clone").invoke(like);
+    } else if (like instanceof PriorityQueue<?> queue) {
+      return new PriorityQueue<>(queue);
+    } else if (like instanceof Queue<?>) {
+      return type.getConstructor(Collection.class).newInstance(like);
+    } else if (Modifier.isPublic(type.getModifiers()) && !type.isMemberClass()) {
+      return type.getConstructor().newInstance();
+    } else if (like instanceof Map<?, ?>) {
+      return like instanceof SortedMap<?, ?> map ? new TreeMap<>(map) : new LinkedHashMap<>();
+    } else if (like instanceof Set<?>) {
+      return like instanceof SortedSet<?> set ? new TreeSet<>(set) : new LinkedHashSet<>();
+    }
+    return new ArrayList<>();
+  }
+
+  static Object readOnly(Object object) {
+    if (object instanceof NavigableMap<?, ?> map) {
+      return Collections.unmodifiableNavigableMap(map);
+    } else if (object instanceof Map<?, ?> map) {
+      return Collections.unmodifiableMap(map);
+    } else if (object instanceof NavigableSet<?> set) {
+      return Collections.unmodifiableNavigableSet(set);
+    }
+    return object instanceof Set<?> set
+        ? Collections.unmodifiableSet(set)
+        : Collections.unmodifiableList((List<?>) object);
+  }
+}

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore.states;
+
+import com.fasterxml.jackson.databind.node.ContainerNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ValueNode;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.internal.serialization.ObjectFields;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Currency;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes single objects apart, and puts them together. The parts of an object are its fields,
+ * followed by its {@link JdkParts}.
+ */
+@SuppressWarnings("ReferenceEquality")
+record Parts(Class<?> decider, Class<?> eventType) {
+  static final String REMEDY = "declare StatePolicy.immutable() or StatePolicy.copiedBy(...)";
+
+  private static final Logger LOG = LoggerFactory.getLogger(StatePolicy.class);
+  private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
+
+  private static final List<Class<?>> VALUES =
+      List.of(
+          String.class,
+          Boolean.class,
+          Character.class,
+          Byte.class,
+          Short.class,
+          Integer.class,
+          Long.class,
+          Float.class,
+          Double.class,
+          BigDecimal.class,
+          BigInteger.class,
+          UUID.class,
+          URI.class,
+          Locale.class,
+          Currency.class,
+          OptionalInt.class,
+          OptionalLong.class,
+          OptionalDouble.class,
+          Enum.class,
+          ValueNode.class,
+          JsonNodeFactory.class,
+          Outer.class,
+          ByteString.class);
+
+  private static final ClassValue<Boolean> IS_VALUE =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return isScalar(type)
+              || (type.isRecord()
+                  && Stream.of(type.getRecordComponents())
+                      .allMatch(part -> isScalar(part.getType())));
+        }
+      };
+
+  /**
+   * As in Java's serialization: the canonical one of a record; otherwise one that sets no field.
+   */
+  private static final ClassValue<Constructor<?>> CONSTRUCTORS =
+      new ClassValue<>() {
+        @Override
+        protected Constructor<?> computeValue(Class<?> type) {
+          try {
+            if (type.isRecord()) {
+              Constructor<?> canonical =
+                  type.getDeclaredConstructor(
+                      ObjectFields.all(type).stream().map(Field::getType).toArray(Class<?>[]::new));
+              canonical.setAccessible(true);
+              return canonical;
+            }
+            Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+            return (Constructor<?>)
+                factory
+                    .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                    .invoke(
+                        factory.getMethod("getReflectionFactory").invoke(null),
+                        type,
+                        Object.class.getConstructor());
+          } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the module jdk.unsupported is missing", e);
+          }
+        }
+      };
+
+  /** The outer object of an inner class. It is not inspected, because it may be the decider. */
+  record Outer(@Nullable Object object) {}
+
+  private static boolean isScalar(Class<?> type) {
+    return type.isPrimitive()
+        || VALUES.stream().anyMatch(value -> value.isAssignableFrom(type))
+        || (!type.isArray() && type.getPackageName().equals("java.time"));
+  }
+
+  static boolean isValue(Object object) {
+    return IS_VALUE.get(object.getClass()) || object.getClass() == Object.class;
+  }
+
+  /**
+   * Whether an object is inspected. Those of libraries are not, because they may lead to threads
+   * and connections.
+   */
+  boolean knows(Object object) {
+    Class<?> type = object.getClass();
+    if (type.isArray() || ObjectFields.isJdk(type)) {
+      return JdkParts.has(object);
+    }
+    return (type.isRecord()
+            || object instanceof ContainerNode<?>
+            || isNear(type, decider)
+            || isNear(type, eventType))
+        && !(type.isHidden() || object instanceof AutoCloseable || object instanceof Executor)
+        && type.getModule().isOpen(type.getPackageName(), Parts.class.getModule())
+        && (ObjectFields.hasOnlyOwnFields(type)
+            || (JdkParts.has(object) && object instanceof Cloneable));
+  }
+
+  /** Whether two packages begin with the same two names, such as {@code com.example}. */
+  private static boolean isNear(Class<?> type, Class<?> known) {
+    return root(type).startsWith(root(known)) || root(known).startsWith(root(type));
+  }
+
+  private static String root(Class<?> type) {
+    String name = type.getPackageName() + ".";
+    int second = name.indexOf('.', name.indexOf('.') + 1);
+    return second < 0 ? name : name.substring(0, second + 1);
+  }
+
+  void report(Class<?> unknown) {
+    if (REPORTED.add(decider.getName() + " " + unknown.getName())) {
+      LOG.warn(
+          "A state of {} has a {}, which cannot be copied. Callers share it with later commands, and the stream is read again after each conflict; {}",
+          decider.getName(),
+          unknown.getName(),
+          REMEDY);
+    }
+  }
+
+  static boolean isMutable(Object object) {
+    return JdkParts.has(object)
+        ? !JdkParts.isReadOnly(object)
+        : ObjectFields.all(object.getClass()).stream()
+            .anyMatch(field -> !Modifier.isFinal(field.getModifiers()));
+  }
+
+  static List<?> of(Object object) {
+    List<@Nullable Object> parts = new ArrayList<>();
+    for (Field field : ObjectFields.all(object.getClass())) {
+      Object part = ObjectFields.get(field, object);
+      parts.add(field.isSynthetic() ? new Outer(part) : part);
+    }
+    if (JdkParts.has(object)) {
+      parts.addAll(JdkParts.of(object));
+    }
+    return parts;
+  }
+
+  static boolean areSame(List<?> parts, List<?> others) {
+    return parts.size() == others.size()
+        && IntStream.range(0, parts.size()).allMatch(i -> isSame(parts.get(i), others.get(i)));
+  }
+
+  /** Primitive values are boxed anew at each read. Records may have an equals of their own. */
+  private static boolean isSame(@Nullable Object part, @Nullable Object other) {
+    return part == other || (part != null && isScalar(part.getClass()) && part.equals(other));
+  }
+
+  /**
+   * An object of the same kind to {@link #fill}; {@code null} if one must {@link #construct} it.
+   */
+  static @Nullable Object blank(Object like) throws ReflectiveOperationException {
+    if (JdkParts.has(like)) {
+      return JdkParts.isReadOnly(like) ? null : JdkParts.blank(like);
+    }
+    return like instanceof Record ? null : CONSTRUCTORS.get(like.getClass()).newInstance();
+  }
+
+  static void fill(Object object, List<?> parts) {
+    List<Field> fields = ObjectFields.all(object.getClass());
+    if (JdkParts.has(object)) {
+      JdkParts.fill(object, parts.subList(fields.size(), parts.size()));
+    }
+    for (int i = 0; i < fields.size(); i++) {
+      try {
+        fields
+            .get(i)
+            .set(object, parts.get(i) instanceof Outer outer ? outer.object() : parts.get(i));
+      } catch (IllegalAccessException e) {
+        throw new IllegalStateException("the field was made accessible", e);
+      }
+    }
+  }
+
+  static Object construct(Object like, List<?> parts) throws ReflectiveOperationException {
+    if (like instanceof Optional<?>) {
+      return Optional.ofNullable(parts.get(0));
+    } else if (JdkParts.has(like)) {
+      Object collection = JdkParts.blank(like);
+      JdkParts.fill(collection, parts);
+      return JdkParts.readOnly(collection);
+    }
+    Object record = CONSTRUCTORS.get(like.getClass()).newInstance(parts.toArray());
+    List<?> kept = of(record);
+    for (int i = 0; i < kept.size(); i++) {
+      Object part = kept.get(i);
+      if (part != null && isValue(part) && !part.equals(parts.get(i))) {
+        throw new InstantiationException("the constructor converts its arguments");
+      }
+    }
+    return record;
+  }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore.states;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state without a policy. The decider gets the objects that it has returned, so {@code ==} holds,
+ * and {@code evolve} may change them in place. Changes that must not last are undone: those of
+ * {@code decide}, those for events that were not stored, and those to {@link Constants}.
+ */
+final class UndeclaredState<S> implements HeldState<S> {
+  private final S state;
+  private final Constants constants;
+  private volatile @Nullable Contents contents;
+
+  /** Undoes {@link #afterNew}. A shareable state needs none. */
+  private @Nullable Runnable undo;
+
+  /**
+   * @param own the state without its constants
+   * @param borrowed those of its constants that can be changed
+   */
+  private record Contents(Imprint own, List<Object> borrowed) {}
+
+  UndeclaredState(S state, Constants constants) {
+    this.state = state;
+    this.constants = constants;
+  }
+
+  @Override
+  public S state() {
+    return state;
+  }
+
+  private Contents contents() {
+    Contents known = contents;
+    if (known == null) {
+      known = inspect(state);
+      contents = known;
+    }
+    return known;
+  }
+
+  private Contents inspect(S value) {
+    Imprint own = new Imprint(constants.parts, Collections.singleton(value), constants::has);
+    own.reportUnknown();
+    return new Contents(own, constants.mutable(own.skipped()));
+  }
+
+  @Override
+  public <R> R show(Function<S, R> function) {
+    Contents before = contents();
+    if (!before.own().isMutable() && before.borrowed().isEmpty()) {
+      return function.apply(state);
+    }
+    return constants.guarding(
+        before.borrowed(),
+        borrowed -> {
+          try {
+            // New events may contain parts of the state, which change before they are written.
+            R result = function.apply(state);
+            return imprint(result)
+                .copy(
+                    result,
+                    part -> before.own().has(part) || borrowed.has(part) || JdkParts.isView(part));
+          } finally {
+            before.own().undoing().run();
+          }
+        });
+  }
+
+  private Imprint imprint(@Nullable Object value) {
+    return new Imprint(constants.parts, Collections.singleton(value), constants::keepsIdentity);
+  }
+
+  @Override
+  public S export() {
+    Contents now = contents();
+    return now.borrowed().isEmpty()
+        ? now.own().copy(state, part -> true)
+        : constants.guarding(now.borrowed(), unused -> imprint(state).copy(state, part -> true));
+  }
+
+  @Override
+  public <E> HeldState<S> after(List<E> events, BiFunction<S, E, S> evolve) {
+    S next = state;
+    int guarded = 0;
+    List<Object> borrowed = contents().borrowed();
+    for (E event : events) {
+      S before = next;
+      if (borrowed.isEmpty()) {
+        next = evolve.apply(before, event);
+      } else {
+        next =
+            constants.guarding(
+                borrowed, imprint -> imprint.withChangesCopied(evolve.apply(before, event)));
+      }
+      // Constants mostly leave a state early, so it is inspected after 1, 2, 4, ... events.
+      if (constants.has(next) || (!borrowed.isEmpty() && Integer.bitCount(++guarded) == 1)) {
+        borrowed = inspect(next).borrowed();
+      }
+    }
+    return new UndeclaredState<>(next, constants);
+  }
+
+  @Override
+  public <E> HeldState<S> afterNew(List<E> events, BiFunction<S, E, S> evolve) {
+    // A state may keep a part of an event, and change it before the event is written.
+    List<E> copies =
+        events.stream().map(event -> imprint(event).copy(event, part -> true)).toList();
+    try {
+      return after(copies, evolve);
+    } finally {
+      if (!isShareable()) {
+        undo = contents().own().undoing();
+      }
+    }
+  }
+
+  @Override
+  public boolean takeBack() {
+    if (undo == null) {
+      return true;
+    } else if (!contents().own().isComplete()) {
+      return false;
+    }
+    undo.run();
+    undo = null;
+    return true;
+  }
+
+  @Override
+  public boolean isShareable() {
+    return contents().own().isComplete() && !contents().own().isMutable();
+  }
+
+  @Override
+  public boolean isCopyable() {
+    return contents().own().isComplete();
+  }
+
+  @Override
+  public HeldState<S> asConstant() {
+    return new UndeclaredState<>(state, new Constants(constants.parts, () -> state));
+  }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.serialization;
+
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import io.holdfast.internal.serialization.ObjectFields;
+import io.holdfast.internal.serialization.SameValues;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A field that Jackson does not write.
+ *
+ * @param isRead whether Jackson reads a property for it
+ * @param accessor its public method, such as {@code cents()}
+ */
+record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
+  static HiddenField of(Field field, BeanDescription written, ObjectMapper mapper) {
+    Class<?> owner = written.getBeanClass();
+    List<String> names =
+        written.findProperties().stream()
+            .filter(BeanPropertyDefinition::couldSerialize)
+            .map(BeanPropertyDefinition::getName)
+            .toList();
+    boolean isRead =
+        mapper.getDeserializationConfig().introspect(written.getType()).findProperties().stream()
+            .filter(property -> property.couldDeserialize() && !names.contains(property.getName()))
+            .anyMatch(property -> maySet(property, field, owner));
+    return new HiddenField(field, isRead, accessor(field, owner));
+  }
+
+  /** A property without a field of its name may set any field of its type. */
+  private static boolean maySet(BeanPropertyDefinition property, Field field, Class<?> owner) {
+    String name = property.getInternalName();
+    return field.getName().equals(name)
+        || (field.getType() == property.getRawPrimaryType()
+            && ObjectFields.all(owner).stream().noneMatch(other -> other.getName().equals(name)));
+  }
+
+  private static @Nullable Method accessor(Field field, Class<?> owner) {
+    String name = field.getName();
+    String capital = Character.toUpperCase(name.charAt(0)) + name.substring(1);
+    return Stream.of(name, "get" + capital, "is" + capital)
+        .flatMap(
+            wanted ->
+                Stream.of(owner.getMethods()).filter(method -> method.getName().equals(wanted)))
+        .filter(
+            method -> method.getParameterCount() == 0 && !Modifier.isStatic(method.getModifiers()))
+        // A method that returns nothing or its object, such as validated(), sets the field.
+        .filter(
+            method ->
+                method.getReturnType() != void.class
+                    && (method.getReturnType() == field.getType()
+                        || !method.getReturnType().isAssignableFrom(owner)))
+        .filter(Method::trySetAccessible)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Whether a program can see that the field has lost its value. */
+  boolean isVisible() {
+    return isRead || accessor != null;
+  }
+
+  /**
+   * Whether the value is missing in a copy that was read back. The accessor may compute it again.
+   *
+   * @param compared the fields by which values are compared
+   */
+  boolean isLost(Object owner, Object copy, Function<Class<?>, List<Field>> compared) {
+    if (!SameValues.differ(
+        ObjectFields.get(field, owner), ObjectFields.get(field, copy), compared)) {
+      return false;
+    }
+    return accessor == null
+        || SameValues.differ(result(accessor, owner), result(accessor, copy), compared);
+  }
+
+  private static @Nullable Object result(Method accessor, Object owner) {
+    try {
+      return accessor.invoke(owner);
+    } catch (ReflectiveOperationException e) {
+      return Failed.CALL;
+    }
+  }
+
+  private enum Failed {
+    CALL
+  }
+}
