@@ -466,6 +466,17 @@ class MutableStatesTest {
         .containsExactly(List.of("a"), List.of("a", "evolved", "b"));
   }
 
+  @Test
+  void undoesNothingThatTheApplicationHasChangedBetweenCommands() {
+    List<String> offers = new ArrayList<>();
+    CommandService<String, Cart, String> carts =
+        service(() -> new Cart(List.of()), (cart, event) -> new Cart(offers));
+    get(carts.handle(CART, "a"));
+    offers.add("new");
+    get(carts.handle(CART, "b"));
+    assertThat(offers).containsExactly("new");
+  }
+
   static final class Place {
     public String name = "";
     private String geocache = "";

@@ -53,6 +53,9 @@ final class UndeclaredState<S> implements HeldState<S> {
 
   @Override
   public <R> R show(Function<S, R> function) {
+    if (contents != null && !isShareable()) {
+      contents = null; // Only the changes from now on are those of the decider.
+    }
     Contents before = contents();
     if (!before.own().isMutable() && before.borrowed().isEmpty()) {
       return function.apply(state);
@@ -80,9 +83,10 @@ final class UndeclaredState<S> implements HeldState<S> {
   @Override
   public S export() {
     Contents now = contents();
-    return now.borrowed().isEmpty()
-        ? now.own().copy(state, part -> true)
-        : constants.guarding(now.borrowed(), unused -> imprint(state).copy(state, part -> true));
+    if (now.borrowed().isEmpty()) {
+      return now.own().isMutable() ? now.own().copy(state, part -> true) : state;
+    }
+    return constants.guarding(now.borrowed(), unused -> imprint(state).copy(state, part -> true));
   }
 
   @Override
