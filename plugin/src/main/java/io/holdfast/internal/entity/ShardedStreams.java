@@ -14,7 +14,9 @@ import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.failover.Failover;
+import io.holdfast.internal.failover.Readiness;
 import io.holdfast.internal.failover.ReroutedException;
 import io.holdfast.internal.failover.Route;
 import io.holdfast.internal.fence.Decision;
@@ -39,6 +41,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
 import org.jspecify.annotations.Nullable;
 
 /** The streams of a cluster. It asks their entities, or else Cassandra. */
@@ -312,6 +315,16 @@ public final class ShardedStreams implements Streams {
     return new CassandraStorage(system, settings.store())
         .probe(settings.readTimeout())
         .thenApply(time -> null);
+  }
+
+  /** Keeps shards away from the nodes that cannot use the keyspace. */
+  static ShardAllocationStrategy allocation(ActorSystem<?> system, StreamEntitySettings settings) {
+    CassandraStorage storage = new CassandraStorage(system, settings.store());
+    return Readiness.start(
+        system.classicSystem(),
+        settings.failover(),
+        storage::connect,
+        () -> storage.with(tables -> tables.settings().version()).thenApply(SchemaVersion::number));
   }
 
   @Override

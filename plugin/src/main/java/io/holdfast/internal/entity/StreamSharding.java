@@ -224,7 +224,7 @@ public final class StreamSharding {
         Entity.of(
                 typeKey, context -> StreamEntity.create(context.getEntityId(), environment, false))
             .withEntityProps(DISPATCHER)
-            .withAllocationStrategy(failover.allocation())
+            .withAllocationStrategy(ShardedStreams.allocation(system, settings))
             .withStopMessage(StreamCommand.Stop.INSTANCE)
             .withSettings(shardingSettings(system, settings))
             .withMessageExtractor(new HashCodeMessageExtractor<>(settings.numberOfShards()));

@@ -14,10 +14,6 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.sharding.ClusterSharding;
-import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
-import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 
 /** The fail-over of one event store on this node. Thread-safe. */
@@ -27,7 +23,6 @@ public final class Failover {
       implements NoSerializationVerificationNeeded {}
 
   final FailoverSettings settings;
-  final ReadyAllocation allocation;
 
   /** The role of the members that host streams: the store's, or else that of Cluster Sharding. */
   final String role;
@@ -53,12 +48,6 @@ public final class Failover {
     this.role = settings.role().isEmpty() ? sharding.getString("role") : settings.role();
     this.guardian = sharding.getString("guardian-name");
 
-    this.allocation =
-        new ReadyAllocation(
-            ClusterSharding.get(this.system)
-                .defaultShardAllocationStrategy(ClusterShardingSettings.create(this.system)),
-            Cluster.get(this.system).selfAddress(),
-            settings.clusterTimeout());
     this.actor = Adapter.toClassic(system.ignoreRef());
     this.standIns = actor;
   }
@@ -88,10 +77,6 @@ public final class Failover {
                   .withDispatcher("pekko.actor.internal-dispatcher"),
               settings.actorName());
     }
-  }
-
-  public ShardAllocationStrategy allocation() {
-    return allocation;
   }
 
   public LocalStreams local() {

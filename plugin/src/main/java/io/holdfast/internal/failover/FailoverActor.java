@@ -110,7 +110,6 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (peers.ids().size() > 1) {
       peers.unready().forEach(this::ask);
     }
-    updateAllocation();
     if (isFailingOver()) {
 
       RoutingRule.voters(view()).forEach(this::ask);
@@ -195,15 +194,8 @@ final class FailoverActor extends AbstractActorWithTimers {
   private void meet(String id, ActorRef actor) {
     boolean isMember = membership.members().stream().anyMatch(node -> node.id().equals(id));
     if (isMember && peers.add(id, actor)) {
-      updateAllocation();
       ask(id);
     }
-  }
-
-  private void updateAllocation() {
-    failover.allocation.update(
-        peers.ids().size() > 1 ? peers.unready().stream().map(Node::addressOf).toList() : List.of(),
-        System.nanoTime());
   }
 
   private void ask(String id) {
@@ -255,8 +247,8 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (!peers.ids().contains(report.from())) {
       return;
     }
-    if (report.isReady() && peers.setReady(report.from())) {
-      updateAllocation();
+    if (report.isReady()) {
+      peers.setReady(report.from());
     }
     if (report.isDiverting() && !hasDoubted) {
       doubtAll(); // This node has joined after the loss.

@@ -35,9 +35,8 @@ final class Peers {
     ready.remove(id);
   }
 
-  /** Returns whether this is news. */
-  boolean setReady(String id) {
-    return ready.add(id);
+  void setReady(String id) {
+    ready.add(id);
   }
 
   /** The peers that are not known to have connected to Cassandra. */

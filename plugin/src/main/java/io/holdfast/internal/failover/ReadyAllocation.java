@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.failover;
 
-import java.time.Duration;
-import java.util.Comparator;
+import io.holdfast.internal.failover.Readiness.State;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ActorSystemDependentAllocationStrategy;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
 import scala.collection.immutable.IndexedSeq;
@@ -19,46 +21,39 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 import scala.jdk.javaapi.CollectionConverters;
+import scala.util.Try;
 
 /**
- * Gives no shards to a node that has not connected to Cassandra, unless no node has. Thread-safe.
+ * Gives shards only to nodes that are known to be ready, and takes them from nodes that are known
+ * not to be. While no node is ready, the others get shards, so that callers learn the cause.
+ * Thread-safe.
  */
 final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
-  /**
-   * @param over completes when the node is ready, or shards no longer wait for it
-   */
-  private record Connecting(long sinceNanos, CompletableFuture<Void> over) {}
+  private static final ExecutionContext DIRECT = ExecutionContext.parasitic$.MODULE$;
 
   private final ShardAllocationStrategy usual;
-  private final Address self;
-  private final Duration timeout;
+  private final Function<ActorRef, CompletionStage<State>> readiness;
 
-  /** By the addresses of the nodes. */
-  private final Map<String, Connecting> connecting = new ConcurrentHashMap<>();
+  /** The last answer about each region. A ready region is not asked again. */
+  private final Map<ActorRef, State> states = new HashMap<>();
+
+  private final Map<ActorRef, CompletableFuture<Void>> requests = new HashMap<>();
 
   /**
-   * @param timeout how long shards wait for a node. Nodes that start together then share them
+   * The homes of shards that have waited together. They all came with the same allocation, and
+   * would otherwise all choose the same region.
    */
-  ReadyAllocation(ShardAllocationStrategy usual, Address self, Duration timeout) {
-    this.usual = usual;
-    this.self = self;
-    this.timeout = timeout;
-  }
+  private final Map<String, ActorRef> promised = new HashMap<>();
 
-  /** Sets the addresses of the nodes that are not ready. */
-  void update(List<String> unready, long now) {
-    unready.forEach(
-        node ->
-            connecting.computeIfAbsent(
-                node, added -> new Connecting(now, new CompletableFuture<>())));
-    Map<String, Connecting> before = Map.copyOf(connecting);
-    connecting.keySet().retainAll(unready);
-    before.forEach(
-        (node, waiting) -> {
-          if (!unready.contains(node) || now - waiting.sinceNanos() > timeout.toNanos()) {
-            waiting.over().complete(null);
-          }
-        });
+  private int undecided;
+
+  /**
+   * @param readiness asks about the node of a region; never fails
+   */
+  ReadyAllocation(
+      ShardAllocationStrategy usual, Function<ActorRef, CompletionStage<State>> readiness) {
+    this.usual = usual;
+    this.readiness = readiness;
   }
 
   @Override
@@ -69,66 +64,125 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   }
 
   @Override
-  public Future<ActorRef> allocateShard(
+  public synchronized Future<ActorRef> allocateShard(
       ActorRef requester,
       String shard,
       scala.collection.immutable.Map<ActorRef, IndexedSeq<String>> current) {
-    if (connecting.isEmpty() || ready(current).isEmpty()) {
+    if (current.size() == 1) {
       return usual.allocateShard(requester, shard, current);
     }
-    return usual
-        .allocateShard(requester, shard, current)
-        .flatMap(chosen -> whenReady(chosen, shard, current), ExecutionContext.parasitic$.MODULE$);
+    Map<ActorRef, IndexedSeq<String>> regions = CollectionConverters.asJava(current);
+    ask(regions);
+    undecided++;
+    return choose(requester, shard, regions).transform(home -> decided(shard, home), DIRECT);
   }
 
-  private Future<ActorRef> whenReady(
-      ActorRef chosen,
-      String shard,
-      scala.collection.immutable.Map<ActorRef, IndexedSeq<String>> current) {
-    Connecting waiting = connecting.get(addressOf(chosen));
-    if (waiting == null) {
-      return Future.successful(chosen);
+  /**
+   * A shard waits for the first answer of its region, so nodes that start together share shards.
+   */
+  private synchronized Future<ActorRef> choose(
+      ActorRef requester, String shard, Map<ActorRef, IndexedSeq<String>> regions) {
+    Map<ActorRef, IndexedSeq<String>> best = best(regions);
+    promised.forEach(
+        (other, home) -> best.computeIfPresent(home, (region, shards) -> with(shards, other)));
+    return usual
+        .allocateShard(requester, shard, toScala(best))
+        .flatMap(chosen -> unlessNew(chosen, () -> choose(requester, shard, regions)), DIRECT);
+  }
+
+  private synchronized Future<ActorRef> unlessNew(
+      ActorRef region, Supplier<Future<ActorRef>> otherwise) {
+    CompletableFuture<Void> request = requests.get(region);
+    return request == null || states.containsKey(region)
+        ? Future.successful(region)
+        : after(request, otherwise);
+  }
+
+  private synchronized Try<ActorRef> decided(String shard, Try<ActorRef> home) {
+    undecided--;
+    if (undecided == 0) {
+      promised.clear();
+    } else if (home.isSuccess()) {
+      promised.put(shard, home.get());
     }
-    Promise<ActorRef> result = Promise.apply();
-    var unused =
-        waiting
-            .over()
-            .thenRun(
-                () -> {
-                  // All shards that waited have chosen the same region, so they are spread anew.
-                  List<ActorRef> regions =
-                      ready(current).keySet().stream()
-                          .sorted(Comparator.comparing(this::addressOf))
-                          .toList();
-                  result.success(
-                      regions.isEmpty()
-                          ? chosen
-                          : regions.get(Math.floorMod(shard.hashCode(), regions.size())));
-                });
-    return result.future();
+    return home;
   }
 
   @Override
-  public Future<Set<String>> rebalance(
+  public synchronized Future<Set<String>> rebalance(
       scala.collection.immutable.Map<ActorRef, IndexedSeq<String>> current,
       Set<String> inProgress) {
-    Map<ActorRef, IndexedSeq<String>> ready = ready(current);
-    return usual.rebalance(
-        ready.isEmpty()
-            ? current
-            : scala.collection.immutable.Map.from(CollectionConverters.asScala(ready)),
-        inProgress);
+    if (current.size() <= 1 || inProgress.nonEmpty()) {
+      return Future.successful(setOf(List.of()));
+    }
+    Map<ActorRef, IndexedSeq<String>> regions = CollectionConverters.asJava(current);
+    ask(regions);
+    return after(
+        CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new)),
+        () -> toMove(regions, inProgress));
   }
 
-  private Map<ActorRef, IndexedSeq<String>> ready(
-      scala.collection.immutable.Map<ActorRef, IndexedSeq<String>> regions) {
-    Map<ActorRef, IndexedSeq<String>> ready = new HashMap<>(CollectionConverters.asJava(regions));
-    ready.keySet().removeIf(region -> connecting.containsKey(addressOf(region)));
-    return ready;
+  private synchronized Future<Set<String>> toMove(
+      Map<ActorRef, IndexedSeq<String>> regions, Set<String> inProgress) {
+    List<String> stranded =
+        regions.entrySet().stream()
+            .filter(region -> stateOf(region.getKey()) == State.UNREADY)
+            .flatMap(region -> CollectionConverters.asJava(region.getValue()).stream())
+            .toList();
+    return !stranded.isEmpty() && states.containsValue(State.READY)
+        ? Future.successful(setOf(stranded))
+        : usual.rebalance(toScala(best(regions)), inProgress);
   }
 
-  private String addressOf(ActorRef region) {
-    Address address = region.path().address();
-    return (address.hasLocalScope() ? self : address).toString();
+  private void ask(Map<ActorRef, IndexedSeq<String>> regions) {
+    states.keySet().retainAll(regions.keySet());
+    requests.keySet().retainAll(regions.keySet());
+    requests.values().removeIf(CompletableFuture::isDone);
+    for (ActorRef region : regions.keySet()) {
+      if (states.get(region) != State.READY && !requests.containsKey(region)) {
+        requests.put(
+            region,
+            readiness.apply(region).thenAccept(state -> note(region, state)).toCompletableFuture());
+      }
+    }
+  }
+
+  private synchronized void note(ActorRef region, State state) {
+    states.put(region, state);
+  }
+
+  /** A region may be chosen before its first answer; the shard then waits for that. */
+  private State stateOf(ActorRef region) {
+    return states.getOrDefault(region, State.READY);
+  }
+
+  private Map<ActorRef, IndexedSeq<String>> best(Map<ActorRef, IndexedSeq<String>> regions) {
+    State wanted = Collections.min(regions.keySet().stream().map(this::stateOf).toList());
+    Map<ActorRef, IndexedSeq<String>> best = new HashMap<>(regions);
+    best.keySet().removeIf(region -> stateOf(region) != wanted);
+    return best;
+  }
+
+  private static <T> Future<T> after(CompletionStage<Void> answer, Supplier<Future<T>> next) {
+    Promise<Boolean> answered = Promise.apply();
+    answer.thenRun(() -> answered.success(true));
+    return answered.future().flatMap(done -> next.get(), DIRECT);
+  }
+
+  private static IndexedSeq<String> with(IndexedSeq<String> shards, String shard) {
+    List<String> all =
+        Stream.concat(CollectionConverters.asJava(shards).stream(), Stream.of(shard))
+            .distinct()
+            .toList();
+    return CollectionConverters.asScala(all).toIndexedSeq();
+  }
+
+  private static Set<String> setOf(List<String> shards) {
+    return CollectionConverters.asScala(shards).toSet();
+  }
+
+  private static scala.collection.immutable.Map<ActorRef, IndexedSeq<String>> toScala(
+      Map<ActorRef, IndexedSeq<String>> regions) {
+    return scala.collection.immutable.Map.from(CollectionConverters.asScala(regions));
   }
 }

@@ -15,7 +15,6 @@ import io.holdfast.internal.cassandra.table.TableStatement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +50,18 @@ public final class SettingsTable {
    * @param timeout {@code null} for that of other requests
    */
   public CompletionStage<Instant> probe(@Nullable Duration timeout) {
+    return readVersion(timeout)
+        .thenApply(row -> requireNonNull(row.getUuid(1), "now()"))
+        .thenApply(now -> Instant.ofEpochMilli(Uuids.unixTimestamp(now)));
+  }
+
+  /** The keyspace's present schema version. */
+  public CompletionStage<SchemaVersion> version() {
+    return readVersion(null)
+        .thenApply(row -> new SchemaVersion(Integer.parseInt(String.valueOf(row.getString(0)))));
+  }
+
+  private CompletionStage<Row> readVersion(@Nullable Duration timeout) {
     return requests
         .send(
             statements.get(SELECT).bind(Schema.SCHEMA_VERSION).setTimeout(timeout),
@@ -63,8 +74,7 @@ public final class SettingsTable {
                     "the table 'settings' has no schema version any more: rows were deleted",
                     Effect.NONE);
               }
-              UUID now = requireNonNull(row.getUuid(1), "now()");
-              return Instant.ofEpochMilli(Uuids.unixTimestamp(now));
+              return row;
             });
   }
 

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.failover;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.failover.FailoverMessage.Ask;
+import io.holdfast.internal.failover.FailoverMessage.Report;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.InvalidActorNameException;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.cluster.sharding.ClusterSharding;
+import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
+import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
+import org.apache.pekko.pattern.Patterns;
+
+/**
+ * Finds out whether another node can use the keyspace, and answers the same about this one. It
+ * works with and without failover. Thread-safe.
+ *
+ * <p>A node of an earlier build lacks the actor that answers. Builds of schema version 8 report
+ * through their failover, if that is on. Of a node without either actor, only the keyspace's
+ * present version tells.
+ */
+public final class Readiness {
+  /** From the best host to the worst. */
+  enum State {
+    READY,
+    UNKNOWN,
+    UNREADY
+  }
+
+  /** The schema version of the builds that have a failover, but not the actor of this class. */
+  private static final int REPORTING_VERSION = 8;
+
+  private static final String QUESTION = "ready";
+
+  private final ExtendedActorSystem system;
+  private final String name;
+  private final String formerFailover;
+  private final Duration timeout;
+  private final Supplier<CompletionStage<Integer>> schemaVersion;
+
+  private Readiness(
+      ExtendedActorSystem system,
+      FailoverSettings settings,
+      Supplier<CompletionStage<Integer>> schemaVersion) {
+    String type = URLEncoder.encode(settings.entityType(), UTF_8);
+    this.system = system;
+    this.name = "holdfast-ready-" + type;
+    this.formerFailover = "holdfast-failover-" + type;
+    this.timeout = settings.clusterTimeout();
+    this.schemaVersion = schemaVersion;
+  }
+
+  /**
+   * Starts to answer, and returns the allocation for the shard region, which must not exist yet.
+   *
+   * @param connect completes once this node has been admitted to the keyspace
+   * @param schemaVersion reads the keyspace's present version
+   */
+  public static ShardAllocationStrategy start(
+      ActorSystem system,
+      FailoverSettings settings,
+      Supplier<CompletionStage<?>> connect,
+      Supplier<CompletionStage<Integer>> schemaVersion) {
+    Readiness readiness = new Readiness((ExtendedActorSystem) system, settings, schemaVersion);
+    try {
+      readiness.system.systemActorOf(
+          Props.create(Answers.class, () -> new Answers(connect)), readiness.name);
+    } catch (InvalidActorNameException exists) {
+      // An earlier start of this store has failed at a later step.
+    }
+    return new ReadyAllocation(
+        ClusterSharding.get(system)
+            .defaultShardAllocationStrategy(ClusterShardingSettings.create(system)),
+        readiness::of);
+  }
+
+  /** Waits for a node that is still connecting. Never fails. */
+  private CompletionStage<State> of(ActorRef region) {
+    return find(region, name)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? ask(found.get(), QUESTION).thenApply(answer -> state((Boolean) answer))
+                    : schemaVersion.get().thenCompose(version -> ofEarlierBuild(region, version)))
+        .exceptionally(failure -> State.UNKNOWN);
+  }
+
+  private CompletionStage<State> ofEarlierBuild(ActorRef region, int version) {
+    if (version > REPORTING_VERSION) {
+      return completedFuture(State.UNREADY);
+    }
+    // Without the id of a member, the asker is not taken for a peer.
+    Ask anonymous = new Ask("");
+    return find(region, formerFailover)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? ask(found.get(), anonymous)
+                        .thenApply(answer -> state(((Report) answer).isReady()))
+                    : completedFuture(version < REPORTING_VERSION ? State.READY : State.UNKNOWN));
+  }
+
+  private static State state(boolean isReady) {
+    return isReady ? State.READY : State.UNREADY;
+  }
+
+  private CompletionStage<Optional<ActorRef>> find(ActorRef region, String actor) {
+    ActorSelection path = system.actorSelection(region.path().root().child("system").child(actor));
+    return Stages.on(system.dispatcher(), Patterns.ask(path, new Identify(actor), timeout))
+        .thenApply(identity -> ((ActorIdentity) identity).getActorRef());
+  }
+
+  private CompletionStage<Object> ask(ActorRef actor, Object question) {
+    return Stages.on(system.dispatcher(), Patterns.ask(actor, question, timeout));
+  }
+
+  private static final class Answers extends AbstractActor {
+    private final Supplier<CompletionStage<?>> connect;
+
+    Answers(Supplier<CompletionStage<?>> connect) {
+      this.connect = connect;
+    }
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder().matchEquals(QUESTION, question -> answer(getSender())).build();
+    }
+
+    private void answer(ActorRef asker) {
+      connect
+          .get()
+          .whenComplete((done, failure) -> asker.tell(failure == null, ActorRef.noSender()));
+    }
+  }
+}
