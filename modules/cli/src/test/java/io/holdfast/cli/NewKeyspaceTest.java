@@ -148,7 +148,11 @@ class NewKeyspaceTest {
     assertThat(asked.err()).contains("schema version 1", "stop all of them first");
     tool.run("schema", "migrate", "--yes");
     assertThat(version()).isEqualTo("3");
-    assertThat(tool.run("schema", "migrate", "--yes").code()).isEqualTo(ExitCode.FINE);
+    // The session of this test could be an idle node.
+    assertThat(tool.run("schema", "migrate", "--yes").err()).contains("a Java program at");
+    assertThat(version()).isEqualTo("3");
+    assertThat(tool.run("schema", "migrate", "--yes", "--earlier-builds-ended").code())
+        .isEqualTo(ExitCode.FINE);
     assertThat(version()).isEqualTo("9");
   }
 

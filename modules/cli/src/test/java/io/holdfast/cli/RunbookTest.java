@@ -183,7 +183,7 @@ class RunbookTest {
                         KEYSPACE)
                     .setNode(node))
             .forEach(table -> ids.put(table.getString(0), table.getUuid(1)));
-        assertThat(ids).hasSize(17);
+        assertThat(ids).hasSize(18);
         schemas.add(ids);
       }
     }

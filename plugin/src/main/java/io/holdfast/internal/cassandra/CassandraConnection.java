@@ -16,6 +16,7 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.WriteSignals;
 import io.holdfast.internal.cassandra.log.LogSignals;
+import io.holdfast.internal.cassandra.schema.NodeRecord;
 import io.holdfast.internal.cassandra.schema.ReplicationWatch;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaSetup;
@@ -365,8 +366,10 @@ final class CassandraConnection {
     ReplicationWatch replication = new ReplicationWatch(settings);
     Runnable stopListening = replication.listenTo(opened);
     Cancellable syncWatch = commitLogSync.watch(opened);
+    CompletableFuture<Void> ended = new CompletableFuture<>();
     Runnable end =
         () -> {
+          ended.complete(null);
           syncWatch.cancel();
           stopListening.run();
           if (opened != shared) {
@@ -381,7 +384,11 @@ final class CassandraConnection {
         .thenCompose(
             stored ->
                 Statements.prepare(opened, settings, Schema.TABLES)
-                    .thenApply(statements -> tables(opened, replication, statements, stored)))
+                    .thenApply(
+                        statements -> {
+                          var unused = ended.thenRun(NodeRecord.keep(system, opened, statements));
+                          return tables(opened, replication, statements, stored);
+                        }))
         .whenComplete(
             (ready, failure) -> {
               if (failure == null) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.events.RevocationsTable;
@@ -31,6 +33,8 @@ import io.holdfast.internal.cassandra.subscriptions.SubscriptionInstancesTable;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
 import io.holdfast.internal.cassandra.table.Statements;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * The tables of one keyspace on a connected session.
@@ -87,7 +91,7 @@ public record Tables(
         copies,
         new CopyRemoval(requests, statements, new Partitions(settings.partitionSize()), copies),
         new UnloggedBatchesTable(requests, statements),
-        new WritersTable(requests, statements, address),
+        new WritersTable(requests, statements, address, Schema.VERSION),
         new SnapshotWrites(snapshots, chunks, reads),
         new SnapshotLoads(snapshots, chunks, reads),
         new StreamSnapshotsTable(requests, statements, reads),
@@ -100,5 +104,14 @@ public record Tables(
         new DiskUsage(requests),
         String.valueOf(stored.get(Schema.STORE_ID)),
         version);
+  }
+
+  /**
+   * Whether the keyspace allows a feature now. Its version may have been raised since the start.
+   */
+  public CompletionStage<Boolean> allows(Predicate<SchemaVersion> feature) {
+    return feature.test(version)
+        ? completedFuture(true)
+        : settings.version().thenApply(feature::test);
   }
 }

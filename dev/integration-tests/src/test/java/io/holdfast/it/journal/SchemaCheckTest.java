@@ -94,7 +94,7 @@ class SchemaCheckTest {
                 "SELECT table_name FROM system_schema.tables WHERE keyspace_name = ?", keyspace)
             .map(row -> row.getString(0))
             .all();
-    assertThat(tables).hasSize(17);
+    assertThat(tables).hasSize(18);
     for (String table : tables) {
       CASSANDRA
           .session()

@@ -117,12 +117,12 @@ class SchemaSettingsTest {
           .hasMessageContainingAll("schema version 10", "versions 1 to 9", keyspace);
     }
     // A node creates nothing in a keyspace of a later version.
-    assertThat(tables()).doesNotContain("snapshot_chunks").hasSize(16);
+    assertThat(tables()).doesNotContain("snapshot_chunks").hasSize(17);
     setVersion("9");
     try (JournalSystem journal = start("")) {
       assertThat(journal.replay("a").texts()).containsExactly("1");
     }
-    assertThat(tables()).hasSize(17);
+    assertThat(tables()).hasSize(18);
 
     CASSANDRA
         .session()

@@ -2,6 +2,8 @@
 package io.holdfast.cli.store;
 
 import io.holdfast.cli.common.Confirmation;
+import io.holdfast.cli.common.Printable;
+import io.holdfast.internal.cassandra.tool.EarlierBuilds;
 import io.holdfast.internal.cassandra.tool.SchemaDiff;
 import io.holdfast.internal.cassandra.tool.SchemaDiff.Difference;
 import io.holdfast.internal.cassandra.tool.SchemaDiff.Kind;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * Brings the live tables to this version, in two steps: nodes of an earlier build may run during
@@ -18,9 +21,16 @@ import picocli.CommandLine.Mixin;
     name = "migrate",
     description =
         "Adds all that a start of this version needs. If nothing is missing, changes the"
-            + " schema version, for which all nodes of earlier builds must have ended.")
+            + " schema version, unless a node of an earlier build may still run. Safe to repeat.")
 final class SchemaMigrateCommand extends SchemaDiffCommand {
   @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Option(
+      names = "--earlier-builds-ended",
+      description =
+          "Changes the schema version without looking for nodes of earlier builds."
+              + " Use it if other programs are taken for such nodes.")
+  private boolean haveEarlierBuildsEnded;
 
   @Override
   public Integer call() {
@@ -37,9 +47,26 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
               : "What is missing is added. Any condition in parentheses above must hold. Settings"
                   + " come from --config, or else are the defaults.",
           this::tell);
-      SchemaDiff.remove(connection().config(), connection().store(), changes);
+      if (!missing.isEmpty() || haveEarlierBuildsEnded || findsNoEarlierBuild()) {
+        SchemaDiff.remove(connection().config(), connection().store(), changes);
+      }
     }
     return super.call();
+  }
+
+  /** An earlier build is no failure: a repeated job must not stop the rollout that replaces it. */
+  private boolean findsNoEarlierBuild() {
+    try (EarlierBuilds builds = new EarlierBuilds(connection().config(), connection().store())) {
+      List<String> obstacles = VersionObstacles.find(builds, this::tell);
+      if (!obstacles.isEmpty()) {
+        tell("The schema version is not changed, because an earlier build may still run:");
+        obstacles.forEach(obstacle -> tell("  " + Printable.of(obstacle)));
+        tell(
+            "Run this command again when all nodes run this build. If none of the above is a node"
+                + " of this store, add --earlier-builds-ended.");
+      }
+      return obstacles.isEmpty();
+    }
   }
 
   private static boolean needsOperator(Difference difference) {

@@ -38,26 +38,28 @@ public final class WritersTable {
             heartbeat timestamp,
             retired_at timestamp,
             log_end bigint,
+            schema_version int,
             PRIMARY KEY (bucket, number))
-          WITH read_repair = 'BLOCKING'""");
+          WITH read_repair = 'BLOCKING'""",
+          "schema_version int");
 
   /** Creates the row, or completes a row of which only a part is left. */
   private static final TableStatement INSERT =
       DEFINITION.statement(
-          "UPDATE %s.writers SET writer_id = ?, address = ?, started_at = ?"
+          "UPDATE %s.writers SET writer_id = ?, address = ?, started_at = ?, schema_version = ?"
               + " WHERE bucket = ? AND number = ? IF writer_id = null");
 
   private static final TableStatement SELECT_FROM =
       DEFINITION.statement(
-          "SELECT number, writer_id, started_at, heartbeat, log_end, retired_at, address"
+          "SELECT number, writer_id, started_at, heartbeat, log_end, retired_at, address, schema_version"
               + " FROM %s.writers WHERE bucket = ? AND number >= ?");
   private static final TableStatement SELECT_ONE =
       DEFINITION.statement(
-          "SELECT number, writer_id, started_at, heartbeat, log_end, retired_at, address"
+          "SELECT number, writer_id, started_at, heartbeat, log_end, retired_at, address, schema_version"
               + " FROM %s.writers WHERE bucket = ? AND number = ?");
   public static final TableStatement SCAN =
       DEFINITION.scan(
-          "SELECT bucket, number, writer_id, started_at, heartbeat, log_end, retired_at, address"
+          "SELECT bucket, number, writer_id, started_at, heartbeat, log_end, retired_at, address, schema_version"
               + " FROM %s.writers");
   private static final TableStatement UPDATE_HEARTBEAT =
       DEFINITION.statement(
@@ -72,19 +74,29 @@ public final class WritersTable {
   private final Requests requests;
   private final Statements statements;
   private final String address;
+  private final int schemaVersion;
 
   /**
    * @param address the address of this actor system, for people
+   * @param schemaVersion the latest one that this build supports
    */
-  public WritersTable(Requests requests, Statements statements, String address) {
+  public WritersTable(Requests requests, Statements statements, String address, int schemaVersion) {
     this.requests = requests;
     this.statements = statements;
     this.address = address;
+    this.schemaVersion = schemaVersion;
   }
 
   public CompletionStage<UUID> enter(UUID writer, long number, Instant now) {
     return send(
-            "register writer " + writer, INSERT, writer, address, now, number / BUCKET_SIZE, number)
+            "register writer " + writer,
+            INSERT,
+            writer,
+            address,
+            now,
+            schemaVersion,
+            number / BUCKET_SIZE,
+            number)
         .thenApply(
             result ->
                 result.wasApplied()
@@ -144,6 +156,11 @@ public final class WritersTable {
 
   static Optional<RegisteredWriter> entry(Row row) {
     return isEntry(row) ? Optional.of(writer(row)) : Optional.empty();
+  }
+
+  /** The latest schema version that the writer's build supports; 0 if it records none. */
+  public static int schemaVersion(Row row) {
+    return row.getInt("schema_version");
   }
 
   /** The entry with its address and times; empty for a row that is no entry. */

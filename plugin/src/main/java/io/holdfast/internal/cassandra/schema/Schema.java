@@ -54,6 +54,7 @@ public final class Schema {
           SubscriptionsTable.DEFINITION,
           SubscriptionInstancesTable.DEFINITION,
           ParkedEventsTable.DEFINITION,
+          NodesTable.DEFINITION,
           SettingsTable.DEFINITION);
 
   public static final String SCHEMA_VERSION = "schema-version";

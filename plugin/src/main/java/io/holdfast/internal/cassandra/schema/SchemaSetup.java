@@ -96,12 +96,10 @@ public final class SchemaSetup {
     int version = SchemaVersion.of(found).number();
     if (version < Schema.VERSION) {
       LOG.info(
-          "Keyspace {} has schema version {}, so {}. When no node of an earlier build runs any more, run this statement"
-              + " with CONSISTENCY QUORUM; it applies to nodes that start later: {}",
+          "Keyspace {} has schema version {}, so {}. When all nodes have this build, run `holdfast schema migrate`",
           settings.keyspace(),
           version,
-          SchemaVersion.of(found).limits(),
-          schema.changeToLatest(version));
+          SchemaVersion.of(found).limits());
     }
     return found;
   }

@@ -40,6 +40,16 @@ public record SchemaVersion(int number) {
     return number >= 8;
   }
 
+  /** Subscriptions may be rescaled: every node knows handovers and merged offsets. */
+  public boolean rescales() {
+    return number >= 8;
+  }
+
+  /** Stored offsets may name a part of an event: every node can parse them. */
+  public boolean storesParts() {
+    return number >= 8;
+  }
+
   /** The disadvantages of a version below {@link Schema#VERSION}, for people. */
   public String limits() {
     List<String> limits = new ArrayList<>();
@@ -57,6 +67,9 @@ public record SchemaVersion(int number) {
     }
     if (!hasCopies()) {
       limits.add("the feed reads each event from its stream");
+    }
+    if (!rescales()) {
+      limits.add("subscriptions cannot be rescaled");
     }
     limits.add("nodes of earlier builds can still start");
     return String.join(", and ", limits);

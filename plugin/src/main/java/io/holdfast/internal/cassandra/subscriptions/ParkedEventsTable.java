@@ -39,15 +39,17 @@ public final class ParkedEventsTable {
             attempts int,
             error text,
             parked_at timestamp,
+            part_offset text,
             PRIMARY KEY ((name, instance), stream_id, version, generation))
-          WITH read_repair = 'BLOCKING'""");
+          WITH read_repair = 'BLOCKING'""",
+          "part_offset text");
 
   // The timestamps are fixed, so that neither a clock nor a retried request can bring back a
   // removed event.
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.parked_events (name, instance, stream_id, version, generation,"
-              + " feed_offset, attempts, error, parked_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)"
+              + " feed_offset, attempts, error, parked_at, part_offset) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
               + " USING TIMESTAMP 1");
   private static final TableStatement DELETE =
       DEFINITION.statement(
@@ -55,11 +57,11 @@ public final class ParkedEventsTable {
               + " AND stream_id = ? AND version = ? AND generation = ?");
   private static final TableStatement SELECT =
       DEFINITION.statement(
-          "SELECT stream_id, version, generation, feed_offset, attempts, error, parked_at"
+          "SELECT stream_id, version, generation, feed_offset, attempts, error, parked_at, part_offset"
               + " FROM %s.parked_events WHERE name = ? AND instance = ?");
   private static final TableStatement SELECT_RANGE =
       DEFINITION.statement(
-          "SELECT stream_id, version, generation, feed_offset, attempts, error, parked_at"
+          "SELECT stream_id, version, generation, feed_offset, attempts, error, parked_at, part_offset"
               + " FROM %s.parked_events WHERE name = ? AND instance = ? AND stream_id = ?"
               + " AND version >= ? AND version <= ?");
 
@@ -71,7 +73,12 @@ public final class ParkedEventsTable {
     this.statements = statements;
   }
 
-  public CompletionStage<Void> insert(String name, ParkedRow event) {
+  /**
+   * Stores a row.
+   *
+   * @param commonOffset the event's offset in a form that all nodes can parse
+   */
+  public CompletionStage<Void> insert(String name, ParkedRow event, String commonOffset) {
     return send(
             "park an event of",
             name,
@@ -81,10 +88,12 @@ public final class ParkedEventsTable {
             event.streamId(),
             event.version(),
             event.generation(),
-            event.offset(),
+            commonOffset,
             event.attempts(),
             event.error(),
-            event.parkedAt())
+            event.parkedAt(),
+            // A null would be a tombstone.
+            commonOffset.equals(event.offset()) ? "" : event.offset())
         .thenApply(stored -> null);
   }
 
@@ -143,12 +152,15 @@ public final class ParkedEventsTable {
   }
 
   private static ParkedRow parked(int instance, Row row) {
+    String part = row.getString("part_offset");
     return new ParkedRow(
         instance,
         requireNonNull(row.getString("stream_id"), "stream_id"),
         row.getLong("version"),
         requireNonNull(row.getUuid("generation"), "generation"),
-        requireNonNull(row.getString("feed_offset"), "feed_offset"),
+        part == null || part.isEmpty()
+            ? requireNonNull(row.getString("feed_offset"), "feed_offset")
+            : part,
         row.getInt("attempts"),
         requireNonNull(row.getString("error"), "error"),
         requireNonNull(row.getInstant("parked_at"), "parked_at"));

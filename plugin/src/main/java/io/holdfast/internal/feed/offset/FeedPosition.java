@@ -284,6 +284,30 @@ public final class FeedPosition extends FeedOffset {
     return event == null ? this : new FeedPosition(store, event, null, false, part + 1, null, null);
   }
 
+  /** Whether this position names a part of an event. A merged one never does. */
+  public boolean isWithinEvent() {
+    return usedParts > 0;
+  }
+
+  /** The position after all parts of the event that this one is within. */
+  public FeedPosition afterEvent() {
+    return new FeedPosition(store, logPositions, null, false);
+  }
+
+  /**
+   * The position before the event that this one is within. Empty for the first event of a stream,
+   * because that position has no string.
+   */
+  public Optional<FeedPosition> beforeEvent() {
+    LogPositions before = requireNonNull(logPositions).beforeEvent();
+    UsedPart used = before.usedPart();
+    long sequenceNr =
+        used == null ? requireNonNull(before.streams()).sequenceNr() : used.sequenceNr();
+    return sequenceNr == 0
+        ? Optional.empty()
+        : Optional.of(new FeedPosition(store, before, null, false));
+  }
+
   /** The number of used parts, if this is a position within an event of the stream; else 0. */
   public int usedParts(String streamId) {
     return ofStream(streamId).usedParts;

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class CassandraSubscriptions implements SubscriptionStore {
   private final CassandraStorage storage;
   private final Feed feed;
+  private final WayBack wayBack;
 
   /**
    * @param store the path of the store's sections in the system's configuration
@@ -34,6 +35,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   public CassandraSubscriptions(ClassicActorSystemProvider system, String store) {
     this.storage = new CassandraStorage(system, store);
     this.feed = Feed.get(system, store);
+    this.wayBack = new WayBack(storage);
   }
 
   private <T> CompletionStage<T> definitions(
@@ -55,6 +57,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
                 found.isPresent()
                     ? completedFuture(found.get())
                     : feed.find(from)
+                        .thenCompose(wayBack::allowBeginning)
                         .thenCompose(
                             begin ->
                                 definitions(
@@ -71,6 +74,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Void> reset(String name, FeedOffset to) {
     return feed.find(to)
+        .thenCompose(wayBack::allowBeginning)
         .thenCompose(begin -> definitions(table -> table.reset(name, begin.toString())))
         .thenCompose(done -> done ? completedFuture(null) : resetAgain(name, to));
   }
@@ -90,8 +94,13 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next) {
-    return definitions(
-        table -> table.setNextInstances(name, before.generation(), before.nextInstances(), next));
+    CompletionStage<Void> allowed = next == 0 ? completedFuture(null) : wayBack.allowRescaling();
+    return allowed.thenCompose(
+        done ->
+            definitions(
+                table ->
+                    table.setNextInstances(
+                        name, before.generation(), before.nextInstances(), next)));
   }
 
   @Override
@@ -148,6 +157,24 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Boolean> checkpoint(
       String name, int instance, UUID owner, Progress progress) {
+    return wayBack
+        .ofProgress(progress.offset(), () -> storedOffset(name, instance, progress.generation()))
+        .thenCompose(offset -> store(name, instance, owner, progress, offset));
+  }
+
+  private CompletionStage<FeedOffset> storedOffset(String name, int instance, UUID generation) {
+    return progress(name, instance)
+        .thenCombine(
+            read(name),
+            (found, definition) ->
+                found
+                    .filter(stored -> stored.generation().equals(generation))
+                    .map(Progress::offset)
+                    .orElse(definition.beginning()));
+  }
+
+  private CompletionStage<Boolean> store(
+      String name, int instance, UUID owner, Progress progress, FeedOffset offset) {
     return instances(
         table ->
             table.checkpoint(
@@ -156,7 +183,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
                 owner,
                 new InstanceRow.Progress(
                     progress.generation(),
-                    progress.offset().toString(),
+                    offset.toString(),
                     progress.state(),
                     progress.attempts(),
                     progress.error(),
@@ -165,7 +192,12 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Void> park(String name, ParkedEvent event) {
-    return storage.with(tables -> tables.parkedEvents().insert(name, row(event)));
+    return wayBack
+        .ofParked(event.offset())
+        .thenCompose(
+            common ->
+                storage.with(
+                    tables -> tables.parkedEvents().insert(name, row(event), common.toString())));
   }
 
   @Override

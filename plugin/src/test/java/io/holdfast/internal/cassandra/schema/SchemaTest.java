@@ -43,11 +43,12 @@ class SchemaTest {
           entry("event_copies", 4),
           entry("unlogged_batches", 3),
           entry("subject_keys", 4),
+          entry("nodes", 5),
           entry("settings", 2));
 
   /** Rows of these tables do no harm if they come back after their deletion. */
   private static final Set<String> HARMLESS =
-      Set.of("revocations", "snapshot_chunks", "commit_log");
+      Set.of("revocations", "snapshot_chunks", "commit_log", "nodes");
 
   private static final Pattern CODE = Pattern.compile("`([^`\\n]+)`");
   private static final Pattern KEY = Pattern.compile("(\\w+) (?:= \\?|= 0|IN \\?)");

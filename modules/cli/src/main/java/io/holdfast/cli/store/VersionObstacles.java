@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.store;
+
+import io.holdfast.cli.common.Answers;
+import io.holdfast.cli.common.WriterState;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.log.WriterRow;
+import io.holdfast.internal.cassandra.tool.EarlierBuilds;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Finds the reasons not to raise the schema version. A script asks right after it has ended the
+ * last node of an earlier build, so this waits for the traces of such a node to disappear.
+ */
+final class VersionObstacles {
+  /** The time in which a cluster removes a member that has left, and its nodes record that. */
+  private static final Duration REMOVAL = Duration.ofSeconds(5);
+
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private VersionObstacles() {}
+
+  /** Blocks, and returns a sentence for each reason. */
+  static List<String> find(EarlierBuilds builds, Consumer<String> tell) {
+    long began = System.nanoTime();
+    List<WriterRow> first = writing(builds);
+    if (!first.isEmpty()) {
+      tell.accept(
+          "Checking whether writers of earlier builds still run. If one was killed, this takes three minutes.");
+    }
+    while (true) {
+      List<WriterRow> writers = writing(builds);
+      List<String> found = new ArrayList<>(builds.processes());
+      boolean hasHeartbeat = !first.containsAll(writers);
+      boolean isFinal =
+          found.isEmpty() ? writers.isEmpty() : System.nanoTime() - began > REMOVAL.toNanos();
+      if (hasHeartbeat || isFinal) {
+        writers.forEach(writer -> found.add(describe(writer)));
+        return found;
+      }
+      Answers.get(Stages.after(PAUSE));
+    }
+  }
+
+  private static List<WriterRow> writing(EarlierBuilds builds) {
+    return builds.writers().stream()
+        .filter(writer -> WriterState.of(writer.entry(), Instant.now()) == WriterState.WRITING)
+        .toList();
+  }
+
+  private static String describe(WriterRow writer) {
+    return "writer %s at %s has an earlier build, and was running at %s"
+        .formatted(writer.entry().number(), writer.address(), writer.entry().lastHeartbeat());
+  }
+}

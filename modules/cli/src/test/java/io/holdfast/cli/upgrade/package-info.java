@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Upgrades: nodes of earlier releases beside those of this build, and the schema version. */
+@NullMarked
+package io.holdfast.cli.upgrade;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.schema;
+
+import static java.util.Objects.requireNonNull;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
+import io.holdfast.internal.cassandra.table.TableDefinition;
+import io.holdfast.internal.cassandra.table.TableStatement;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * The table {@code nodes}: each connected node says which schema version it supports. A node has a
+ * partition of its own, which expires unless it is renewed. Nodes never read the table.
+ */
+public final class NodesTable {
+  public static final TableDefinition DEFINITION =
+      new TableDefinition(
+          "nodes",
+          """
+          CREATE TABLE IF NOT EXISTS %s.nodes (
+            node_id uuid PRIMARY KEY,
+            address text,
+            schema_version int,
+            client_id text,
+            members frozen<set<text>>)
+          WITH read_repair = 'BLOCKING' AND gc_grace_seconds = 10800""");
+
+  static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
+
+  static final TableStatement INSERT =
+      DEFINITION.statement(
+          "INSERT INTO %s.nodes (node_id, address, schema_version, client_id, members)"
+              + " VALUES (?, ?, ?, ?, ?) USING TTL "
+              + TIME_TO_LIVE.toSeconds());
+  static final TableStatement DELETE =
+      DEFINITION.statement("DELETE FROM %s.nodes WHERE node_id = ?");
+  public static final TableStatement SCAN =
+      DEFINITION.scan("SELECT node_id, address, schema_version, client_id, members FROM %s.nodes");
+
+  /** The option by which the driver names its session to Cassandra. */
+  public static final String CLIENT_ID = "CLIENT_ID";
+
+  /**
+   * A running node.
+   *
+   * @param address in a cluster, with the number that distinguishes the starts at one address
+   * @param members the addresses of all members of its cluster; empty unless the node is up in one
+   */
+  public record NodeRow(String address, int schemaVersion, String clientId, Set<String> members) {}
+
+  private NodesTable() {}
+
+  public static NodeRow node(Row row) {
+    return new NodeRow(
+        String.valueOf(row.getString("address")),
+        row.getInt("schema_version"),
+        String.valueOf(row.getString("client_id")),
+        requireNonNull(row.getSet("members", String.class), "members"));
+  }
+
+  public static String clientIdOf(CqlSession session) {
+    return ((InternalDriverContext) session.getContext())
+        .getStartupOptions()
+        .getOrDefault(CLIENT_ID, "");
+  }
+}
