@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
       "  applications    kills, freezes, isolations, restarts, and wrong clocks",
       "  replicas        kills, freezes, overload, restarts, and replacements",
       "  links           links that are cut or slow",
+      "  pauses          applications pause for 2 to 5 s, with bursts of appends",
       "  stale_owners    an application is frozen until its shards have moved",
       "  outages         all replicas are killed at once",
       "  lone_replicas   a replica is cut off from the other replicas",

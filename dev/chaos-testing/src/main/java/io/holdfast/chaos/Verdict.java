@@ -37,6 +37,11 @@ record Verdict(Path history, Report report, List<Path> drawings) {
         report.history().lastAt() / 1e9,
         report.history().streams().size());
     printOperations(out);
+    out.printf(
+        Locale.ROOT,
+        "Calls that ended unknown: %,d of %,d%n",
+        report.total("unknown"),
+        report.total());
     if (!report.deliveries().isEmpty()) {
       out.printf("Events delivered, with duplicates: %s%n", counts(report.deliveries()));
     }

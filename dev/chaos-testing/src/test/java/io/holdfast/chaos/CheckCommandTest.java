@@ -77,6 +77,7 @@ class CheckCommandTest {
     assertThat(check()).isZero();
     assertThat(out.toString())
         .contains("Verdict: nothing found in 4 operations, 3 of them acknowledged.")
+        .contains("Calls that ended unknown: 1 of 4")
         .contains("Faults: freeze 1")
         .contains("Events delivered, with duplicates: feed reader 1")
         .containsPattern("append +1 +0 +0 +0 +1")

@@ -98,9 +98,6 @@ public final class AppMain {
       } else if (request instanceof Request.Perform perform) {
         perform(perform.operation())
             .thenAccept(outcome -> say(new Reply.Performed(perform.number(), outcome)));
-      } else if (request instanceof Request.Query query) {
-        query(query.stream())
-            .thenAccept(outcome -> say(new Reply.Performed(query.number(), outcome)));
       } else if (request instanceof Request.Follow follow) {
         follow(follow);
       } else if (request instanceof Request.MoveClock move) {
@@ -174,6 +171,9 @@ public final class AppMain {
     }
     if (operation instanceof Operation.Read read && Notebook.isOne(read.stream())) {
       return readNotebook(read);
+    }
+    if (operation instanceof Operation.Query) {
+      return query(operation.stream());
     }
     return running.perform(operation);
   }

@@ -11,7 +11,6 @@ import java.util.List;
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Request.Join.class, name = "join"),
   @JsonSubTypes.Type(value = Request.Perform.class, name = "perform"),
-  @JsonSubTypes.Type(value = Request.Query.class, name = "query"),
   @JsonSubTypes.Type(value = Request.Follow.class, name = "follow"),
   @JsonSubTypes.Type(value = Request.Delivered.class, name = "delivered"),
   @JsonSubTypes.Type(value = Request.MoveClock.class, name = "moveClock")
@@ -30,12 +29,6 @@ public sealed interface Request {
 
   /** Answered by {@link Reply.Performed} with the same number. */
   record Perform(long number, Operation operation) implements Request {}
-
-  /**
-   * Read a stream without its actor. Answered by {@link Reply.Performed}, with the version of the
-   * last event that is not deleted, or 0.
-   */
-  record Query(long number, String stream) implements Request {}
 
   /**
    * Read the feed from an offset on, for a consumer of that name, which this process must not have

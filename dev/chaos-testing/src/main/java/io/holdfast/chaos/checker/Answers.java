@@ -41,7 +41,7 @@ final class Answers {
   private void limitClosed() {
     Op first = null;
     for (Op op : model.history().ops()) {
-      boolean may = op.outcome().mayHaveTakenPlace() || op.outcome() instanceof Outcome.Conflict;
+      boolean may = op.outcome().mayHaveTakenPlace();
       boolean earlier = first == null || op.invokedAt() < first.invokedAt();
       if (op.operation() instanceof Operation.Close && may && earlier) {
         first = op;
@@ -64,7 +64,8 @@ final class Answers {
       bounds.add(new Bound(model.closed, 1, 1));
     } else if (op.result() instanceof Result.Events read) {
       addRead(op, read, bounds);
-    } else if (op.result() instanceof Result.Version version) {
+    } else if (op.result() instanceof Result.Version version
+        && op.operation() instanceof Operation.GetVersion) {
       addVersion(version.version(), bounds);
     } else if (op.result() instanceof Result.Recovered recovered) {
       addVersion(recovered.version(), bounds);

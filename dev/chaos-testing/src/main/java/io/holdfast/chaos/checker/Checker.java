@@ -45,6 +45,7 @@ public final class Checker {
     order.putTogether();
     List<Answer> answers = Answers.of(model);
     order.check();
+    CountCheck.check(model);
     new ExpectationCheck(model).check();
     new MomentCheck(model).check(answers);
     new ReadCheck(model).check();

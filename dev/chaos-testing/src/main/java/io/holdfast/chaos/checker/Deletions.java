@@ -3,7 +3,6 @@ package io.holdfast.chaos.checker;
 
 import io.holdfast.chaos.history.Expected;
 import io.holdfast.chaos.history.Operation;
-import io.holdfast.chaos.history.Outcome;
 import io.holdfast.chaos.history.Result;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,10 +13,8 @@ import java.util.Optional;
  * The events of a stream that may have been deleted at a time. Deletions delete the first events,
  * so one version is enough: all events below it may be deleted.
  *
- * <p>A deletion that failed may have taken place at any time from its invocation on. So may one
- * that was answered with a conflict: a store that retries a deletion by itself, because an answer
- * did not come, may find the stream changed meanwhile. Every {@code maxCount} that was ever set may
- * be in force still.
+ * <p>A deletion of unknown outcome may have taken place at any time from its invocation on. Every
+ * {@code maxCount} that was ever set may be in force still.
  */
 final class Deletions {
   private static final long ALL = Long.MAX_VALUE;
@@ -56,8 +53,7 @@ final class Deletions {
   private static boolean mayDelete(Op op) {
     boolean deletes =
         op.operation() instanceof Operation.Truncate || op.operation() instanceof Operation.Delete;
-    return deletes
-        && (op.outcome().mayHaveTakenPlace() || op.outcome() instanceof Outcome.Conflict);
+    return deletes && op.outcome().mayHaveTakenPlace();
   }
 
   /** No more than was asked for, whatever the answer says. */

@@ -52,6 +52,8 @@ final class OpText {
       return "find " + find.query();
     } else if (operation instanceof Operation.GetBalance) {
       return "balance";
+    } else if (operation instanceof Operation.Query) {
+      return "last query";
     } else if (operation instanceof Operation.AwaitHandled await) {
       return "wait until %s has handled version %s".formatted(await.consumer(), await.version());
     } else if (operation instanceof Operation.AwaitCaughtUp await) {

@@ -139,9 +139,16 @@ final class OrderCheck {
     if (witness != null && witness.to() < higher.by().to()) {
       higher = new Sighting(higher.version(), higher.id(), witness);
     }
-    if (lower.version() >= model.deletedBelow(higher.by().to())) {
+    if (hasMoreCopiesThanCalls(second.id())
+        || lower.version() >= model.deletedBelow(higher.by().to())) {
       addDoubled(lower, higher);
     }
+  }
+
+  /** A client's retry may store a deleted event again, but no call stores it twice. */
+  private boolean hasMoreCopiesThanCalls(String id) {
+    Batch batch = order.batchOf(id);
+    return batch != null && 1 + order.repetitions(id) > batch.possible().size();
   }
 
   private void addDoubled(Sighting one, Sighting other) {
@@ -164,20 +171,14 @@ final class OrderCheck {
       return;
     }
     if (batch.possible().isEmpty()) {
-      checkRefused(batch, found);
+      addRefused(batch, found);
     }
     if (batch.ids().size() > 1 && batch.ids().stream().noneMatch(order::isRepeated)) {
       checkWhole(batch, found, found.version() - index);
     }
   }
 
-  /** A store that retries an append by itself may find that its event is deleted meanwhile. */
-  private void checkRefused(Batch batch, Sighting found) {
-    for (Op attempt : batch.attempts()) {
-      if (found.version() < model.deletedBelow(attempt.completedAt())) {
-        return;
-      }
-    }
+  private void addRefused(Batch batch, Sighting found) {
     findings.add(
         ViolationKind.REFUSED_BUT_STORED,
         "every append of event %s was refused, and it stands at version %s"

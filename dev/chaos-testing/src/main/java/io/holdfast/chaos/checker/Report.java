@@ -58,6 +58,12 @@ public record Report(
             "balance",
             "all balances add up to 0")
         .ifPresent(notices::add);
+    notice(
+            history,
+            stream -> stream.lacksLastAnswer(Operation.Query.class),
+            "query with an answer",
+            "they can be read without their actors")
+        .ifPresent(notices::add);
     for (Consumer consumer : history.consumers()) {
       deliveries.put("%s %s".formatted(consumer.kind(), consumer.name()), consumer.deliveries());
       if (!consumer.caughtUp()) {

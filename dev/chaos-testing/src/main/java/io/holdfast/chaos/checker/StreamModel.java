@@ -103,7 +103,7 @@ final class StreamModel {
     return last;
   }
 
-  private boolean allSeen() {
+  boolean allSeen() {
     if (allSeen == null) {
       allSeen = isAllSeen();
     }

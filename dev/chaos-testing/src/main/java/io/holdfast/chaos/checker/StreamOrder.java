@@ -4,10 +4,8 @@ package io.holdfast.chaos.checker;
 import io.holdfast.chaos.history.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Which event stands at which version of a stream: the first word counts. */
@@ -18,7 +16,7 @@ final class StreamOrder {
   private final Map<Long, Place> byVersion = new HashMap<>();
   private final Map<String, Sighting> byId = new HashMap<>();
   private final List<Sighting> repeated = new ArrayList<>();
-  private final Set<String> repeatedIds = new HashSet<>();
+  private final Map<String, Integer> repetitions = new HashMap<>();
   private final Map<String, Batch> batches;
   private long highest;
 
@@ -43,7 +41,7 @@ final class StreamOrder {
     highest = Math.max(highest, sighting.version());
     if (byId.putIfAbsent(sighting.id(), sighting) != null) {
       repeated.add(sighting);
-      repeatedIds.add(sighting.id());
+      repetitions.merge(sighting.id(), 1, Integer::sum);
     }
     return null;
   }
@@ -83,7 +81,12 @@ final class StreamOrder {
   }
 
   boolean isRepeated(String id) {
-    return repeatedIds.contains(id);
+    return repetitions(id) > 0;
+  }
+
+  /** At how many further versions the event was seen. */
+  int repetitions(String id) {
+    return repetitions.getOrDefault(id, 0);
   }
 
   /** The highest version at which an event was seen; 0 if none was. */

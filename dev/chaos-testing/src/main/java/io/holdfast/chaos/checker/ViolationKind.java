@@ -9,6 +9,7 @@ public enum ViolationKind {
   DOUBLED("An event is there twice, or was appended twice by what was answered."),
   WRONG_VERSION("An acknowledged event is at another version than the one that was told."),
   REFUSED_BUT_STORED("An event is there whose every append was refused."),
+  TOO_MANY_EVENTS("A call was stored twice, or although it was refused."),
   PHANTOM("An event is there that nobody has appended."),
   TORN_BATCH("Of a batch a part is there, or was there, or its events are not next to each other."),
   PARTLY_STORED("An append to several streams is in some of them, and not in the others."),

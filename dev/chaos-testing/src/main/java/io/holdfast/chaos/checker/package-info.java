@@ -27,7 +27,8 @@
  * <ul>
  *   <li>events that a deletion of unknown outcome, or a {@code maxCount} that was set at any time,
  *       may have deleted;
- *   <li>an event that was stored and deleted before anybody saw it;
+ *   <li>a surplus event that was deleted before anybody saw it, if a retry or a call of unknown
+ *       outcome can explain its version ({@code CountCheck});
  *   <li>the order of different streams, of which nothing is promised but for appends to several;
  *   <li>how old an owner's answer is;
  *   <li>whether the moments of answers that say several things suit each other as well, where each

@@ -28,6 +28,7 @@ import java.util.List;
   @JsonSubTypes.Type(value = Operation.GetBalance.class, name = "balance"),
   @JsonSubTypes.Type(value = Operation.AppendUnless.class, name = "appendUnless"),
   @JsonSubTypes.Type(value = Operation.Find.class, name = "find"),
+  @JsonSubTypes.Type(value = Operation.Query.class, name = "query"),
   @JsonSubTypes.Type(value = Operation.AwaitHandled.class, name = "awaitHandled"),
   @JsonSubTypes.Type(value = Operation.AwaitCaughtUp.class, name = "awaitCaughtUp")
 })
@@ -44,7 +45,7 @@ public sealed interface Operation {
           && appended.firsts().size() == all.parts().size();
     } else if (this instanceof Read || this instanceof Find) {
       return result instanceof Result.Events;
-    } else if (this instanceof GetVersion) {
+    } else if (this instanceof GetVersion || this instanceof Query) {
       return result instanceof Result.Version;
     } else if (this instanceof Exists) {
       return result instanceof Result.Existence;
@@ -133,6 +134,16 @@ public sealed interface Operation {
     public GetVersion {
       requireNonNull(stream, "stream");
       requireNonNull(consistency, "consistency");
+    }
+  }
+
+  /**
+   * Reads a stream without its actor, after all faults are repaired. Answered by {@link
+   * Result.Version}, with the version of the last event that is not deleted, or 0.
+   */
+  record Query(String stream) implements Operation {
+    public Query {
+      requireNonNull(stream, "stream");
     }
   }
 

@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,11 @@ final class AppProcess {
   private final AtomicReference<@Nullable String> cause = new AtomicReference<>();
   private volatile List<AppProcess> contacts = List.of();
   private volatile Reply.Hosting hosting = new Reply.Hosting(Set.of(), false, 0);
+  private int freezes;
+
+  /** Keeps requests in order. Its thread blocks while the pipe to the process is full. */
+  private final Executor sender =
+      new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
 
   private AppProcess(String name, ChildJvm process, Map<String, ConsumerListener> durable) {
     this.name = name;
@@ -148,18 +155,9 @@ final class AppProcess {
 
   /**
    * Fails if the process ends before it has answered; never completes while it is frozen. A caller
-   * that does not want to wait any longer cancels the future.
+   * that does not want to wait any longer fails the future.
    */
   CompletableFuture<Outcome> perform(Operation operation) {
-    return ask(number -> new Request.Perform(number, operation));
-  }
-
-  /** See {@link Request.Query}. */
-  CompletableFuture<Outcome> query(String stream) {
-    return ask(number -> new Request.Query(number, stream));
-  }
-
-  private CompletableFuture<Outcome> ask(LongFunction<Request> request) {
     long number = numbers.incrementAndGet();
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     pending.put(number, answer);
@@ -174,7 +172,7 @@ final class AppProcess {
                 health.gaveUp();
               }
             });
-    send(request.apply(number));
+    send(new Request.Perform(number, operation));
     if (ended.isDone()) {
       answer.completeExceptionally(hasEnded());
     }
@@ -190,7 +188,8 @@ final class AppProcess {
   }
 
   private void send(Request request) {
-    process.send(Lines.write(request));
+    String line = Lines.write(request);
+    sender.execute(() -> process.send(line));
   }
 
   private void sendAfter(Duration delay, Request request) {
@@ -258,13 +257,17 @@ final class AppProcess {
     return new IllegalStateException("process " + name + " has ended");
   }
 
-  /** Stops all its threads. */
-  void freeze() {
+  /** Stops all its threads, until each fault that has frozen it has resumed it. */
+  synchronized void freeze() {
+    freezes++;
     process.freeze();
   }
 
-  void resume() {
-    process.resume();
+  synchronized void resume() {
+    freezes--;
+    if (freezes == 0) {
+      process.resume();
+    }
   }
 
   /** Asks it to leave its cluster and to end. */

@@ -110,10 +110,10 @@ public final class ChaosRun {
       progress.sayBegin(settings.length());
       Workload workload = new Workload(applications, history, tally, new Pace());
       startClients(workload);
-      Probes probes =
-          new Probes(
-              workload, streams, config(replicas).getInt("holdfast.event-store.number-of-shards"));
-      boolean isDecided = disturb(applications, replicas, history, file, probes);
+      int shards = config(replicas).getInt("holdfast.event-store.number-of-shards");
+      Probes probes = new Probes(workload, streams, shards);
+      Nemesis nemesis = Nemesis.start(workload, streams, shards, replicas, links, probes, settings);
+      boolean isDecided = disturb(nemesis, history, file);
       if (!isDecided) {
         awaitChanges();
       }
@@ -135,7 +135,7 @@ public final class ChaosRun {
       List<String> all = new ArrayList<>(used);
       all.addAll(actors);
       consumers.awaitShown(
-          FinalQueries.run(all, applications, new Random(settings.seed()), progress), progress);
+          FinalQueries.run(all, workload, new Random(settings.seed()), progress), progress);
       progress.say(String.format(Locale.ROOT, "reading all %,d streams once more", all.size()));
       Map<String, Long> last =
           new FinalReads(progress)
@@ -217,14 +217,12 @@ public final class ChaosRun {
   }
 
   /** Returns whether the judge has ended the run. */
-  private boolean disturb(
-      Applications applications, Replicas replicas, HistoryWriter history, Path file, Probes probes)
+  private boolean disturb(Nemesis nemesis, HistoryWriter history, Path file)
       throws InterruptedException {
     long begin = System.nanoTime();
     long end = begin + settings.length().toNanos();
     long judgedAt = begin;
     boolean isDecided = false;
-    Nemesis nemesis = Nemesis.start(applications, replicas, links, history, probes, settings);
     try {
       for (long now = begin; now < end && !isDecided; now = System.nanoTime()) {
         Thread.sleep(Math.min(PROGRESS.toMillis(), (end - now) / 1_000_000 + 1));

@@ -6,8 +6,8 @@ import io.holdfast.chaos.history.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -98,11 +98,24 @@ abstract class Client implements Runnable {
   static Outcome perform(
       Workload workload, String client, AppProcess application, Operation operation)
       throws InterruptedException {
+    try {
+      return begin(workload, client, application, operation).get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the answer to %s was not recorded".formatted(operation), e);
+    }
+  }
+
+  /** The same without waiting. */
+  static CompletableFuture<Outcome> begin(
+      Workload workload, String client, AppProcess application, Operation operation) {
     long number = workload.history().invoke(client, operation);
-    Outcome outcome = ask(application, operation);
-    workload.history().complete(number, outcome);
-    workload.tally().count(operation, outcome);
-    return outcome;
+    return ask(application, operation)
+        .thenApply(
+            outcome -> {
+              workload.history().complete(number, outcome);
+              workload.tally().count(operation, outcome);
+              return outcome;
+            });
   }
 
   private void pause() throws InterruptedException {
@@ -110,17 +123,18 @@ abstract class Client implements Runnable {
     pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
   }
 
-  private static Outcome ask(AppProcess application, Operation operation)
-      throws InterruptedException {
-    Future<Outcome> answer = application.perform(operation);
-    try {
-      return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      return withoutAnswer(operation, String.valueOf(e.getCause()));
-    } catch (TimeoutException e) {
-      answer.cancel(false);
-      return withoutAnswer(operation, "no answer from " + application.name());
-    }
+  /** Asks without a record. The future always completes, and never fails. */
+  static CompletableFuture<Outcome> ask(AppProcess application, Operation operation) {
+    return application
+        .perform(operation)
+        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(
+            failure ->
+                withoutAnswer(
+                    operation,
+                    failure instanceof TimeoutException
+                        ? "no answer from " + application.name()
+                        : failure.toString()));
   }
 
   private static Outcome withoutAnswer(Operation operation, String reason) {
@@ -136,6 +150,7 @@ abstract class Client implements Runnable {
         || operation instanceof Operation.GetInfo
         || operation instanceof Operation.Recover
         || operation instanceof Operation.Find
+        || operation instanceof Operation.Query
         || operation instanceof Operation.GetBalance
         || operation instanceof Operation.AwaitHandled
         || operation instanceof Operation.AwaitCaughtUp;

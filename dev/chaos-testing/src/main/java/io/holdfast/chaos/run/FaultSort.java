@@ -25,7 +25,9 @@ public enum FaultSort {
    * Such cuts, but short ones. A write that has reached only that node fails when the cut ends, so
    * the next claim of its stream reads from changing pairs of nodes.
    */
-  FLAPPING_LINKS;
+  FLAPPING_LINKS,
+  /** Frequent pauses of applications for 2–5 s, with a burst of appends behind each. */
+  PAUSES;
 
   /** The sorts of a run that names none. */
   static final Set<FaultSort> USUAL =

@@ -27,7 +27,7 @@ final class Nemesis {
   private static final int LONGEST_MILLIS = 12_000;
 
   /**
-   * Faults that show one planted bug follow each other so many times faster than the usual ones.
+   * Faults that aim at one kind of bug follow each other so many times faster than the usual ones.
    */
   private static final int HASTE = 4;
 
@@ -75,13 +75,15 @@ final class Nemesis {
 
   /** Begins. In a short run, faults and pauses are shorter. */
   static Nemesis start(
-      Applications applications,
+      Workload workload,
+      Streams streams,
+      int numberOfShards,
       Replicas replicas,
       Links links,
-      HistoryWriter history,
       Probes probes,
       RunSettings settings) {
-    Nemesis nemesis = new Nemesis(history, probes, settings);
+    Applications applications = workload.applications();
+    Nemesis nemesis = new Nemesis(workload.history(), probes, settings);
     Random seeds = new Random(settings.seed());
     Map<FaultSort, Faults> all = new EnumMap<>(FaultSort.class);
     ReplicaFaults ofReplicas = new ReplicaFaults(replicas, nemesis);
@@ -95,6 +97,7 @@ final class Nemesis {
     all.put(FaultSort.STALE_OWNERS, ofApplications::makeStaleOwner);
     all.put(FaultSort.LONE_REPLICAS, ofLinks::isolateReplica);
     all.put(FaultSort.FLAPPING_LINKS, ofLinks::flap);
+    all.put(FaultSort.PAUSES, new PauseFaults(workload, streams, numberOfShards, nemesis));
     all.forEach(
         (sort, faults) -> {
           long own = seeds.nextLong();

@@ -173,6 +173,27 @@ class CheckerTest {
   }
 
   @Test
+  void notesALastQueryWithoutAnAnswerThoughTheActorReadsTheStream() {
+    append(0, 10, 1, "a");
+    call(20, 30, new Operation.Query(STREAM), new Outcome.Unavailable(""));
+    lastRead(1, events(1, "a"));
+    assertThat(check().notices())
+        .singleElement()
+        .asString()
+        .contains("no last query with an answer");
+  }
+
+  @Test
+  void letsALastQueryShowNothingOfADeletedStream() {
+    append(0, 10, 1, "a");
+    call(20, 30, new Operation.Delete(STREAM, Expected.any()), new Result.Info(1, 2, false, 0));
+    call(40, 50, new Operation.Query(STREAM), new Result.Version(0));
+    lastRead(1, List.of());
+    isFine();
+    assertThat(check().notices()).isEmpty();
+  }
+
+  @Test
   void findsHalfAnUnknownBatch() {
     call(
         0,

@@ -63,6 +63,7 @@ class HistoryFileTest {
                 new Operation.Part("s", List.of("f", "g"), Expected.any(), -5),
                 new Operation.Part("t", List.of(), Expected.exactly(3), 0))),
         new Operation.GetBalance("s"),
+        new Operation.Query("s"),
         new Operation.AppendUnless(
             "s", List.of("h"), List.of("x:1", "y:2"), List.of(List.of("x:1"), List.of("y:2")), 9),
         new Operation.Find("s", List.of(List.of("x:1", "y:2"))),
