@@ -85,7 +85,9 @@ final class MomentCheck {
     } else if (register == model.closed) {
       return isAppend(high)
           ? ViolationKind.APPENDED_AFTER_CLOSE
-          : isAppend(low) ? ViolationKind.UNEXPLAINED_REFUSAL : ViolationKind.STALE_READ;
+          : isAppend(low)
+              ? ViolationKind.UNEXPLAINED_REFUSAL
+              : high == null ? ViolationKind.UNEXPLAINED_ANSWER : ViolationKind.STALE_READ;
     } else if (register == model.first) {
       return isAppend(low) || isAppend(high)
           ? ViolationKind.EXPECTATION_BROKEN
