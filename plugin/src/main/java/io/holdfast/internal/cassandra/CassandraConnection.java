@@ -22,13 +22,16 @@ import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaSetup;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.schema.StorageDemands;
+import io.holdfast.internal.cassandra.schema.StoreIdentity;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.CommitLogSyncCheck;
 import io.holdfast.internal.cassandra.session.ContactPoints;
 import io.holdfast.internal.cassandra.session.DriverDefaults;
 import io.holdfast.internal.cassandra.session.Failures;
 import io.holdfast.internal.cassandra.session.ReadBudget;
+import io.holdfast.internal.cassandra.session.Reconnection;
 import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.session.SetupRequests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
@@ -384,10 +387,11 @@ final class CassandraConnection {
         .thenCompose(
             stored ->
                 Statements.prepare(opened, settings, Schema.TABLES)
-                    .thenApply(
-                        statements -> {
+                    .thenCombine(
+                        reconnection(opened, ended),
+                        (statements, reconnection) -> {
                           var unused = ended.thenRun(NodeRecord.keep(system, opened, statements));
-                          return tables(opened, replication, statements, stored);
+                          return tables(opened, replication, reconnection, statements, stored);
                         }))
         .whenComplete(
             (ready, failure) -> {
@@ -400,16 +404,36 @@ final class CassandraConnection {
             });
   }
 
+  private CompletionStage<Reconnection> reconnection(
+      CqlSession opened, CompletionStage<Void> ended) {
+    SetupRequests requests = new SetupRequests(opened, settings);
+    return StoreIdentity.read(requests, settings.keyspace())
+        .thenApply(
+            store -> {
+              Reconnection reconnection =
+                  new Reconnection(system, opened, settings, () -> store.verify(requests));
+              ended.thenRun(reconnection.watch());
+              return reconnection;
+            });
+  }
+
   /**
    * @param stored the rows of the table {@code settings}
    */
   private Tables tables(
       CqlSession opened,
       ReplicationWatch replication,
+      Reconnection reconnection,
       Statements statements,
       Map<String, String> stored) {
     Requests requests =
-        new Requests(opened, settings, replication::check, shared != null, measurements::report);
+        new Requests(
+            opened,
+            settings,
+            replication::check,
+            reconnection::admission,
+            shared != null,
+            measurements::report);
     makesCopies = settings.copies() && SchemaVersion.of(stored).hasCopies();
     return Tables.of(requests, statements, settings, reads, stored, address());
   }

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -74,15 +75,15 @@ public final class ContactPoints {
     UnknownHostException unknown = null;
     boolean found = !resolved;
     for (String point : points) {
-      Matcher matcher = HOST_AND_PORT.matcher(point);
-      if (!matcher.matches() || Integer.parseInt(matcher.group(2)) > MAX_PORT) {
+      Optional<InetSocketAddress> address = parse(point);
+      if (address.isEmpty()) {
         throw new IllegalArgumentException(
             "datastax-java-driver.%s has '%s': must be a host and a port, as in '%s:9042'"
                 .formatted(PATH, point, point.replaceAll(":.*", "")));
       }
       if (resolved) {
         try {
-          InetAddress.getAllByName(matcher.group(1));
+          InetAddress.getAllByName(address.get().getHostString());
           found = true;
         } catch (UnknownHostException e) {
           unknown = e;
@@ -108,15 +109,29 @@ public final class ContactPoints {
   }
 
   private static void connect(String point, List<String> unreachable) {
+    parse(point)
+        .flatMap(
+            name -> whyUnreachable(new InetSocketAddress(name.getHostString(), name.getPort())))
+        .ifPresent(reason -> unreachable.add(point + ": " + reason));
+  }
+
+  /** The unresolved address of a contact point; empty if it is malformed. */
+  static Optional<InetSocketAddress> parse(String point) {
     Matcher matcher = HOST_AND_PORT.matcher(point);
-    if (!matcher.matches()) {
-      return;
-    }
+    return matcher.matches() && Integer.parseInt(matcher.group(2)) <= MAX_PORT
+        ? Optional.of(
+            InetSocketAddress.createUnresolved(
+                matcher.group(1), Integer.parseInt(matcher.group(2))))
+        : Optional.empty();
+  }
+
+  /** Empty if the address accepts a connection. Blocks. */
+  static Optional<String> whyUnreachable(InetSocketAddress address) {
     try (Socket socket = new Socket()) {
-      int port = Integer.parseInt(matcher.group(2));
-      socket.connect(new InetSocketAddress(matcher.group(1), port), CONNECT_MILLIS);
-    } catch (IOException | IllegalArgumentException e) {
-      unreachable.add(point + ": " + e.getMessage());
+      socket.connect(address, CONNECT_MILLIS);
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 

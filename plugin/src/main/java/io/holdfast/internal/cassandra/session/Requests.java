@@ -43,6 +43,7 @@ public final class Requests {
   private final Function<Statement<?>, CompletionStage<AsyncResultSet>> sender;
   private final CqlIdentifier keyspace;
   private final Runnable keyspaceCheck;
+  private final Supplier<CompletionStage<Void>> admission;
 
   /**
    * Whether the driver may send an idempotent statement to a second node while the first one has
@@ -55,7 +56,24 @@ public final class Requests {
 
   private final BiConsumer<Problem, String> problems;
 
+  /** For a session without a {@link Reconnection}. */
+  public Requests(
+      CqlSession session,
+      CassandraSettings settings,
+      Runnable keyspaceCheck,
+      boolean isShared,
+      BiConsumer<Problem, String> problems) {
+    this(
+        session,
+        settings,
+        keyspaceCheck,
+        () -> CompletableFuture.completedFuture(null),
+        isShared,
+        problems);
+  }
+
   /**
+   * @param admission see {@link Reconnection#admission}
    * @param isShared whether the session belongs to the application
    * @param problems gets what failures tell about Cassandra
    */
@@ -63,10 +81,12 @@ public final class Requests {
       CqlSession session,
       CassandraSettings settings,
       Runnable keyspaceCheck,
+      Supplier<CompletionStage<Void>> admission,
       boolean isShared,
       BiConsumer<Problem, String> problems) {
     this.session = session;
     this.keyspaceCheck = keyspaceCheck;
+    this.admission = admission;
     this.problems = problems;
     this.keyspace = CqlIdentifier.fromInternal(settings.keyspace());
     this.speculates =
@@ -150,8 +170,9 @@ public final class Requests {
   private CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
     try {
       keyspaceCheck.run();
-      return sender
-          .apply(statement)
+      return admission
+          .get()
+          .thenCompose(admitted -> sender.apply(statement))
           .thenCompose(
               page ->
                   page.remaining() == 0 && page.hasMorePages()
