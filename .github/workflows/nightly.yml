@@ -16,13 +16,13 @@ jobs:
       matrix:
         include:
           - name: searches
-            options: -pl plugin -Pexhaustive -Dtest=FencingSearchTest,WriterListSearchTest
+            options: -pl plugin -Pexhaustive -Dtest=FencingSearchTest,WriterListSearchTest,AttemptSearchTest
           - name: take-overs
             options: -pl dev/integration-tests -Dtest=*TakeOverTest,KilledClaimersTest,DifferentClocksTest,StoppedProcessTest -Dholdfast.test.repetitions=100
           - name: random histories
             options: -pl dev/integration-tests -Dtest=RandomHistoriesTest -Dholdfast.test.seeds=100
           - name: replicas
-            options: -pl dev/integration-tests -Pexhaustive -Dtest=LostReplicasTest,ThreeReplicasTest,RaisedReplicationTest,ManyStreamsMoveTest,StoppedProcessTest,ManyWritersTest,StartFailuresTest,SharedStreamsTest
+            options: -pl dev/integration-tests -Pexhaustive -Dtest=LostReplicasTest,ThreeReplicasTest,RaisedReplicationTest,ManyStreamsMoveTest,StoppedProcessTest,ManyWritersTest,StartFailuresTest,MovedCassandraTest,CutOffClaimsTest,SharedStreamsTest
           - name: larger amounts
             options: -pl dev/integration-tests -Pexhaustive -Dtest=CombinationsTest,ClusterEventStoreTest,LiveEventsTest,RebalancingTest,ConnectionCutTest,SnapshotStoreTest,ErasedKeyFilesTest,TestCassandraEndTest
           - name: backup and restore
@@ -32,7 +32,17 @@ jobs:
           - name: checker
             options: -pl dev/chaos-testing -Dtest=CheckerPropertyTest,LinearizabilityTest -Dholdfast.test.histories=2000
           - name: application
-            options: -pl sample-app -Pexhaustive -Dtest=ServeTest,SlowReadersTest,FailoverTest,CloudEventImportTest,GarbageTest
+            options: -pl sample-app -Pexhaustive -Dtest=ServeTest,SlowReadersTest,FailoverTest,CloudEventImportTest,GarbageTest,LocalesTest
+          - name: pauses
+            options: -pl dev/integration-tests -Dtest=PausedNodeTest -Dholdfast.test.repetitions=6
+          - name: upgrades
+            options: -pl modules/cli -Pexhaustive -Dtest=RollingUpgradeTest,EarlierReleasesTest,SchemaVersionTest
+          - name: contracts of earlier releases
+            options: -pl dev/integration-tests -Pexhaustive -Dtest=FormerContractsTest
+          - name: HTTP tests of earlier releases
+            options: -pl sample-app -Pexhaustive -Dtest=FormerHttpSuitesTest
+          - name: retired benchmarks
+            options: -pl dev/benchmarks -Pexhaustive -Dtest=ReleasedCommandsTest
           - name: Spring Boot 4
             options: -pl dev/integration-tests -Pspring-boot-4 -Dtest=SpringBootShutdownTest
     name: ${{ matrix.name }}
@@ -42,6 +52,8 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # Some tests build earlier releases.
+          fetch-depth: 0
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
@@ -52,7 +64,9 @@ jobs:
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: test-reports ${{ matrix.name }}
-          path: '**/target/surefire-reports/'
+          path: |
+            **/target/surefire-reports/
+            **/target/released-suites/*/output.log
 
   # Versions that the build does not test: see docs/upgrading.md.
   versions:
@@ -99,7 +113,7 @@ jobs:
 
   chaos:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -111,6 +125,7 @@ jobs:
           cache: maven
       # Other seeds each night.
       - run: ./chaos run --minutes 15 --seeds "$((GITHUB_RUN_NUMBER * 4))-$((GITHUB_RUN_NUMBER * 4 + 3))"
+      - run: ./chaos run --minutes 10 --applications 2 --faults pauses --clients 12 --output dev/chaos-testing/target/runs/pauses
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

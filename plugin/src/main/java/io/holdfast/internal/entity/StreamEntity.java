@@ -306,7 +306,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (hasPredecessor) {
       return this;
     }
-
     if (state == State.UNRECOVERED && isWaiting()) {
       recover();
     } else if (state == State.IDLE) {

@@ -82,7 +82,6 @@ public final class StreamSharding {
   private final InstantSource clock;
   private final ClusterSharding sharding;
   private final EntityTypeKey<StreamCommand> typeKey;
-
   private final StreamAccess access;
   private final Failover failover;
   private final StreamRequests requests;
@@ -104,7 +103,6 @@ public final class StreamSharding {
     this.clock = clock;
     this.sharding = sharding;
     this.typeKey = typeKey;
-
     this.access = access;
     this.failover = failover;
     this.requests =

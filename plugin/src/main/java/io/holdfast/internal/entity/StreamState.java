@@ -171,7 +171,6 @@ public final class StreamState {
       boolean freshIds,
       EventSearch.Result searched) {
     boolean mayBeStored = !events.isEmpty() && exists();
-
     if (!isAsExpected(expected)) {
       StreamReply.ToAppend refusal = refusal(events, expected);
       OptionalLong position =

@@ -47,7 +47,6 @@ public final class Failover {
     Config sharding = system.settings().config().getConfig("pekko.cluster.sharding");
     this.role = settings.role().isEmpty() ? sharding.getString("role") : settings.role();
     this.guardian = sharding.getString("guardian-name");
-
     this.actor = Adapter.toClassic(system.ignoreRef());
     this.standIns = actor;
   }
@@ -89,7 +88,6 @@ public final class Failover {
 
   public Route routeOf(String streamId) {
     Map<String, Route> diverted = routes;
-
     return diverted.isEmpty()
         ? Route.SHARDING
         : diverted.getOrDefault(settings.shardOf(streamId), Route.SHARDING);

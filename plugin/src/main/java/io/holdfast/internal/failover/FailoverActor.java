@@ -57,7 +57,6 @@ final class FailoverActor extends AbstractActorWithTimers {
   private final Pings pings = new Pings(system.settings().config(), TICK);
   private final Membership membership = new Membership(cluster, pings);
   private final Peers peers = new Peers(getSelf());
-
   private final Failover failover;
   private final FailoverSettings settings;
   private final LocalStreams local;
@@ -111,7 +110,6 @@ final class FailoverActor extends AbstractActorWithTimers {
       peers.unready().forEach(this::ask);
     }
     if (isFailingOver()) {
-
       RoutingRule.voters(view()).forEach(this::ask);
       if (membership.suspects().isEmpty()) {
         probes.sendDue(now, id -> region.tell(new ShardRegion.StartEntity(id), getSelf()));
@@ -137,7 +135,6 @@ final class FailoverActor extends AbstractActorWithTimers {
   private void observe(long now) {
     Set<String> before = membership.suspects();
     membership.update(now).forEach(this::forget);
-
     if (!before.equals(membership.suspects())) {
       reports.clear();
       for (String id : before) {
@@ -157,7 +154,6 @@ final class FailoverActor extends AbstractActorWithTimers {
       doubtAll();
     }
     peers.remove(id);
-
     replaced.remove(id);
   }
 
@@ -208,7 +204,6 @@ final class FailoverActor extends AbstractActorWithTimers {
     ActorRef me = getSelf();
     observe(now);
     meet(ask.from(), asker);
-
     List<String> reached = membership.reached();
     boolean isReady = isConnected();
     boolean canStandIn =
@@ -307,7 +302,6 @@ final class FailoverActor extends AbstractActorWithTimers {
                 request ->
                     request.sentNanos - sentBefore < 0
                         && !request.route().equals(failover.routeOf(request.streamId())));
-
     for (Request request : rerouted) {
 
       system.dispatcher().execute(() -> request.fail(new ReroutedException(request.streamId())));

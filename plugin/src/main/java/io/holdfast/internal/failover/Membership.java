@@ -72,7 +72,6 @@ final class Membership {
     List<Node> found = new ArrayList<>();
     Set<String> suspected = new HashSet<>();
     watched = new HashSet<>();
-
     returns.values().forEach(times -> times.removeIf(time -> now - time > MEMORY));
     for (Member member : state.getMembers()) {
       if (member.dataCenter().equals(cluster.selfDataCenter())) {
@@ -84,7 +83,6 @@ final class Membership {
         if (cluster.failureDetector().isMonitoring(member.address())) {
           watched.add(node.id());
         }
-
         if (isSuspected(node, isUnreachable(member, state) || pings.isSilent(node.id()), now)) {
           suspected.add(node.id());
         }

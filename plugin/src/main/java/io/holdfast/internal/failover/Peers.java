@@ -13,7 +13,6 @@ import org.apache.pekko.actor.Identify;
 final class Peers {
 
   private final ActorRef self;
-
   private final Map<String, ActorRef> actors = new HashMap<>();
   private final Set<String> ready = new HashSet<>();
 

@@ -119,9 +119,12 @@ abstract class TakeOverContract {
     List<String> truth = history.read(rival);
     gate.thaw();
 
-    // One that has not become the owner has written nothing.
-    assertThat(append.answer().outcome()).isEqualTo(outcome);
-    assertThat(history.read(gated)).isEqualTo(truth);
+    // One that has not become the owner has written nothing. An event store then decides anew.
+    boolean goesOn = outcome == Outcome.UNAVAILABLE && kind == ContenderKind.EVENT_STORE;
+    assertThat(append.answer().outcome()).isEqualTo(goesOn ? Outcome.ACKNOWLEDGED : outcome);
+    assertThat(history.read(gated))
+        .startsWith(truth.toArray(String[]::new))
+        .hasSize(goesOn ? 4 : 2);
     history.store(gated, 1);
     history.verify(fresh);
   }
