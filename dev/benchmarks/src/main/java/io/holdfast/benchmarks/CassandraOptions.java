@@ -2,7 +2,9 @@
 package io.holdfast.benchmarks;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
@@ -45,5 +47,16 @@ final class CassandraOptions {
           "--cassandra-setting has commitlog_sync=%s; use --sync instead".formatted(named));
     }
     return new CassandraNodes(replicas, Duration.ZERO, all);
+  }
+
+  /** These options as {@link JobCommand} takes them. */
+  List<String> forJob() {
+    Map<String, String> others = new LinkedHashMap<>(settings);
+    String sync = others.remove("commitlog_sync");
+    List<String> options = new ArrayList<>();
+    options.add("--replicas=" + replicas);
+    options.add(sync == null || sync.equals("periodic") ? "--sync=periodic" : "--sync=durable");
+    others.forEach((name, value) -> options.add("--cassandra-setting=" + name + "=" + value));
+    return options;
   }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -29,6 +31,8 @@ import picocli.CommandLine.Option;
         "Single operations of Holdfast beside pekko-persistence-cassandra, in turn on one Cassandra.",
     mixinStandardHelpOptions = true)
 final class CompareCommand implements Callable<Integer> {
+  private static final String LOG_CASE = "log";
+
   @Mixin private final RunOptions options = RunOptions.withLongWindows();
   @Mixin private final CassandraOptions cassandra = new CassandraOptions();
 
@@ -37,7 +41,7 @@ final class CompareCommand implements Callable<Integer> {
       paramLabel = "CASE",
       split = ",",
       description =
-          "What to measure: any of ${COMPLETION-CANDIDATES}. Those after memory are retired, and name their replacement (default: all others but those with 1000000).",
+          "What to measure: any of ${COMPLETION-CANDIDATES}. Those after memory are retired, and run their replacement (default: all others but those with 1000000).",
       completionCandidates = CaseNames.class)
   private List<String> cases = ComparedCase.defaultNames();
 
@@ -59,7 +63,7 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--log",
       paramLabel = "FILE",
-      description = "Has no effect here; ./benchmark job takes it.")
+      description = "The event log of the case log (default: a generated log).")
   private @Nullable Path log;
 
   @Option(
@@ -94,10 +98,26 @@ final class CompareCommand implements Callable<Integer> {
           "--baseline cannot be combined with --replicas or --round-trip, because the other build may not know them");
     }
     List<ComparedCase> compared = compared();
-    if (compared.isEmpty()) {
-      System.err.println("Nothing to measure: no case has one of the variants.");
-      return 0;
+    if (compared.isEmpty() && !cases.contains(LOG_CASE)) {
+      System.err.printf(
+          "Nothing to measure: none of the cases %s has one of the variants %s; leave out --only.%n",
+          cases, variants);
+      return ExitCode.USAGE;
     }
+    Results results = compared.isEmpty() ? new Results() : compare(compared);
+    if (cases.contains(LOG_CASE)) {
+      results.addAll(JobCommand.inPlaceOf("The case log", logJob()));
+    }
+    options.report(
+        "compare",
+        results,
+        Tables.blocks(results),
+        Map.of(
+            "cases", cases, "replicas", cassandra.replicas(), "roundTripMillis", roundTripMillis));
+    return 0;
+  }
+
+  private Results compare(List<ComparedCase> compared) throws Exception {
     Plan plan = options.plan();
     try (CassandraNodes nodes = cassandra.start(Duration.ofMillis(roundTripMillis));
         Comparison comparison =
@@ -108,46 +128,62 @@ final class CompareCommand implements Callable<Integer> {
                 measured(),
                 baseline == null ? WorkerProcess.self() : jar(baseline),
                 jvmOptions)) {
-      Results results = comparison.run();
-      options.report(
-          "compare",
-          results,
-          Tables.blocks(results),
-          Map.of(
-              "cases",
-              cases,
-              "replicas",
-              cassandra.replicas(),
-              "roundTripMillis",
-              roundTripMillis));
+      return comparison.run();
     }
-    return 0;
   }
 
-  private List<ComparedCase> compared() {
+  private List<String> logJob() {
+    List<String> job =
+        new ArrayList<>(
+            List.of("--cases=write", "--order=log", "--rounds=" + options.plan().rounds()));
+    job.addAll(cassandra.forJob());
+    if (Collections.disjoint(variants, Set.of(Variant.PEER, Variant.PEER_ENTITY))) {
+      job.add(baseline == null ? "--only=holdfast" : "--only=holdfast,baseline");
+    }
+    if (baseline != null) {
+      job.add("--baseline=" + baseline);
+    }
     if (log != null) {
-      System.err.println("--log has no effect here; use ./benchmark job --log " + log);
+      job.add("--log=" + log);
     }
-    if (variants.size() < Variant.values().length
-        && !Collections.disjoint(variants, Set.of(Variant.MEMORY, Variant.BARE))) {
-      System.err.println(
-          "The variants memory and bare are retired; use holdfast-neither for a floor.");
+    if (roundTripMillis != 0) {
+      System.err.println("--round-trip has no effect on the case log.");
     }
-    List<ComparedCase> compared = new ArrayList<>();
+    jvmOptions.forEach(option -> job.add("--jvm-option=" + option));
+    return job;
+  }
+
+  private boolean namesRetiredVariant() {
+    return variants.size() < Variant.values().length
+        && !Collections.disjoint(variants, Set.of(Variant.MEMORY, Variant.BARE));
+  }
+
+  /** The cases to measure, with replacements for the retired ones. */
+  List<ComparedCase> compared() {
+    if (log != null && !cases.contains(LOG_CASE)) {
+      System.err.println("--log has no effect without --cases log.");
+    }
+    if (namesRetiredVariant()) {
+      System.err.println("The variants memory and bare are retired; running holdfast-neither.");
+    }
+    Set<ComparedCase> compared = new LinkedHashSet<>();
     for (String name : cases) {
-      String replacement = ComparedCase.RETIRED.get(name);
-      if (replacement == null) {
-        compared.add(ComparedCase.named(name));
-      } else {
-        System.err.printf("The case %s is retired; use %s.%n", name, replacement);
+      if (name.equals(LOG_CASE)) {
+        continue;
       }
+      ComparedCase current = ComparedCase.named(ComparedCase.RETIRED.getOrDefault(name, name));
+      if (!current.name().equals(name)) {
+        System.err.printf("The case %s is retired; running %s.%n", name, current.name());
+      }
+      compared.add(namesRetiredVariant() ? current.withFloor() : current);
     }
     compared.removeIf(each -> Collections.disjoint(each.variants(), measured()));
-    return compared;
+    return List.copyOf(compared);
   }
 
   private Set<Variant> measured() {
     return variants.stream()
+        .map(Variant::current)
         .flatMap(Variant::withBaseline)
         .filter(variant -> baseline != null || !variant.isBaseline())
         .collect(Collectors.toSet());

@@ -31,6 +31,7 @@ import io.holdfast.benchmarks.Load.StoredStreams;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A case in which variants are compared.
@@ -54,8 +55,8 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
   /** The cases that are no longer measured, and their replacements. */
   static final Map<String, String> RETIRED =
       Map.of(
-          "log", "./benchmark job --cases write --order log",
-          "writers-100", "fence-feed-100",
+          "log", "job",
+          "writers-100", "writers-1000",
           "batch-100", "batch-10",
           "zipf", "hot-stream",
           "api-zipf", "api-hot-stream",
@@ -181,6 +182,17 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
       String name, String description, Load load, List<Variant> variants) {
     return new ComparedCase(
         name, description, load, variants.stream().flatMap(Variant::withBaseline).toList());
+  }
+
+  /** This case with the journal without fence and feed, if it measures persistent actors. */
+  ComparedCase withFloor() {
+    return variants.contains(HOLDFAST)
+        ? new ComparedCase(
+            name,
+            description,
+            load,
+            Stream.concat(variants.stream(), Stream.of(HOLDFAST_NEITHER)).distinct().toList())
+        : this;
   }
 
   static List<String> names() {

@@ -26,7 +26,7 @@ final class FeedCommand implements Callable<Integer> {
   enum Part {
     LOG,
     DELIVERY,
-    /** Retired. */
+    /** Retired: runs the rebuild of {@link JobCommand}. */
     CATCH_UP;
 
     @Override
@@ -51,7 +51,7 @@ final class FeedCommand implements Callable<Integer> {
       names = "--events",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "Has no effect; ./benchmark job --cases rebuild replaces catch-up.")
+      description = "Events of catch-up (default: ${DEFAULT-VALUE}).")
   private int events;
 
   @Option(
@@ -59,7 +59,7 @@ final class FeedCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "10",
       description = "Has no effect.")
-  private int batchEvents;
+  int batchEvents;
 
   @Option(
       names = "--only",
@@ -74,17 +74,16 @@ final class FeedCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--delivery-seconds is %s; it must be at least 1".formatted(deliverySeconds));
     }
-    if (parts.contains(Part.CATCH_UP)) {
-      System.err.printf(
-          "catch-up (%s events in batches of %s) is retired; use ./benchmark job --cases rebuild.%n",
-          events, batchEvents);
-    }
+
     Results results =
         parts.contains(Part.LOG)
             ? Comparison.ofSwitches(options.plan(), Variant.HOLDFAST_NO_FEED)
             : new Results();
     if (parts.contains(Part.DELIVERY)) {
       measureDelivery(results);
+    }
+    if (parts.contains(Part.CATCH_UP)) {
+      results.addAll(JobCommand.inPlaceOf("catch-up", RetiredCommands.job("rebuild", 1, events)));
     }
     options.report(
         "feed", results, Tables.blocks(results), Map.of("secondsPerDelivery", deliverySeconds));

@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -121,13 +122,33 @@ final class JobCommand implements Callable<Integer> {
       description = "Where the results go (default: target/job.json of the module).")
   private Path json = RunOptions.folder().resolve("job.json");
 
+  /** Measures with these options, in place of a retired benchmark. */
+  static Results inPlaceOf(String retired, List<String> options) throws Exception {
+    System.err.printf("%s is retired; running job %s%n", retired, String.join(" ", options));
+    return CommandLine.populateCommand(new JobCommand(), options.toArray(String[]::new)).measure();
+  }
+
   @Override
   public Integer call() throws Exception {
+    Results results = measure();
+    System.out.println(Tables.blocks(results));
+    String logName = log == null ? "generated" : String.valueOf(log.getFileName());
+    results.writeJson(
+        json,
+        Map.of("rounds", rounds, "events", events, "otherEvents", otherEvents(), "log", logName));
+    System.out.println("As JSON, with every round: " + json);
+    return 0;
+  }
+
+  private int otherEvents() {
     boolean isNamed =
         requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--events");
-    int otherEvents = isNamed ? events : events / 2;
+    return isNamed ? events : events / 2;
+  }
+
+  private Results measure() throws Exception {
     int warmUp = warmUpEvents == null ? events / 5 : warmUpEvents;
-    JobPlan plan = new JobPlan(cases, orders, syncs, rounds, events, otherEvents, warmUp);
+    JobPlan plan = new JobPlan(cases, orders, syncs, rounds, events, otherEvents(), warmUp);
     if (log != null) {
       // Refuses an unsuitable file before any process starts.
       EventLog.read(log);
@@ -141,17 +162,10 @@ final class JobCommand implements Callable<Integer> {
             WorkerProcess.start(
                 subject.toString(), classPath(subject), JobWorker.class, start, jvmOptions));
       }
-      Results results = new JobBenchmark(plan, workers, postgresql).run(cassandra);
-      System.out.println(Tables.blocks(results));
-      String logName = log == null ? "generated" : String.valueOf(log.getFileName());
-      results.writeJson(
-          json,
-          Map.of("rounds", rounds, "events", events, "otherEvents", otherEvents, "log", logName));
-      System.out.println("As JSON, with every round: " + json);
+      return new JobBenchmark(plan, workers, postgresql).run(cassandra);
     } finally {
       workers.values().forEach(WorkerProcess::close);
     }
-    return 0;
   }
 
   private Set<JobSubject> subjects() {

@@ -43,6 +43,11 @@ enum Variant {
       "holdfast.journal.class = io.holdfast.journal.UnfencedJournal\n";
   private static final String FEED_OFF = "holdfast.journal.feed = off\n";
 
+  /** This variant, or its replacement if it is retired. */
+  Variant current() {
+    return this == MEMORY || this == BARE ? HOLDFAST_NEITHER : this;
+  }
+
   /** The folder with the libraries of its class path, beside this program's jar. */
   String libraries() {
     return this == PEER || this == PEER_ENTITY ? "peer-lib" : "lib";

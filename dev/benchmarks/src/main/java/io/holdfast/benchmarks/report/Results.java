@@ -29,6 +29,11 @@ public final class Results {
         .add(value);
   }
 
+  /** Adds the scenarios of another run. They replace those with the same names. */
+  public void addAll(Results other) {
+    scenarios.putAll(other.scenarios);
+  }
+
   /** The values of all rounds, by scenario, variant and figure. */
   public Map<String, Map<String, Map<String, List<Double>>>> scenarios() {
     return scenarios;
@@ -83,7 +88,7 @@ public final class Results {
               round.asDouble());
         }
       }
-      all.scenarios.putAll(one.scenarios);
+      all.addAll(one);
     }
     return all;
   }
