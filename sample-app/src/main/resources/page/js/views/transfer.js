@@ -27,7 +27,7 @@ function importer(signal) {
     "section",
     { class: "card" },
     h("h2", {}, "Import"),
-    h("p", { class: "hint" }, "An event that is there already is not stored again: an import that broke off can simply be retried. A log with duplicates is refused. If an event cannot be imported, the later ones of its stream are left out, until the log is corrected."),
+    h("p", { class: "hint" }, "An event that is there already is not stored again: an import that broke off can simply be retried. If an event cannot be imported, the later ones of its stream are left out, until the log is corrected."),
     h(
       "form",
       {

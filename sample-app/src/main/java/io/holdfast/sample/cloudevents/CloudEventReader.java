@@ -69,7 +69,7 @@ public final class CloudEventReader implements AutoCloseable {
     }
     if (piece == null) {
       if (tally.events() + tally.broken() == 0 && !splitter.hadArray()) {
-        throw new UnreadableLogException("has no events: it is empty");
+        throw new UnreadableLogException.Empty();
       }
       refuseOtherFormat();
       return null;
@@ -92,21 +92,21 @@ public final class CloudEventReader implements AutoCloseable {
     Place place = piece.place();
     String problem = piece.problem();
     if (problem != null) {
-      return new LogEntry.Broken(place, piece.bytes(), problem, null, false);
+      return new LogEntry.Broken(place, piece.bytes(), problem, null);
     }
     Parsed parsed;
     try {
       parsed = parser.parse(piece.text());
     } catch (BrokenLineException e) {
       return new LogEntry.Broken(
-          place, piece.bytes(), String.valueOf(e.getMessage()), e.streamId().orElse(null), false);
+          place, piece.bytes(), String.valueOf(e.getMessage()), e.streamId().orElse(null));
     }
     SeenIds.Earlier earlier = ids.add(parsed.streamId(), parsed.source(), parsed.id(), place);
     if (earlier.duplicateOf() != null) {
       String reason =
           "a duplicate: %s has the same 'source' and 'id' in the same stream"
               .formatted(earlier.duplicateOf());
-      return new LogEntry.Broken(place, piece.bytes(), reason, parsed.streamId(), true);
+      return new LogEntry.Broken(place, piece.bytes(), reason, parsed.streamId());
     }
     return new LogEntry.Event(
         place,

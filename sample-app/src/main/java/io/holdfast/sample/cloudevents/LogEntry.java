@@ -31,7 +31,6 @@ public sealed interface LogEntry {
    *
    * @param streamId {@code null} if the text may belong to any stream
    */
-  record Broken(
-      Place place, long bytes, String reason, @Nullable String streamId, boolean isDuplicate)
+  record Broken(Place place, long bytes, String reason, @Nullable String streamId)
       implements LogEntry {}
 }

@@ -22,4 +22,13 @@ public class UnreadableLogException extends IOException {
       super("has more than %s; split it into parts with whole streams".formatted(limit));
     }
   }
+
+  /** The log has nothing but white space. */
+  public static final class Empty extends UnreadableLogException {
+    private static final long serialVersionUID = 1L;
+
+    Empty() {
+      super("has no events: it is empty");
+    }
+  }
 }

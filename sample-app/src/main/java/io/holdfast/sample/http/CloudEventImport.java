@@ -51,7 +51,6 @@ final class CloudEventImport {
 
   private final KeptLines kept;
   private boolean hasEnded;
-  private @Nullable Place reported;
 
   /**
    * The manner of an import.
@@ -80,15 +79,6 @@ final class CloudEventImport {
 
   ImportCount count() {
     return count;
-  }
-
-  /** Imports nothing, but still counts and reports the entries. Call it before the first window. */
-  void refuse(LogEntry.Broken duplicate) {
-    hasEnded = true;
-    count.note(
-        "%s: %s; nothing is imported from a log with duplicates"
-            .formatted(duplicate.place(), duplicate.reason()));
-    reported = duplicate.place();
   }
 
   /** Appends the events of the next entries. A strict import keeps them until {@link #rest}. */
@@ -140,9 +130,7 @@ final class CloudEventImport {
       message += "; no later line is imported, because this one may belong to any stream";
     }
     count.failed();
-    if (!place.equals(reported)) {
-      count.note(message);
-    }
+    count.note(message);
   }
 
   /** Stands for a text in little memory. That of a broken line may be as long as the line. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the body of an import twice: first to check it, and then to append it. Nothing is written
- * from a log that is cut off, has a duplicate, or is mostly broken. Its methods block.
+ * from a log that is cut off or mostly broken. Its methods block.
  */
 final class UploadedLog {
   /** A longer check begins the response, and then cannot choose its status any more. */
@@ -31,7 +31,7 @@ final class UploadedLog {
   private final Tally tally = new Tally();
   private @Nullable CloudEventReader reader;
   private String firstFailure = "";
-  private boolean hasDuplicate;
+
   private boolean isChecked;
   private boolean isClosed;
 
@@ -56,6 +56,8 @@ final class UploadedLog {
       }
       List<LogEntry> window = window();
       return events.window(window).thenApply(done -> !window.isEmpty());
+    } catch (UnreadableLogException.Empty e) {
+      return CompletableFuture.completedFuture(false); // It may be the export of an empty store.
     } catch (UnreadableLogException.TooLong e) {
       throw Problem.rejected(413, "body-too-large", "the log " + e.getMessage())
           .with("limit", options.maxBytes());
@@ -94,10 +96,6 @@ final class UploadedLog {
       String reason = broken.reason();
       firstFailure = broken.place() + ": " + reason.substring(0, Math.min(reason.length(), 1_000));
     }
-    if (broken.isDuplicate() && !hasDuplicate) {
-      hasDuplicate = true;
-      events.refuse(broken);
-    }
   }
 
   private Problem mostlyBroken() {
@@ -132,7 +130,7 @@ final class UploadedLog {
     LogEntry entry = reader.next();
     if (entry instanceof LogEntry.Event event && RequestTarget.isRefusedId(event.streamId())) {
       String reason = "'subject' has a control character, or is . or ..";
-      return new LogEntry.Broken(event.place(), event.bytes(), reason, event.streamId(), false);
+      return new LogEntry.Broken(event.place(), event.bytes(), reason, event.streamId());
     }
     return entry;
   }

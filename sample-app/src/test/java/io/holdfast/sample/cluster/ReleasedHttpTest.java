@@ -2,14 +2,14 @@
 package io.holdfast.sample.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.test.Patience;
 import io.holdfast.test.Released;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.holdfast.testkit.CassandraExtension;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,32 +22,35 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.yaml.snakeyaml.Yaml;
 
 /**
  * The HTTP operations that clients may rely on. They come from the OpenAPI document, and a real
- * node confirms each of them. It needs neither Cassandra nor a cluster for that: a route refuses an
- * unknown parameter before it does anything, and names the parameters that it knows.
+ * node confirms each of them: a route refuses an unknown parameter before it does anything, and
+ * names the parameters that it knows. A {@link ReleasedClient} checks the answers.
  */
 class ReleasedHttpTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  /** The node's contact point, which never answers. */
-  private static ServerSocket silent;
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
   private static Node node;
   private static JsonNode document;
+  private static ReleasedClient client;
 
   @BeforeAll
   static void startNode() throws Exception {
-    silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+
     String settings =
         """
-        datastax-java-driver.basic.contact-points = ["127.0.0.1:%s"]
+        holdfast.cassandra.keyspace = %s
         holdfast.sample.http { port = 0, token = "" }
         pekko {
           remote.artery.canonical.port = 0
@@ -55,12 +58,19 @@ class ReleasedHttpTest {
           coordinated-shutdown { exit-jvm = off, run-by-actor-system-terminate = off, run-by-jvm-shutdown-hook = off }
         }
         """
-            .formatted(silent.getLocalPort(), FreePorts.take(1).get(0));
+            .formatted(CASSANDRA.newKeyspaceName(), FreePorts.take(1).get(0));
     node =
         Node.start(
             ConfigFactory.load(
                 ConfigFactory.parseString(settings)
+                    .withFallback(CASSANDRA.config().withOnlyPath("datastax-java-driver"))
                     .withFallback(ConfigFactory.parseResources("node.conf"))));
+    Cluster cluster = Cluster.get(node.system());
+    cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    await()
+        .ignoreExceptions()
+        .until(() -> send("GET", node.managementAddress() + "/ready").statusCode() == 200);
+    client = new ReleasedClient(node.httpAddress().toString());
     // Jackson's own reader of YAML does not resolve aliases.
     Object yaml = new Yaml().load(send("GET", node.httpAddress() + "/openapi.yaml").body());
     document = new ObjectMapper().valueToTree(yaml);
@@ -68,7 +78,6 @@ class ReleasedHttpTest {
 
   @AfterAll
   static void stopNode() throws Exception {
-    silent.close();
     node.system().terminate();
     Patience.get(node.system().getWhenTerminated());
   }
@@ -93,11 +102,30 @@ class ReleasedHttpTest {
       lines.add("GET " + path);
     }
     for (String path : List.of("/alive", "/ready")) {
-      // This node is not ready.
-      assertThat(send("GET", node.managementAddress() + path).statusCode()).as(path).isIn(200, 500);
+      assertThat(send("GET", node.managementAddress() + path).statusCode()).as(path).isEqualTo(200);
       lines.add("GET " + path + " on the management port");
     }
     Released.named("http").check(lines);
+  }
+
+  @Test
+  void appendsAndReads() throws Exception {
+    client.appendsAndReads();
+  }
+
+  @Test
+  void listsStreamsInPages() throws Exception {
+    client.listsStreamsInPages();
+  }
+
+  @Test
+  void importsAnEmptyLog() throws Exception {
+    client.importsAnEmptyLog();
+  }
+
+  @Test
+  void importsALogWithADuplicate() throws Exception {
+    client.importsALogWithADuplicate();
   }
 
   /** The line of the operation names its required parameters, so a new one changes that line. */

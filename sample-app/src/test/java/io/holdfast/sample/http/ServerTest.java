@@ -129,15 +129,17 @@ class ServerTest {
     assertThat(importLog("", "application/gzip", gzip).body()).contains("400", "defaultStream");
     assertThat(importLog(query, "application/gzip", Arrays.copyOf(gzip, gzip.length - 9)).body())
         .contains("400", "cut off");
-    assertThat(importLog(query, "application/jsonl", new byte[0]).body())
-        .contains("400", "has no events");
+
     byte[] bomb = Logs.gzip((log + "broken\n".repeat(1_000_000)).getBytes(ISO_8859_1));
     assertThat(importLog(query, "application/gzip", bomb).body())
         .containsPattern("of the first \\d.\\d{3} lines are broken");
     assertThat(
-            importLog(query, "application/jsonl", (log + cloudEvent(0)).getBytes(ISO_8859_1))
+            importLog(
+                    query + "&dryRun=true",
+                    "application/jsonl",
+                    (log + cloudEvent(0)).getBytes(ISO_8859_1))
                 .body())
-        .contains("\"failed\":1,\"skipped\":600", "line 601: a duplicate: line 1");
+        .contains("\"failed\":1,\"skipped\":0", "line 601: a duplicate: line 1");
 
     assertThat(importLog(query, "application/x-ndjson", gzip).body()).contains("\"appended\":600");
   }
