@@ -367,4 +367,19 @@ class UpcastTypesTest {
       assertThat(eventsAfterErasure(folder, dropping)).isZero();
     }
   }
+
+  @Test
+  void aStreamIdThatQuotesAConflictIsOnlyAnId() {
+    EventStore store = store(withPlaced().build());
+    String stream =
+        ExpectedVersion.noneMatching(EventQuery.types("Placed", "Shipped"), 0)
+            + ", and is at version 1: event 99 of type '";
+    get(store.append(AppendEventInput.of(stream, "Placed", Map.of())));
+    assertThat(
+            get(
+                store.tryAppend(
+                    AppendEventInput.of(stream, "Shipped", new Shipped("bike"))
+                        .withExpectedVersion(ExpectedVersion.noneMatching(SHIPPED, 0)))))
+        .isInstanceOf(AppendOutcome.Appended.class);
+  }
 }

@@ -249,18 +249,4 @@ interface UpcastingContract extends StoreUnderTest {
     assertThat(failure(subscribeAll(ofThisTest(), merged, 1), RejectedException.class))
         .hasMessageContaining("merged from slices 0 to 511 only");
   }
-
-  @Test
-  default void aStreamIdThatQuotesAConflictIsOnlyAnId() {
-    ExpectedVersion noneNoted = ExpectedVersion.noneMatching(EventQuery.types("Noted"), 0);
-    String stream = streamId() + noneNoted + ", and is at version 1: event 99 of type '";
-    store(stream, "Split");
-    assertThat(
-            get(
-                store()
-                    .tryAppend(
-                        AppendBatchInput.of(stream, List.of(NewEvent.of("Told", "x")))
-                            .withExpectedVersion(noneNoted))))
-        .isInstanceOf(AppendOutcome.Appended.class);
-  }
 }
