@@ -94,6 +94,7 @@ class ReleasedCommandsTest {
         Files.createDirectory(folder.resolve("lib")).resolve("all.jar"),
         "Class-Path",
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> !Path.of(entry).equals(WorkerProcess.self()))
             .map(entry -> Path.of(entry).toUri().toString())
             .collect(Collectors.joining(" ")));
     return WorkerProcess.classPath(jar, "lib");

@@ -98,6 +98,9 @@ class LocalesTest {
     List<String> path = new ArrayList<>(List.of(classes, TOOL.resolve("resources").toString()));
     Stream.of(CLASS_PATH.split(File.pathSeparator))
         .filter(entry -> !Path.of(entry).startsWith(Path.of("").toAbsolutePath()))
+
+        // The manifest of the discovery for Kubernetes fails Pekko's check of versions.
+        .filter(entry -> !entry.contains("pekko-discovery"))
         .forEach(path::add);
     return String.join(File.pathSeparator, path);
   }
