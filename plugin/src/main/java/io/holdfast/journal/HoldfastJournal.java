@@ -6,6 +6,7 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.UnsettledStream;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
@@ -14,8 +15,10 @@ import io.holdfast.internal.feed.subscriptions.LogRetention;
 import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.hints.HintSender;
+import io.holdfast.internal.journal.ActorRecoveries;
 import io.holdfast.internal.journal.CassandraWatch;
 import io.holdfast.internal.journal.CurrentWriter;
+import io.holdfast.internal.journal.CutOffClaims;
 import io.holdfast.internal.journal.DowningCheck;
 import io.holdfast.internal.journal.EventMapper;
 import io.holdfast.internal.journal.EventReplay;
@@ -108,6 +111,8 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
   private CassandraWatch watch;
   private LogRetention retention;
   private StreamSweep sweep;
+  private CutOffClaims cutOffClaims;
+  private ActorRecoveries recoveries;
   private EventReplay eventReplay;
 
   private Duration callTimeout;
@@ -163,6 +168,8 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     this.sweep = new StreamSweep(storage, clocks, this::newAdoption);
     OwnDoubts doubts = new OwnDoubts(clocks, this::newAdoption, settings.feed());
     this.writer = new CurrentWriter(this::newWriter, doubts, storage.shutdown(), measurements);
+    this.cutOffClaims = new CutOffClaims(store, clocks, () -> newAdoption(owner -> true));
+    this.recoveries = new ActorRecoveries(storage, writer);
     this.writes = new EventWrites(writer, measurements, writerLog);
     this.ownerRequests =
         new OwnerRequests(storage, settings, writer, writes, requests, measurements);
@@ -197,6 +204,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     // If this fails, the first request reports the failure.
     storage.connect();
     DowningCheck.warnIfMissing(context().system());
+    context().system().eventStream().subscribe(self(), UnsettledStream.class);
     maintenance =
         context()
             .system()
@@ -230,6 +238,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     return ReceiveBuilder.create()
         .match(OwnerRequest.class, request -> ownerRequests.execute(request))
         .match(StateWrite.class, write -> write.run(writer))
+        .match(UnsettledStream.class, stream -> cutOffClaims.add(stream))
         .match(ActorIdentity.class, ReplayBackpressure::onIdentity)
         .matchEquals(Maintain.INSTANCE, ignored -> maintain())
         .build()
@@ -241,6 +250,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     writerLog.sumUp();
     watch.maintain();
     retention.maintain();
+    cutOffClaims.maintain();
     if (settings.feed()) {
       sweep.maintain();
     }
@@ -344,13 +354,13 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     ReplayRequest request = recovery;
     return ScalaFutures.of(
         Stopwatch.start(measurements, TimedOperation.RECOVERY)
-            .stopAfter(writer.use(w -> w.recover(PersistenceIds.checked(persistenceId))))
+            .stopAfter(recoveries.recover(PersistenceIds.checked(persistenceId), fromSequenceNr))
             .thenApply(
-                recovered -> {
+                highest -> {
                   if (request != null && request.persistenceId().equals(persistenceId)) {
-                    replays.expect(request, recovered.highestSequenceNr());
+                    replays.expect(request, highest);
                   }
-                  return recovered.highestSequenceNr();
+                  return highest;
                 }));
   }
 

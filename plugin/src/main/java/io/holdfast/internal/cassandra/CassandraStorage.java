@@ -40,6 +40,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.event.EventStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class CassandraStorage implements FenceStorage<EventRow> {
   private final CassandraConnection connection;
+  private final EventStream eventStream;
 
   /** The storage of the store {@code holdfast}. */
   public CassandraStorage(ClassicActorSystemProvider system) {
@@ -66,6 +68,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
    */
   public CassandraStorage(ClassicActorSystemProvider system, String store) {
     this.connection = CassandraConnection.get(system, store);
+    this.eventStream = system.classicSystem().eventStream();
   }
 
   /** The storage of each store that the actor system has used so far. */
@@ -285,6 +288,16 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   public CompletionStage<Optional<StoredBatch>> settleTail(
       String persistenceId, Tail tail, long deletedTo) {
     return with(tables -> tables.events().batches().settleTail(persistenceId, tail, deletedTo));
+  }
+
+  @Override
+  public CompletionStage<Optional<StoredBatch>> readRemains(String persistenceId, Tail tail) {
+    return with(tables -> tables.events().batches().readRemains(persistenceId, tail));
+  }
+
+  @Override
+  public void reportUnsettled(String persistenceId, long epoch) {
+    eventStream.publish(new UnsettledStream(connection.settings().store(), persistenceId, epoch));
   }
 
   @Override

@@ -7,10 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out, for the claimer of a stream, which batches at the stream's end are in a log that
@@ -25,11 +23,6 @@ import org.jspecify.annotations.Nullable;
  * unlogged.
  */
 public final class LogProof {
-  /**
-   * The most rows of a log that are searched for one batch. Its entry is at its log position or
-   * soon after.
-   */
-  private static final int MAX_ROWS = 1_000;
 
   /**
    * The result of the proof.
@@ -37,9 +30,14 @@ public final class LogProof {
    * @param after the position that a reader must have reached in each of these logs to have read
    *     all proved batches
    * @param unproved the unproved batches, oldest first
+   * @param beyond an acknowledged batch after the last one, if the rows that were read show one
    */
-  public record Result(Map<UUID, Long> after, List<LogEntry> unproved) {
+  public record Result(Map<UUID, Long> after, List<LogEntry> unproved, Optional<LogEntry> beyond) {
     public static final Result NOTHING = new Result(Map.of(), List.of());
+
+    Result(Map<UUID, Long> after, List<LogEntry> unproved) {
+      this(after, unproved, Optional.empty());
+    }
   }
 
   /**
@@ -49,17 +47,12 @@ public final class LogProof {
    */
   public record PreviousOwner(UUID writer, long deletedTo) {}
 
-  /** The position of an entry in a log. */
-  private record EntryPosition(long position, int index) {
-    boolean isVoidIn(LogRow settling) {
-      return settling.voided().getOrDefault(position, Set.of()).contains(index);
-    }
-  }
-
   private final LogStorage storage;
+  private final LogSearch logs;
 
   public LogProof(LogStorage storage) {
     this.storage = storage;
+    this.logs = new LogSearch(storage);
   }
 
   /**
@@ -81,33 +74,26 @@ public final class LogProof {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
       return completedFuture(new Result(Map.of(), unproved));
     }
-    return scan(batch, batch.logPosition(), null)
+    return logs.find(batch)
         .thenCompose(
             found ->
-                found > 0
-                    ? completedFuture(new Result(Map.of(batch.writer(), found), unproved))
+                found.isPresent() && found.get().isAcknowledged()
+                    ? completedFuture(
+                        new Result(
+                            Map.of(batch.writer(), found.get().position() + 1),
+                            unproved,
+                            unproved.isEmpty() ? found.get().successor() : Optional.empty()))
                     : searchDeleted(previous, batch, unproved));
   }
 
-  /**
-   * Decides about a batch that the rows of the log do not prove logged. The order matters: a
-   * missing row is known to be deleted only after it was missed, and a batch is recorded before its
-   * row is deleted.
-   */
   private CompletionStage<Result> searchDeleted(
       PreviousOwner previous, StoredBatch batch, List<LogEntry> unproved) {
-    return storage
-        .readLogBegin(batch.writer())
+    return logs.wasInDeletedRows(batch)
         .thenCompose(
-            begin ->
-                batch.logPosition() < begin.position()
-                    ? storage.isUnlogged(batch.entry())
-                    : completedFuture(true))
-        .thenCompose(
-            unlogged ->
-                unlogged
-                    ? searchBefore(previous, batch.entry(), unproved)
-                    : dependOn(batch.writer(), unproved));
+            logged ->
+                logged
+                    ? dependOn(batch.writer(), unproved)
+                    : searchBefore(previous, batch.entry(), unproved));
   }
 
   private CompletionStage<Result> searchBefore(
@@ -136,35 +122,5 @@ public final class LogProof {
 
   private CompletionStage<Result> dependOn(UUID writer, List<LogEntry> unproved) {
     return storage.readLogEnd(writer).thenApply(end -> new Result(Map.of(writer, end), unproved));
-  }
-
-  /** The position after the row that proves the batch logged; 0 if no row does. */
-  private CompletionStage<Long> scan(StoredBatch batch, long from, @Nullable EntryPosition known) {
-    if (from - batch.logPosition() >= MAX_ROWS) {
-      return completedFuture(0L);
-    }
-    return storage
-        .readLog(batch.writer(), from)
-        .thenCompose(
-            rows -> {
-              EntryPosition place = known;
-              for (LogRow row : rows) {
-                if (place == null) {
-                  place = find(batch.entry(), row);
-                } else if (row.settledTo() > place.position) {
-                  return completedFuture(place.isVoidIn(row) ? 0 : place.position + 1);
-                }
-              }
-              return rows.isEmpty() ? completedFuture(0L) : scan(batch, from + rows.size(), place);
-            });
-  }
-
-  private static @Nullable EntryPosition find(LogEntry batch, LogRow row) {
-    for (int i = 0; i < row.entries().size(); i++) {
-      if (row.entries().get(i).isSame(batch)) {
-        return new EntryPosition(row.position(), i);
-      }
-    }
-    return null;
   }
 }

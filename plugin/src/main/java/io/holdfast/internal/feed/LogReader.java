@@ -562,7 +562,7 @@ final class LogReader extends GraphStage<SourceShape<List<WantedRow>>> {
       String problem =
           String.format(
               Locale.ROOT,
-              "row %d of the log of writer %s is the last one, and one of its streams (of %s) has been claimed by another writer for more than %,d ms (%s); whether its last events are part of its history is not decided. It is when its persistent actor recovers the next time",
+              "row %d of the log of writer %s is the last one, and one of its streams (of %s) has been claimed by another writer for more than %,d ms (%s); whether its last events are part of its history is not decided. A node that reads the stream completes that claim within a minute; try again",
               row.position(),
               id,
               row.entries().stream().map(LogEntry::persistenceId).limit(10).toList(),

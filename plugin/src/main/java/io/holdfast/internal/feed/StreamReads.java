@@ -170,7 +170,7 @@ final class StreamReads {
     return new StorageException(
         String.format(
             Locale.ROOT,
-            "stream '%s' has been claimed by another writer for more than %,d ms (%s), and no log says whether its last events are part of its history. It is decided when the stream is next used: ask for its version, or let its persistent actor recover",
+            "stream '%s' has been claimed by another writer for more than %,d ms (%s), and no log says whether its last events are part of its history. A node that reads the stream completes that claim within a minute; try again",
             persistenceId,
             settings.settleTimeout().toMillis(),
             settings.settleTimeoutPath()),

@@ -84,6 +84,18 @@ public final class Adoption {
                 : suspect(id, row));
   }
 
+  /**
+   * Inspects streams whose claims may have been cut off. Each is claimed if it still has its
+   * revoked epoch. The stage never fails.
+   *
+   * @param epochs by persistence id
+   */
+  public CompletionStage<Void> inspectRevoked(Map<String, Long> epochs) {
+    return forEachRow(
+        epochs.keySet(),
+        (id, row) -> completedFuture(row.hasEpoch(epochs.getOrDefault(id, 0L)) && toClaim.add(id)));
+  }
+
   private CompletionStage<?> suspect(String persistenceId, StreamOwnership row) {
     return unloggedTail(persistenceId, row)
         .thenAccept(

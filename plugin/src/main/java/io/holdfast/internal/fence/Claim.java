@@ -7,6 +7,7 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.commitlog.CommitLog;
+import io.holdfast.internal.commitlog.LogEntry;
 import io.holdfast.internal.commitlog.LogProof;
 import io.holdfast.internal.commitlog.LogProof.PreviousOwner;
 import io.holdfast.internal.commitlog.StoredBatch;
@@ -31,12 +32,13 @@ import java.util.concurrent.CompletionStage;
  *       read the row earlier.
  *   <li>If no row of the previous epoch follows that epoch's head, repeat that epoch's own
  *       clearing, because its owner may have died before it.
- *   <li>Read the tail, and every row of its batch. If some of these rows cannot be read, the batch
- *       reached too few replicas and was never acknowledged; step 5 clears it with everything else
- *       that follows the head. If the batch is a part of a transaction, the transaction is aborted
- *       unless it is decided; the part of an aborted transaction is cleared as well. The {@link
- *       LogProof} starts from the tail. The {@link CommitLog} remembers its result from before step
- *       4 on, whatever the outcome of step 4 is.
+ *   <li>Read the tail, and every row of its batch. If some of these rows cannot be read, the claim
+ *       fails if they are {@linkplain LostBatches lost}. Otherwise the batch reached too few
+ *       replicas and was never acknowledged; step 5 clears it with everything else that follows the
+ *       head. If the batch is a part of a transaction, the transaction is aborted unless it is
+ *       decided; the part of an aborted transaction is cleared as well. The {@link LogProof} starts
+ *       from the tail. The {@link CommitLog} remembers its result from before step 4 on, whatever
+ *       the outcome of step 4 is.
  *   <li>Store the new owner, epoch and head, if the stream's row is unchanged and the revocation is
  *       not old; otherwise begin again. The whole row must be unchanged: events that the previous
  *       owner has deleted since the row was read are not in the tail, and only the row says up to
@@ -65,6 +67,7 @@ final class Claim {
   private final Epochs epochs;
   private final Revoker revoker;
   private final LogProof proof;
+  private final LostBatches losses;
   private final CommitLog log;
   private final boolean logging;
   private final WriterListener listener;
@@ -82,6 +85,7 @@ final class Claim {
     this.epochs = new Epochs(clocks.wall());
     this.revoker = new Revoker(storage);
     this.proof = new LogProof(storage);
+    this.losses = new LostBatches(storage);
     this.log = log;
     this.logging = settings.maxOpenLogRows() > 0;
     this.listener = listener;
@@ -158,24 +162,34 @@ final class Claim {
   }
 
   private CompletionStage<End> readEnd(String persistenceId, StreamOwnership previous) {
-    long known = Math.max(previous.head(), previous.deletedTo());
     return storage
         .readTail(persistenceId, previous.head(), previous.deletedTo())
+        .thenCompose(tail -> endOf(persistenceId, previous, tail));
+  }
+
+  private CompletionStage<End> endOf(String persistenceId, StreamOwnership previous, Tail tail) {
+    long known = Math.max(previous.head(), previous.deletedTo());
+    CompletionStage<Optional<StoredBatch>> whole =
+        tail.sequenceNr() <= known
+            ? completedFuture(Optional.empty())
+            : storage.settleTail(persistenceId, tail, previous.deletedTo());
+    return whole
         .thenCompose(
-            tail ->
-                tail.sequenceNr() <= known
-                    ? endAt(persistenceId, previous, known)
-                    : storage
-                        .settleTail(persistenceId, tail, previous.deletedTo())
-                        .thenCompose(this::decided)
-                        .thenCompose(
-                            batch ->
-                                batch.isPresent()
-                                    ? completedFuture(new End(tail.sequenceNr(), batch))
-                                    : endAt(
-                                        persistenceId,
-                                        previous,
-                                        Math.max(known, tail.batchFirstSequenceNr() - 1))));
+            batch ->
+                losses
+                    .find(persistenceId, previous, tail, batch.isPresent())
+                    .thenCompose(
+                        lost -> lost.isPresent() ? refuse(lost.get().batch()) : decided(batch)))
+        .thenCompose(
+            batch ->
+                batch.isPresent()
+                    ? completedFuture(new End(tail.sequenceNr(), batch))
+                    : endAt(
+                        persistenceId, previous, Math.max(known, tail.batchFirstSequenceNr() - 1)));
+  }
+
+  private static <T> CompletionStage<T> refuse(LogEntry lost) {
+    return CompletableFuture.failedFuture(LostBatches.refusal(lost));
   }
 
   /**
@@ -199,8 +213,22 @@ final class Claim {
 
   private CompletionStage<LogProof.Result> prove(StreamOwnership previous, End end) {
     return logging && end.head() > 0
-        ? proof.search(new PreviousOwner(previous.owner(), previous.deletedTo()), end.last())
+        ? proof
+            .search(new PreviousOwner(previous.owner(), previous.deletedTo()), end.last())
+            .thenCompose(proved -> checkBeyond(previous, end, proved))
         : completedFuture(LogProof.Result.NOTHING);
+  }
+
+  /** A batch that has lost all its rows shows only in the log. Earlier epochs end at the head. */
+  private CompletionStage<LogProof.Result> checkBeyond(
+      StreamOwnership previous, End end, LogProof.Result proved) {
+    if (proved.beyond().isEmpty() || end.head() == previous.head()) {
+      return completedFuture(proved);
+    }
+    LogEntry next = proved.beyond().get();
+    return losses
+        .isLost(previous, next)
+        .thenCompose(lost -> lost ? refuse(next) : completedFuture(proved));
   }
 
   private CompletionStage<CachedStream> take(

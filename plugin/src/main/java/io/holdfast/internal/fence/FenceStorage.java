@@ -9,7 +9,6 @@ import io.holdfast.internal.commitlog.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,12 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> an event's row, opaque to the protocol
  */
-public interface FenceStorage<R> extends LogStorage {
-  /**
-   * The stream's row; empty if no writer has ever begun to create the stream. If this read has
-   * returned a birth, all reads that begin after its end return it as well.
-   */
-  CompletionStage<Optional<StreamOwnership>> readOwnership(String persistenceId);
+public interface FenceStorage<R> extends LogStorage, TailReads {
 
   /**
    * Adds a birth to the stream's row, without a condition. All reads that begin after the end of
@@ -72,25 +66,6 @@ public interface FenceStorage<R> extends LogStorage {
    * @return the decision that counts
    */
   CompletionStage<Decision> decide(UUID transaction, Decision wanted);
-
-  /**
-   * The decision about a transaction. All decisions that were answered before this read began are
-   * found.
-   */
-  CompletionStage<Optional<Decision>> readDecision(UUID transaction);
-
-  /** The last batch after {@code head}, or {@link Tail#NONE}. */
-  CompletionStage<Tail> readTail(String persistenceId, long head, long deletedTo);
-
-  /**
-   * Reads every row of the batch after {@code deletedTo}, with all columns and from all pages, so
-   * that the whole batch stays readable at quorum. If a batch reached too few replicas, an earlier
-   * read may have made only some of its rows readable, or only parts of them.
-   *
-   * @return the batch; empty if some of its rows were missing or incomplete
-   */
-  CompletionStage<Optional<StoredBatch>> settleTail(
-      String persistenceId, Tail tail, long deletedTo);
 
   /**
    * The epoch of the row that follows {@code head}; 0 if there is none. The rest of that row's
@@ -168,4 +143,10 @@ public interface FenceStorage<R> extends LogStorage {
    */
   CompletionStage<Void> deleteEvents(
       String persistenceId, long deletedTo, long toSequenceNr, long epoch);
+
+  /**
+   * Tells this node's journal that a reader waits for the claim that has revoked an epoch. Makes no
+   * request.
+   */
+  default void reportUnsettled(String persistenceId, long epoch) {}
 }

@@ -53,11 +53,7 @@ public final class LastRowResolver {
                 return completedFuture(Optional.<Boolean>empty());
               }
               return isHistory
-                  ? storage
-                      .readBatch(entry.persistenceId(), entry.lastSequenceNr())
-                      .thenApply(
-                          batch ->
-                              Optional.of(batch.filter(b -> b.entry().isSame(entry)).isPresent()))
+                  ? stands(entry).thenApply(Optional::of)
                   : completedFuture(Optional.of(false));
             })
         .thenCompose(
@@ -70,5 +66,26 @@ public final class LastRowResolver {
               }
               return settle(row, index + 1, voided);
             });
+  }
+
+  /**
+   * Whether the settled events at the entry's place are its batch. Missing rows that no deletion
+   * explains are damage, which a reader must not pass over.
+   */
+  private CompletionStage<Boolean> stands(LogEntry entry) {
+    long last = entry.lastSequenceNr();
+    return storage
+        .readBatch(entry.persistenceId(), last)
+        .thenCompose(
+            batch ->
+                batch.isPresent()
+                    ? completedFuture(batch.get().entry().isSame(entry))
+                    : storage
+                        .readOwnership(entry.persistenceId())
+                        .thenApply(
+                            row ->
+                                row.isPresent()
+                                    && row.get().hasEpoch(entry.epoch())
+                                    && row.get().deletedTo() < last));
   }
 }

@@ -3,10 +3,12 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.commitlog.LogSearch;
 import io.holdfast.internal.commitlog.StoredBatch;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Tells a reader without the stream's actor how far the stream's history is settled. No event up to
@@ -24,25 +26,68 @@ import java.util.concurrent.CompletionStage;
  * committed. Every other batch of a transaction was decided: its writer waited for the decision
  * before it went on.
  *
+ * <p>A last batch that has {@linkplain LostBatches lost data} is settled, because no claim clears
+ * it. The read of its events reports the damage.
+ *
  * <p>Read the events only after this check, and only up to the settled sequence number: what is
  * settled is readable at quorum.
  */
 public final class SettledReads {
   private final FenceStorage<?> storage;
+  private final LostBatches losses;
+  private final LogSearch logs;
 
   public SettledReads(FenceStorage<?> storage) {
     this.storage = storage;
+    this.losses = new LostBatches(storage);
+    this.logs = new LogSearch(storage);
   }
 
   /** How far the stream is settled; nothing is settled in a stream that nobody has written to. */
   public CompletionStage<SettledStream> read(String persistenceId) {
+    return read(persistenceId, true);
+  }
+
+  /**
+   * @param asksLog whether to look up a last batch in doubt in its writer's log
+   */
+  private CompletionStage<SettledStream> read(String persistenceId, boolean asksLog) {
     return storage
         .readOwnership(persistenceId)
         .thenCompose(
             row ->
                 row.isEmpty()
                     ? completedFuture(SettledStream.NOTHING)
-                    : readAfterHead(persistenceId, row.get()));
+                    : readAfterHead(persistenceId, row.get())
+                        .thenCompose(settled -> resolve(row.get(), settled, asksLog)));
+  }
+
+  /**
+   * Every claim keeps an acknowledged batch, so the log can answer for a claim that was cut off.
+   * Otherwise another claim must decide.
+   */
+  private CompletionStage<SettledStream> resolve(
+      StreamOwnership owner, SettledStream settled, boolean asksLog) {
+    StoredBatch batch = settled.inDoubt();
+    if (batch == null
+        || !owner.hasEpoch(batch.entry().epoch())
+        || (!asksLog && settled.isContinuedByLogs())) {
+      return completedFuture(settled);
+    }
+    return logs.find(batch)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? completedFuture(found.get().isAcknowledged())
+                    : logs.wasInDeletedRows(batch))
+        .thenApply(
+            acknowledged -> {
+              if (acknowledged) {
+                return settled(owner, batch.entry().lastSequenceNr(), true);
+              }
+              storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
+              return settled;
+            });
   }
 
   /**
@@ -52,7 +97,7 @@ public final class SettledReads {
    * next owner of the stream logs it.
    */
   public CompletionStage<SettledStream> readBeforeLogs(String persistenceId) {
-    return read(persistenceId)
+    return read(persistenceId, false)
         .thenCompose(
             settled -> {
               StoredBatch batch = settled.inDoubt();
@@ -83,57 +128,86 @@ public final class SettledReads {
 
   private CompletionStage<SettledStream> readAfterHead(
       String persistenceId, StreamOwnership owner) {
-    return owns(persistenceId, owner)
-        .thenCompose(
-            owned ->
-                owned
-                    ? storage
-                        .readTail(persistenceId, owner.head(), owner.deletedTo())
-                        .thenCompose(tail -> check(persistenceId, owner, tail))
-                    : check(persistenceId, owner, Tail.NONE));
-  }
-
-  /** Whether a row of the current epoch follows the head. Rows of other epochs will be cleared. */
-  private CompletionStage<Boolean> owns(String persistenceId, StreamOwnership owner) {
-    return owner.deletedTo() > owner.head()
-        ? completedFuture(true)
-        : storage
-            .epochAfter(persistenceId, owner.head())
-            .thenCompose(
-                epoch ->
-                    epoch == 0
-                        ? ownsLaterBatch(persistenceId, owner)
-                        : completedFuture(owner.hasEpoch(epoch)));
+    CompletionStage<Long> afterHead =
+        owner.deletedTo() > owner.head()
+            ? completedFuture(owner.epoch())
+            : storage.epochAfter(persistenceId, owner.head());
+    // Rows of other epochs after the head will be cleared.
+    return afterHead.thenCompose(
+        epoch ->
+            epoch != 0 && !owner.hasEpoch(epoch)
+                ? endAtHead(persistenceId, owner)
+                : storage
+                    .readTail(persistenceId, owner.head(), owner.deletedTo())
+                    .thenCompose(
+                        tail ->
+                            epoch == 0
+                                ? checkAfterGap(persistenceId, owner, tail)
+                                : check(persistenceId, owner, tail)));
   }
 
   /**
-   * Whether the last batch is of the current epoch, and not its first one. If Cassandra has lost
-   * the row after the head, the stream must not seem to end there: the read of its events finds the
-   * gap.
+   * If Cassandra has lost the row after the head, the stream must not seem to end there: the read
+   * of its events finds the gap.
    */
-  private CompletionStage<Boolean> ownsLaterBatch(String persistenceId, StreamOwnership owner) {
-    return storage
-        .readTail(persistenceId, owner.head(), owner.deletedTo())
+  private CompletionStage<SettledStream> checkAfterGap(
+      String persistenceId, StreamOwnership owner, Tail tail) {
+    CompletionStage<Boolean> isLaterBatch =
+        tail.batchFirstSequenceNr() > owner.head() + 1
+            ? storage
+                .epochAfter(persistenceId, tail.batchFirstSequenceNr() - 1)
+                .thenApply(owner::hasEpoch)
+            : completedFuture(false);
+    return isLaterBatch.thenCompose(
+        later ->
+            later
+                ? check(persistenceId, owner, tail)
+                : unlessLost(
+                    persistenceId, owner, tail, false, () -> endAtHead(persistenceId, owner)));
+  }
+
+  /** No event of this epoch was acknowledged, or all of them are deleted, perhaps just now. */
+  private CompletionStage<SettledStream> endAtHead(String persistenceId, StreamOwnership owner) {
+    return isSame(persistenceId, owner)
+        .thenApply(same -> settled(owner, Math.max(owner.head(), owner.deletedTo()), same));
+  }
+
+  private CompletionStage<SettledStream> unlessLost(
+      String persistenceId,
+      StreamOwnership owner,
+      Tail tail,
+      boolean isWhole,
+      Supplier<CompletionStage<SettledStream>> intact) {
+    return losses
+        .find(persistenceId, owner, tail, isWhole)
         .thenCompose(
-            tail ->
-                tail.batchFirstSequenceNr() > owner.head() + 1
-                    ? storage
-                        .epochAfter(persistenceId, tail.batchFirstSequenceNr() - 1)
-                        .thenApply(owner::hasEpoch)
-                    : completedFuture(false));
+            lost ->
+                lost.isPresent()
+                    ? completedFuture(settled(owner, lost.get().batch().lastSequenceNr(), true))
+                    : intact.get());
   }
 
   private CompletionStage<SettledStream> check(
       String persistenceId, StreamOwnership owner, Tail tail) {
+    return tail.sequenceNr() <= Math.max(owner.head(), owner.deletedTo())
+        ? unlessLost(persistenceId, owner, tail, false, () -> endAtHead(persistenceId, owner))
+        : storage
+            .settleTail(persistenceId, tail, owner.deletedTo())
+            .thenCompose(
+                whole ->
+                    unlessLost(
+                        persistenceId,
+                        owner,
+                        tail,
+                        whole.isPresent(),
+                        () -> checkBatch(persistenceId, owner, tail, whole)));
+  }
+
+  private CompletionStage<SettledStream> checkBatch(
+      String persistenceId, StreamOwnership owner, Tail tail, Optional<StoredBatch> whole) {
     long known = Math.max(owner.head(), owner.deletedTo());
-    if (tail.sequenceNr() <= known) {
-      // No event of this epoch was acknowledged, or all of them are deleted, perhaps just now.
-      return isSame(persistenceId, owner).thenApply(same -> settled(owner, known, same));
-    }
     long beforeTail = Math.max(known, tail.batchFirstSequenceNr() - 1);
-    return storage
-        .settleTail(persistenceId, tail, owner.deletedTo())
-        .thenCompose(this::committed)
+    return committed(whole)
         .thenCompose(
             batch ->
                 batch.isPresent()

@@ -7,8 +7,19 @@ package io.holdfast.internal.fence;
  *
  * @param batchFirstSequenceNr the first sequence number of the batch
  * @param sequenceNr the last sequence number of the batch; 0 if no row was found
+ * @param headerlessTo the highest sequence number of a row without a header that was passed over; 0
+ *     for none
  */
-public record Tail(long batchFirstSequenceNr, long sequenceNr) {
+public record Tail(long batchFirstSequenceNr, long sequenceNr, long headerlessTo) {
   /** No row follows the head. */
   public static final Tail NONE = new Tail(0, 0);
+
+  public Tail(long batchFirstSequenceNr, long sequenceNr) {
+    this(batchFirstSequenceNr, sequenceNr, 0);
+  }
+
+  /** Whether the batch is followed by rows that do not say which batch they belong to. */
+  boolean hasHeaderlessRows() {
+    return headerlessTo > sequenceNr;
+  }
 }

@@ -31,8 +31,8 @@ final class UnloggedTails {
    * The last sequence number of the last whole batch, unless its writer's log proves it logged;
    * otherwise 0. The batch may be in flight, undecided, or adopted already.
    *
-   * <p>An incomplete batch is no reason for a claim. No query shows it, and it may be an
-   * acknowledged one that is damaged: a claim would clear it before anybody can restore it.
+   * <p>An incomplete batch is no reason for a claim. Either no query shows it, or it has
+   * {@linkplain LostBatches lost data}, and the claim would fail.
    */
   CompletionStage<Long> find(String persistenceId, StreamOwnership row) {
     return storage

@@ -546,10 +546,16 @@ public final class Writer<R> {
                 storage
                     .readOwnership(persistenceId)
                     .thenCompose(
-                        still ->
-                            still.equals(Optional.of(current))
-                                ? completedFuture(remember(stream, current, tail))
-                                : load(stream, mayClaim)));
+                        still -> {
+                          if (!still.equals(Optional.of(current))) {
+                            return load(stream, mayClaim);
+                          }
+                          if (tail.hasHeaderlessRows()) {
+                            // The next batch would merge with them in this epoch.
+                            return mayClaim ? claim.run(stream, current) : refuse(stream);
+                          }
+                          return completedFuture(remember(stream, current, tail));
+                        }));
   }
 
   private static CachedStream remember(CachedStream stream, StreamOwnership current, Tail tail) {

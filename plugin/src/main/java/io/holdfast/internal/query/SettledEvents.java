@@ -208,8 +208,8 @@ public final class SettledEvents {
         String.format(
             Locale.ROOT,
             "'%s' has been claimed by another writer for more than %,d ms (%s), and whether its events"
-                + " after %d are part of its history is not decided. It is when its persistent actor"
-                + " recovers the next time",
+                + " after %d are part of its history is not decided."
+                + " A node that reads the stream completes that claim within a minute; try again",
             persistenceId,
             settings.settleTimeout().toMillis(),
             settings.settleTimeoutPath(),

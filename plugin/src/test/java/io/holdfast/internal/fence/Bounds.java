@@ -42,6 +42,7 @@ final class Bounds {
   private boolean stoppedClocks;
   private boolean amnesia;
   private boolean sweep;
+  private boolean damage;
   private boolean snapshots;
 
   private Bounds(int writers, int activations, int writes, String description) {
@@ -94,6 +95,7 @@ final class Bounds {
     copy.stoppedClocks = stoppedClocks;
     copy.snapshots = snapshots;
     copy.sweep = sweep;
+    copy.damage = damage;
     copy.amnesia = amnesia;
     change.accept(copy);
     return copy;
@@ -267,6 +269,15 @@ final class Bounds {
 
   boolean sweep() {
     return sweep;
+  }
+
+  /** An acknowledged last batch may lose cells or rows. Needs a feed, and one replica. */
+  Bounds withDamage() {
+    return with("damage", copy -> copy.damage = true);
+  }
+
+  boolean damage() {
+    return damage;
   }
 
   /** One of three replicas may forget events that it has acknowledged. */

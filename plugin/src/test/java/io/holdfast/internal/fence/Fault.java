@@ -117,6 +117,16 @@ enum Fault {
   LISTED_WITH_FIRST_ROW,
   /** A sweep looks only for batches of the stream's present epoch. */
   SWEEP_STOPS_AT_HEAD,
+  /** An incomplete last batch is cleared without a look at the log. */
+  DAMAGE_TAKEN_FOR_UNACKNOWLEDGED,
+  /** Nobody asks the log about last rows that have lost their headers. */
+  HEADERLESS_ROWS_IGNORED,
+  /** An incomplete batch is not read again after its entry was found. */
+  LATE_BATCH_TAKEN_FOR_DAMAGED,
+  /** The stream's row is not read again before a batch counts as damaged. */
+  DELETION_TAKEN_FOR_DAMAGE,
+  /** A reader takes a revoked last batch for acknowledged although its entry is void. */
+  READER_TRUSTS_VOID_ENTRY,
   /** A claimer takes an undecided transaction for committed. */
   CLAIM_DOES_NOT_DECIDE,
   /** A claimer takes an undecided transaction for aborted, and stores no decision. */

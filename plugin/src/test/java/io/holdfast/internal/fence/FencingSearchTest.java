@@ -113,6 +113,28 @@ class FencingSearchTest {
     findsNoViolation(bounds);
   }
 
+  private static Bounds damaged() {
+    return Bounds.of(2, 1, 2).withQuietWriter().withFeed(1).withDamage();
+  }
+
+  private static Bounds readerOfLogs() {
+    return Bounds.of(2, 1, 1).withQuietWriter().withFeed(1).withReader();
+  }
+
+  static List<Bounds> lastBatchBounds() {
+    return List.of(
+        damaged(),
+        Bounds.of(2, 1, 0).withParts(2).withQuietWriter().withFeed(1).withDamage(),
+        readerOfLogs());
+  }
+
+  @ParameterizedTest
+  @MethodSource("lastBatchBounds")
+  @Tag("slow")
+  void theLogDecidesAboutALastBatch(Bounds bounds) {
+    findsNoViolation(bounds);
+  }
+
   /** The fence needs replicas that keep what they have acknowledged. */
   @Test
   void aClaimClearsTheLastCopyOfAnEventThatAReplicaHasForgotten() {
@@ -124,6 +146,7 @@ class FencingSearchTest {
 
   static List<Bounds> largerBounds() {
     return List.of(
+        damaged().withDeletions(1),
         Bounds.of(2, 2, 1).forgetful(),
         Bounds.of(2, 2, 2).withQuietWriter().forgetful().withCleanUps(1),
         Bounds.of(2, 1, 1).withReader().withDeletions(1),
@@ -269,6 +292,11 @@ class FencingSearchTest {
             once.withFeed(1).withQuietWriter().withNewcomer().withLogDeletions(1)),
         Arguments.of(Fault.LISTED_WITH_FIRST_ROW, Bounds.of(1, 1, 1).withFeed(1).withSweep()),
         Arguments.of(Fault.SWEEP_STOPS_AT_HEAD, once.withFeed(1).withQuietWriter().withSweep()),
+        Arguments.of(Fault.DAMAGE_TAKEN_FOR_UNACKNOWLEDGED, damaged()),
+        Arguments.of(Fault.HEADERLESS_ROWS_IGNORED, damaged()),
+        Arguments.of(Fault.LATE_BATCH_TAKEN_FOR_DAMAGED, damaged()),
+        Arguments.of(Fault.DELETION_TAKEN_FOR_DAMAGE, damaged().withDeletions(1)),
+        Arguments.of(Fault.READER_TRUSTS_VOID_ENTRY, readerOfLogs()),
         Arguments.of(Fault.CLAIM_DOES_NOT_DECIDE, once.withParts(1)),
         Arguments.of(Fault.CLAIM_DOES_NOT_DECIDE, once.withChecks(1)),
         Arguments.of(Fault.CLAIM_GUESSES_ABORT, once.withParts(1)),

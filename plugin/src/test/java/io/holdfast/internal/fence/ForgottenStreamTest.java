@@ -34,7 +34,7 @@ class ForgottenStreamTest {
         yield completedFuture(new Tail(3, 4));
       }
       // Not all of the batch is there.
-      case "settleTail" -> completedFuture(Optional.empty());
+      case "settleTail", "readRemains" -> completedFuture(Optional.empty());
       case "epochAfter" -> completedFuture(8L);
       case "takeOwnership" -> {
         ownership = new StreamOwnership(WRITER, 9, 2, 0, null);

@@ -92,7 +92,7 @@ final class ModelActor {
         view,
         world.clock(index, this::skew, view::pause),
         settings,
-        WriterListener.NONE,
+        ModelDamage.falseAlarms(world),
         predecessor);
   }
 

@@ -269,6 +269,26 @@ final class ModelEvents {
     return replicas.get(replica).clearings.stream().anyMatch(other -> other.includes(clearing));
   }
 
+  /** All replicas lose these cells of a row. */
+  void lose(Row row, Part part) {
+    for (Replica replica : replicas) {
+      long key = key(partition(row), row.sequenceNr());
+      replica.rows.remove(key);
+      replica.put(
+          key, new Cells(part == Part.CONTENT ? row : null, part == Part.HEADER ? row : null));
+    }
+  }
+
+  /** The highest sequence number of a row without a header; 0 for none. */
+  long headerlessTo(Pair pair) {
+    return merged(pair).values().stream()
+        .filter(cells -> cells.header == null)
+        .flatMap(cells -> Stream.ofNullable(cells.content))
+        .mapToLong(Row::sequenceNr)
+        .max()
+        .orElse(0);
+  }
+
   /** Everything that the replica had is lost. */
   void replace(int replica) {
     replicas.get(replica).forgetAll();

@@ -5,11 +5,13 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.commitlog.LogRow;
 import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.fence.ModelEvents.Row;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -97,6 +99,11 @@ final class ModelReader {
                 switch (method.getName()) {
                   case "readRevocations" -> readRevocations((UUID) arguments[0]);
                   case "readOwnership" -> readOwnership();
+                  case "readLog" ->
+                      sound
+                          .readLog((UUID) arguments[0], (long) arguments[1])
+                          .thenApply(
+                              rows -> rows.stream().map(this::withoutVoidsIfPlanted).toList());
                   case "readDecision" ->
                       fault == Fault.READER_WITHOUT_DECISION
                           ? completedFuture(Optional.of(Decision.COMMIT))
@@ -113,6 +120,20 @@ final class ModelReader {
                               .thenApply(batch -> batch.map(this::ownersIfPlanted));
                   default -> method.invoke(sound, arguments);
                 });
+  }
+
+  private LogRow withoutVoidsIfPlanted(LogRow row) {
+    return fault == Fault.READER_TRUSTS_VOID_ENTRY
+        ? new LogRow(
+            row.position(),
+            row.entries(),
+            row.settledTo(),
+            Map.of(),
+            row.after(),
+            row.adopted(),
+            row.deletableTo(),
+            row.loggedAt())
+        : row;
   }
 
   private CompletionStage<Long> currentEpoch() {

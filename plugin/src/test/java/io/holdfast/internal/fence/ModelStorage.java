@@ -246,6 +246,7 @@ final class ModelStorage {
   private static final String OWNER = "owner";
   private static final String CLAIM = "claim";
   private static final String TAIL = "tail";
+  private static final String REMAINS = "remains";
   private static final String LOG = "log ";
   private static final String UNLOGGED = LOG + "has not ";
   private static final String PAUSE = "pause";
@@ -259,6 +260,7 @@ final class ModelStorage {
   private final boolean pages;
   private final boolean logDeletions;
   private final boolean sweep;
+  private final boolean damage;
   private final Fault fault;
 
   /** The stream's row once it is claimed. */
@@ -298,6 +300,7 @@ final class ModelStorage {
     this.pages = bounds.pages();
     this.logDeletions = bounds.logDeletions() > 0;
     this.sweep = bounds.sweep();
+    this.damage = bounds.damage();
     this.cleanUps = bounds.cleanUps() > 0;
     this.fault = fault;
   }
@@ -420,6 +423,13 @@ final class ModelStorage {
             .filter(request -> request.effect instanceof Insert insert && insert.hasMany())
             .toList()
         : List.of();
+  }
+
+  /** Runs a check while the rows lack some of their cells. */
+  void without(List<Row> rows, ModelEvents.Part part, Runnable check) {
+    rows.forEach(row -> events.lose(row, part));
+    check.run();
+    rows.forEach(row -> events.write(0, row));
   }
 
   /** Makes the last row of the batch readable, and no other. */
@@ -845,9 +855,12 @@ final class ModelStorage {
   }
 
   private static StoredBatch stored(Row last) {
+    return stored(last, last.sequenceNr());
+  }
+
+  private static StoredBatch stored(Row last, long end) {
     return new StoredBatch(
-        new LogEntry(
-            World.STREAM, last.batchFirst(), last.sequenceNr(), last.epoch(), Set.of(), Set.of()),
+        new LogEntry(World.STREAM, last.batchFirst(), end, last.epoch(), Set.of(), Set.of()),
         last.writer(),
         last.logPosition(),
         last.transaction());
@@ -1002,6 +1015,9 @@ final class ModelStorage {
     /** The stream's row as the last read has shown it, or as a planted one will. */
     private Optional<StreamOwnership> row = Optional.empty();
 
+    /** Whether the last request was made to find out if a batch has lost data. */
+    private boolean suspecting;
+
     /** A birth that goes with the first events. */
     private @Nullable Owner unannounced;
 
@@ -1042,6 +1058,9 @@ final class ModelStorage {
       if (immediate) {
         return completedFuture(effect.takeEffect());
       }
+      suspecting =
+          label.equals(REMAINS)
+              || (suspecting && (label.startsWith("batch") || label.startsWith("decision")));
       last = label;
       Request request = new Request(writer, label, write, conditional, effect);
       requests.add(request);
@@ -1092,7 +1111,7 @@ final class ModelStorage {
       if (!beginning && isLookPlanted()) {
         return completedFuture(row);
       }
-      if (recovering) {
+      if (recovering && (beginning || !suspecting)) {
         answers.clear();
       }
       if (beginning && birthsOnTheWay().isEmpty()) {
@@ -1129,6 +1148,7 @@ final class ModelStorage {
       return switch (fault) {
         case CLAIM_LOOKS_ONCE ->
             last.startsWith(OWNER) && row.filter(found -> !found.isClaimed()).isPresent();
+        case DELETION_TAKEN_FOR_DAMAGE -> suspecting;
         case LOOK_BEFORE_BIRTH -> last.startsWith("announce");
         case EVENTS_BEFORE_LOOK -> unannounced != null;
         case OWN_BIRTHS_TAKEN_FOR_ONE -> last.startsWith("announce") && hasOnlyOwnBirths();
@@ -1265,12 +1285,15 @@ final class ModelStorage {
                 partition--) {
               last = events.last(pair, partition, slices);
             }
+            long headerless =
+                damage && fault != Fault.HEADERLESS_ROWS_IGNORED ? events.headerlessTo(pair) : 0;
             if (last == null || last.sequenceNr() <= head) {
-              return Tail.NONE;
+              return new Tail(0, 0, headerless);
             }
             return new Tail(
                 last.batchFirst(),
-                fault == Fault.EPOCH_READ_REPAIRS_ONE_ROW ? last.sequenceNr() : last.batchLast());
+                fault == Fault.EPOCH_READ_REPAIRS_ONE_ROW ? last.sequenceNr() : last.batchLast(),
+                headerless);
           },
           tailPart());
     }
@@ -1278,6 +1301,9 @@ final class ModelStorage {
     @Override
     public CompletionStage<Optional<StoredBatch>> settleTail(
         String persistenceId, Tail tail, long deletedTo) {
+      if (fault == Fault.LATE_BATCH_TAKEN_FOR_DAMAGED && suspecting) {
+        return completedFuture(Optional.empty());
+      }
       if (fault == Fault.TAIL_TAKEN_FOR_WHOLE) {
         return completedFuture(lastBatch());
       }
@@ -1298,6 +1324,23 @@ final class ModelStorage {
       }
       return readBatch(tail, first, tail.sequenceNr())
           .thenApply(rows -> whole(rows, tail.sequenceNr() - first + 1));
+    }
+
+    /** The check of a last batch only reads, so other bounds are spared its steps. */
+    @Override
+    public CompletionStage<Optional<StoredBatch>> readRemains(String persistenceId, Tail tail) {
+      if (!damage || fault == Fault.DAMAGE_TAKEN_FOR_UNACKNOWLEDGED) {
+        return completedFuture(Optional.empty());
+      }
+      long first = tail.batchFirstSequenceNr();
+      Slice slice = new Slice(events.partitionAfter(first - 1), first, tail.sequenceNr());
+      return read(
+          REMAINS,
+          () ->
+              events.read(Pair.SINGLE, slice, false).stream()
+                  .filter(one -> one.batchFirst() == first)
+                  .findFirst()
+                  .map(one -> stored(one, tail.sequenceNr())));
     }
 
     private CompletionStage<List<Row>> readBatch(Tail tail, long first, long last) {

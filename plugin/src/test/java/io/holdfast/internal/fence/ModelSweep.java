@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.fence.ModelStorage.Violation;
 import java.util.ArrayList;
 
@@ -30,6 +31,10 @@ final class ModelSweep {
       return;
     }
     SettledStream shown = new SettledReads(view).read(World.STREAM).toCompletableFuture().join();
+    StoredBatch doubt = shown.inDoubt();
+    if (!shown.complete() && (doubt == null || !row.hasEpoch(doubt.entry().epoch()))) {
+      throw new Violation("a reader waits for ever, and asks for no claim of " + row);
+    }
     if (shown.sequenceNr() <= Math.max(delivered, shown.deletedTo()) || !shown.complete()) {
       return;
     }

@@ -64,8 +64,8 @@ final class Search {
 
   /** Visits the same states in less time. The trace of a violation may be longer than needed. */
   static Result dive(Bounds bounds, Fault fault) {
-    // The check of a sweep decides transactions, so a world cannot go on after it.
-    Search search = new Search(bounds, fault, !bounds.sweep());
+    // The checks of a sweep and of damage change storage, so a world cannot go on after them.
+    Search search = new Search(bounds, fault, !bounds.sweep() && !bounds.damage());
     return CompletableFuture.supplyAsync(search::run, THREADS).join();
   }
 

@@ -327,6 +327,9 @@ final class World {
     for (List<ModelEvents.Row> history : storage.histories()) {
       check(history);
     }
+    if (bounds.damage()) {
+      new ModelDamage(this, bounds).check();
+    }
   }
 
   /**

@@ -15,6 +15,7 @@ import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
+import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
@@ -45,6 +46,7 @@ final class ModelledActor extends AbstractPersistentActor {
 
   private final String persistenceId;
   private final Observer observer;
+  private final Recovery recovery;
   private final List<String> texts = new ArrayList<>();
 
   private int left;
@@ -52,13 +54,24 @@ final class ModelledActor extends AbstractPersistentActor {
   private CompletableFuture<Void> deleted = new CompletableFuture<>();
   private CompletableFuture<Long> saved = new CompletableFuture<>();
 
-  private ModelledActor(String persistenceId, Observer observer) {
+  private ModelledActor(String persistenceId, Observer observer, Recovery recovery) {
+    this.recovery = recovery;
     this.persistenceId = persistenceId;
     this.observer = observer;
   }
 
   static Props props(String persistenceId, Observer observer) {
-    return Props.create(ModelledActor.class, () -> new ModelledActor(persistenceId, observer));
+    return props(persistenceId, observer, Recovery.create());
+  }
+
+  static Props props(String persistenceId, Observer observer, Recovery recovery) {
+    return Props.create(
+        ModelledActor.class, () -> new ModelledActor(persistenceId, observer, recovery));
+  }
+
+  @Override
+  public Recovery recovery() {
+    return recovery;
   }
 
   @Override

@@ -22,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotProtocol;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -140,6 +142,24 @@ class SnapshotsBeyondEventsTest {
     assertQueriesAndFeedHave(at + 1, at + 2);
     one.deleteTo(id, at + 1);
     assertThat(other.replay(id).sequenceNrs()).containsExactly(at + 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anActorThatSkipsTheSnapshotWritesAfterIt(boolean hasEvents) throws InterruptedException {
+    for (Recovery recovery :
+        List.of(
+            Recovery.create(SnapshotSelectionCriteria.none()),
+            Recovery.create(SnapshotSelectionCriteria.create(41, Long.MAX_VALUE)),
+            Recovery.none())) {
+      drawId();
+      if (hasEvents) {
+        other.store(id, 1, "a");
+      }
+      importSnapshot(42, "a");
+      persist(one.system().actorOf(ModelledActor.props(id, new Observer(), recovery)), "b");
+      open(other, 43, "a", "b");
+    }
   }
 
   @Test

@@ -15,6 +15,8 @@ import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestEvent;
@@ -356,10 +358,19 @@ class CurrentEventsTest {
     assertThat(more).isBetween(1, 25);
   }
 
-  /** As a claimer leaves it that dies after its first step. */
+  /** As a claimer leaves it that dies after its first step, if no log has the last batch. */
   @Test
   void failsRatherThanLeaveOutWhatMayHaveBeenAcknowledged() {
-    store("claimed", 6);
+    store("claimed", 3);
+    try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+        JournalSystem dying =
+            JournalSystem.start(CASSANDRA, keyspace, SETTINGS + gate.settings())) {
+      dying.replay("claimed");
+      gate.timeOut(CqlRequest.EVENT_WRITE.of("claimed"), CqlGate.Side.AFTER);
+      assertThat(dying.write(JournalSystem.atomic("claimed", 4, "4", "5", "6")).failure())
+          .isNotNull();
+      gate.kill();
+    }
     revoke("claimed");
     List<Object> found =
         reader.allAndFailure(

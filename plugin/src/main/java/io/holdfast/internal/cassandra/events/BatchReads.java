@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAccumulator;
 
 /**
  * Reads batches of the table {@code events}: where a stream ends, and which rows belong together.
@@ -28,21 +29,25 @@ public final class BatchReads {
 
   public CompletionStage<Tail> readTail(String persistenceId, long head, long deletedTo) {
     long settled = Math.max(head, deletedTo);
+    LongAccumulator headerless = new LongAccumulator(Math::max, 0);
     return new TailSearch(
             table.partitions(),
-            partitionNr -> readLast(persistenceId, partitionNr, settled, Long.MAX_VALUE))
-        .find(head, deletedTo);
+            partitionNr ->
+                readLast(persistenceId, partitionNr, settled, Long.MAX_VALUE, headerless))
+        .find(head, deletedTo)
+        .thenApply(
+            tail -> new Tail(tail.batchFirstSequenceNr(), tail.sequenceNr(), headerless.get()));
   }
 
   /**
-   * The last batch between two sequence numbers in a partition. A row without a header belongs to a
-   * batch that was never acknowledged, so it is skipped.
+   * The last batch between two sequence numbers in a partition. A row without a header is skipped,
+   * and noted in {@code headerless}.
    *
    * @param after excludes deleted rows. Cassandra fetches rows one by one, as the limit is 1, from
    *     a replica that has missed their deletion
    */
   private CompletionStage<Tail> readLast(
-      String persistenceId, long partitionNr, long after, long before) {
+      String persistenceId, long partitionNr, long after, long before, LongAccumulator headerless) {
     return readRow(
             "find the end of",
             EventsTable.SELECT_LAST,
@@ -57,9 +62,12 @@ public final class BatchReads {
                 return CompletableFuture.completedFuture(Tail.NONE);
               }
               Row row = rows.get(0);
-              return HeaderColumns.isIn(row)
-                  ? CompletableFuture.completedFuture(batchOf(row, persistenceId))
-                  : readLast(persistenceId, partitionNr, after, EventRows.sequenceNr(row));
+              if (HeaderColumns.isIn(row)) {
+                return CompletableFuture.completedFuture(batchOf(row, persistenceId));
+              }
+              headerless.accumulate(EventRows.sequenceNr(row));
+              return readLast(
+                  persistenceId, partitionNr, after, EventRows.sequenceNr(row), headerless);
             });
   }
 
@@ -80,6 +88,12 @@ public final class BatchReads {
     long first = Math.max(tail.batchFirstSequenceNr(), deletedTo + 1);
     return readBatch(persistenceId, partitionNr, first, tail)
         .thenApply(batch -> batch.isWhole(first) ? batch.stored() : Optional.empty());
+  }
+
+  public CompletionStage<Optional<StoredBatch>> readRemains(String persistenceId, Tail tail) {
+    long first = tail.batchFirstSequenceNr();
+    return readBatch(persistenceId, table.partitions().after(first - 1), first, tail)
+        .thenApply(BatchRows::remains);
   }
 
   /**

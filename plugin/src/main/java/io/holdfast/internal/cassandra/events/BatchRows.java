@@ -22,6 +22,7 @@ public final class BatchRows {
   private long logPosition = StoredBatch.UNLOGGED;
   private long epoch;
   private @Nullable UUID transaction;
+  private @Nullable StoredBatch incomplete;
 
   BatchRows(String persistenceId, Tail batch) {
     this.persistenceId = persistenceId;
@@ -39,8 +40,13 @@ public final class BatchRows {
     EventHeader header = HeaderColumns.read(persistenceId, row);
     long rowEpoch = epoch(row);
     if (header.batchFirstSequenceNr() != batch.batchFirstSequenceNr()
-        || (writer != null && rowEpoch != epoch)
-        || !EventRows.missing(row, header).isEmpty()) {
+        || (writer != null && rowEpoch != epoch)) {
+      return;
+    }
+    if (!EventRows.missing(row, header).isEmpty()) {
+      incomplete =
+          new StoredBatch(
+              entry(rowEpoch), header.writer(), header.logPosition(), header.transaction());
       return;
     }
     rows++;
@@ -69,17 +75,21 @@ public final class BatchRows {
   Optional<StoredBatch> stored() {
     return writer == null
         ? Optional.empty()
-        : Optional.of(
-            new StoredBatch(
-                new LogEntry(
-                    persistenceId,
-                    batch.batchFirstSequenceNr(),
-                    batch.sequenceNr(),
-                    epoch,
-                    eventTypes,
-                    tags),
-                writer,
-                logPosition,
-                transaction));
+        : Optional.of(new StoredBatch(entry(epoch), writer, logPosition, transaction));
+  }
+
+  /** Like {@link #stored}, but an incomplete row is enough. */
+  Optional<StoredBatch> remains() {
+    return stored().or(() -> Optional.ofNullable(incomplete));
+  }
+
+  private LogEntry entry(long rowEpoch) {
+    return new LogEntry(
+        persistenceId,
+        batch.batchFirstSequenceNr(),
+        batch.sequenceNr(),
+        rowEpoch,
+        eventTypes,
+        tags);
   }
 }

@@ -85,8 +85,7 @@ public final class SnapshotLoads {
                 throw new DamageException(
                     persistenceId,
                     ("the snapshot of '%s' at %s is there, but some of its %s chunks are missing: it was damaged. Try again when all replicas are up; if it stays so, run"
-                            + " 'holdfast repair --stopped', which deletes it unless it has events"
-                            + " that are deleted")
+                            + " 'holdfast repair --stopped', which deletes it if events can rebuild it")
                         .formatted(persistenceId, key.sequenceNr(), key.chunks()));
               }
               return snapshot(persistenceId, row, share, reserved)
@@ -122,10 +121,16 @@ public final class SnapshotLoads {
       throw new DamageException(
           snapshot.persistenceId(),
           ("the snapshot of '%s' at %s was changed after it was saved: it does not match its checksum. Restore it from a backup, or run"
-                  + " 'holdfast repair --stopped', which deletes it unless it has events that are deleted")
+                  + " 'holdfast repair --stopped', which deletes it if events can rebuild it")
               .formatted(snapshot.persistenceId(), key.sequenceNr()));
     }
     return snapshot;
+  }
+
+  /** The highest sequence number of a snapshot, if it is above the given one; otherwise 0. */
+  public CompletionStage<Long> highestAfter(String persistenceId, long sequenceNr) {
+    return rows.find(persistenceId, SnapshotCriteria.between(sequenceNr + 1, Long.MAX_VALUE), 1)
+        .thenApply(found -> found.isEmpty() ? 0L : found.get(0).key().sequenceNr());
   }
 
   /** Whether a snapshot has all its parts, and does not match its checksum. */

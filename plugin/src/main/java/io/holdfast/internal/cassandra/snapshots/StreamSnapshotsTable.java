@@ -273,9 +273,18 @@ public final class StreamSnapshotsTable {
 
   /** Deletes the snapshots of all states that include an event up to a version. */
   public CompletionStage<Void> deleteTo(String streamId, long version) {
+    return delete(streamId, version, DELETION_TIMES + version);
+  }
+
+  /** Deletes the snapshots that end at a version or before it. Later ones can still be saved. */
+  public CompletionStage<Void> deleteEndingBy(String streamId, long version) {
+    return delete(streamId, version, SNAPSHOT_TIMES + TIMES_OF_A_VERSION * (version + 1) - 1);
+  }
+
+  private CompletionStage<Void> delete(String streamId, long version, long writeTime) {
     return requests
         .send(
-            statements.get(DELETE).bind(DELETION_TIMES + version, streamId, version),
+            statements.get(DELETE).bind(writeTime, streamId, version),
             "delete snapshots of stream '%s'",
             streamId)
         .thenApply(deleted -> null);

@@ -4,6 +4,7 @@ package io.holdfast.internal.cassandra.tool;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import com.typesafe.config.Config;
+import io.holdfast.internal.DamageException;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.Tables;
 import io.holdfast.internal.cassandra.events.EventsTable;
@@ -43,6 +44,7 @@ import io.holdfast.internal.commitlog.LogRow;
 import io.holdfast.internal.commitlog.RegisteredWriter;
 import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.fence.Decision;
+import io.holdfast.internal.fence.LostBatches;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.StoredKey;
@@ -244,6 +246,21 @@ public final class KeyspaceReader implements AutoCloseable {
             .transactions()
             .read(transaction)
             .thenApply(decision -> decision.equals(Optional.of(Decision.COMMIT)));
+  }
+
+  /**
+   * The stream's last batch, if it has lost some of its data, so that claims fail. Empty if other
+   * damage, such as a changed header, hides the answer.
+   */
+  public CompletionStage<Optional<LostBatches.Lost>> findLostBatch(
+      String persistenceId, StreamOwnership owner) {
+    return new LostBatches(new TableTailReads(tables))
+        .find(persistenceId, owner)
+        .exceptionallyCompose(
+            failure ->
+                DamageException.in(failure).isPresent()
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /** See {@code CassandraStorage.readOwnership}. */

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param missing the columns that the row was written with and now lacks
  * @param change what shows that the row was changed, for people; null if nothing does
  * @param subject the subject with whose key the payload is encrypted; null for none
+ * @param isFiller whether the row takes a sequence number that has no event
  */
 public record StoredEvent(
     String persistenceId,
@@ -49,7 +50,8 @@ public record StoredEvent(
     long logPosition,
     Set<String> missing,
     @Nullable String change,
-    @Nullable String subject) {
+    @Nullable String subject,
+    boolean isFiller) {
   static StoredEvent of(Row row) {
     if (!HeaderColumns.isIn(row)) {
       return withoutHeader(row, 0, Set.of("header"), null);
@@ -73,7 +75,8 @@ public record StoredEvent(
         header.logPosition(),
         missing.stream().map(ContentColumn::toString).collect(Collectors.toUnmodifiableSet()),
         missing.isEmpty() ? change(row, header).orElse(null) : null,
-        subject(row));
+        subject(row),
+        missing.isEmpty() && !ContentColumn.PAYLOAD.isIn(row) && !ContentColumn.JSON.isIn(row));
   }
 
   private static StoredEvent withoutHeader(
@@ -90,7 +93,8 @@ public record StoredEvent(
         0,
         missing,
         change,
-        null);
+        null,
+        false);
   }
 
   private static String persistenceId(Row row) {

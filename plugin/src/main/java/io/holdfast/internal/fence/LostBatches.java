@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.fence;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.commitlog.LogSearch;
+import io.holdfast.internal.commitlog.LogSearch.Found;
+import io.holdfast.internal.commitlog.LogSearch.Outcome;
+import io.holdfast.internal.commitlog.StoredBatch;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * Tells a last batch that has lost data from one that never reached a quorum. Their rows look
+ * alike. But a batch is logged, and its transaction is committed, only after it was stored whole.
+ *
+ * <p>The reads have this order: the log or the decision; the batch again, which may have been in
+ * flight before; the stream's row again, which records each claim and deletion before rows vanish.
+ * Changes nothing. Thread-safe.
+ */
+public final class LostBatches {
+  /**
+   * A batch that may have been acknowledged, and is no longer whole.
+   *
+   * @param logged its entry; empty if the writer's log has none, or has expired
+   */
+  public record Lost(LogEntry batch, UUID writer, Optional<Found> logged) {}
+
+  private final TailReads storage;
+  private final LogSearch logs;
+
+  public LostBatches(TailReads storage) {
+    this.storage = storage;
+    this.logs = new LogSearch(storage);
+  }
+
+  /** Looks at the end of a stream. */
+  public CompletionStage<Optional<Lost>> find(String persistenceId, StreamOwnership row) {
+    return storage
+        .readTail(persistenceId, row.head(), row.deletedTo())
+        .thenCompose(tail -> find(persistenceId, row, tail, false));
+  }
+
+  /**
+   * Looks at a tail that was read after the stream's row. Makes no request for a whole last batch.
+   *
+   * @param isWhole whether the tail's batch is known to be whole
+   */
+  CompletionStage<Optional<Lost>> find(
+      String persistenceId, StreamOwnership row, Tail tail, boolean isWhole) {
+    long known = Math.max(row.head(), row.deletedTo());
+    CompletionStage<Optional<Lost>> lost =
+        isWhole || tail.sequenceNr() <= known
+            ? none()
+            : storage
+                .readRemains(persistenceId, tail)
+                .thenCompose(
+                    remains ->
+                        remains.isPresent() && row.hasEpoch(remains.get().entry().epoch())
+                            ? ifStored(remains.get())
+                            : none())
+                .thenCompose(stored -> ifLost(row, stored));
+    if (tail.hasHeaderlessRows()) {
+      long first = Math.max(known, tail.sequenceNr()) + 1;
+      for (Owner owner : row.owners()) {
+        LogEntry rows =
+            new LogEntry(
+                persistenceId, first, tail.headerlessTo(), owner.epoch(), Set.of(), Set.of());
+        lost =
+            lost.thenCompose(
+                found ->
+                    found.isPresent()
+                        ? completedFuture(found)
+                        : ifHeaderlessStored(owner.writer(), rows)
+                            .thenCompose(stored -> ifLost(row, stored)));
+      }
+    }
+    return lost;
+  }
+
+  private CompletionStage<Optional<Lost>> ifStored(StoredBatch batch) {
+    return logs.find(batch).thenCompose(found -> ifStored(batch, found));
+  }
+
+  private CompletionStage<Optional<Lost>> ifStored(StoredBatch batch, Optional<Found> found) {
+    UUID transaction = batch.transaction();
+    CompletionStage<Boolean> counts;
+    if (transaction != null) {
+      counts =
+          storage
+              .readDecision(transaction)
+              .thenApply(decision -> decision.equals(Optional.of(Decision.COMMIT)));
+    } else if (found.isPresent()) {
+      counts = completedFuture(found.get().outcome() != Outcome.VOID);
+    } else {
+      counts = logs.wasInDeletedRows(batch);
+    }
+    LogEntry entry = found.map(Found::entry).orElse(batch.entry());
+    return counts.thenApply(
+        stored -> stored ? Optional.of(new Lost(entry, batch.writer(), found)) : Optional.empty());
+  }
+
+  /**
+   * Rows without headers name no log position, so the search begins at that of the batch before.
+   */
+  private CompletionStage<Optional<Lost>> ifHeaderlessStored(UUID writer, LogEntry rows) {
+    return storage
+        .readBatch(rows.persistenceId(), rows.firstSequenceNr() - 1)
+        .thenApply(
+            before ->
+                before
+                    .filter(batch -> batch.writer().equals(writer))
+                    .map(StoredBatch::logPosition)
+                    .orElse(LogRow.FIRST_POSITION))
+        .thenCompose(
+            from ->
+                searchToEnd(writer, from, rows)
+                    .thenCompose(
+                        found -> ifStored(new StoredBatch(rows, writer, from, null), found)));
+  }
+
+  private CompletionStage<Optional<Found>> searchToEnd(UUID writer, long from, LogEntry rows) {
+    Predicate<LogEntry> reaches =
+        entry ->
+            entry.epoch() == rows.epoch()
+                && entry.lastSequenceNr() >= rows.firstSequenceNr()
+                && entry.persistenceId().equals(rows.persistenceId());
+    return storage
+        .readLogBegin(writer)
+        .thenCompose(
+            begin -> logs.find(writer, Math.max(from, begin.position()), Long.MAX_VALUE, reaches));
+  }
+
+  private CompletionStage<Optional<Lost>> ifLost(StreamOwnership row, Optional<Lost> stored) {
+    return stored.isEmpty()
+        ? none()
+        : isLost(row, stored.get().batch()).thenApply(lost -> lost ? stored : Optional.empty());
+  }
+
+  /** Whether a batch that was stored whole lacks data now, and no claim or deletion explains it. */
+  CompletionStage<Boolean> isLost(StreamOwnership row, LogEntry batch) {
+    String persistenceId = batch.persistenceId();
+    Predicate<StreamOwnership> isUnchanged =
+        now -> now.hasEpoch(batch.epoch()) && now.deletedTo() == row.deletedTo();
+    return storage
+        .settleTail(
+            persistenceId,
+            new Tail(batch.firstSequenceNr(), batch.lastSequenceNr()),
+            row.deletedTo())
+        .thenCompose(
+            whole ->
+                whole.isPresent()
+                    ? completedFuture(false)
+                    : storage
+                        .readOwnership(persistenceId)
+                        .thenApply(now -> now.filter(isUnchanged).isPresent()));
+  }
+
+  /** The failure of a claim that would clear the batch. */
+  static DamageException refusal(LogEntry batch) {
+    return new DamageException(
+        batch.persistenceId(),
+        ("the last batch of '%s', events %s to %s, was stored whole and now lacks rows or columns. Nothing was cleared."
+                + " Run 'nodetool repair --full' on every node, or restore the rows from a backup. If they are lost for good,"
+                + " run 'holdfast repair --stopped --give-up-events ID' (docs/operations.md, Damaged streams)")
+            .formatted(batch.persistenceId(), batch.firstSequenceNr(), batch.lastSequenceNr()));
+  }
+
+  private static CompletionStage<Optional<Lost>> none() {
+    return completedFuture(Optional.empty());
+  }
+}
