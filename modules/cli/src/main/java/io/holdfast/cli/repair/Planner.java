@@ -8,6 +8,7 @@ import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.cli.verify.LoggedBatch;
 import io.holdfast.cli.verify.Report;
+import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.cassandra.tool.StoredEvent;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
@@ -52,6 +54,7 @@ final class Planner {
   private final Report report;
   private final boolean stopped;
   private final boolean restored;
+  private final Consent consent;
   private final Owner.Writers writers;
 
   /** The kinds of damage, by stream, writer and so on. */
@@ -65,7 +68,7 @@ final class Planner {
   /** Whether the writer logs may have more such batches than the report. */
   private final boolean hasMoreLost;
 
-  /** Streams that go on after missing events. Nothing is given up there. */
+  /** Streams that {@link #giveUpLost} leaves: they go on after missing events, or are named. */
   private final Set<String> broken = new HashSet<>();
 
   private final List<Mend> mends = new ArrayList<>();
@@ -76,11 +79,12 @@ final class Planner {
    * @param restored whether the tables may be from different moments, and nothing else has what is
    *     missing
    */
-  Planner(Reads reads, Report report, boolean stopped, boolean restored) {
+  Planner(Reads reads, Report report, boolean stopped, boolean restored, Consent consent) {
     this.reads = reads;
     this.report = report;
     this.stopped = stopped;
     this.restored = restored;
+    this.consent = consent;
     this.writers = Owner.Writers.read(reads);
     boolean damagedLogs = false;
     for (Finding finding : report.findings()) {
@@ -114,8 +118,14 @@ final class Planner {
     List<Finding> silent = new ArrayList<>();
     List<Finding> list = new ArrayList<>();
     List<Finding> gaps = new ArrayList<>();
+    Map<String, List<Finding>> givenUp = new LinkedHashMap<>();
     List<Finding> stale = new ArrayList<>();
     for (Finding finding : report.findings()) {
+      if (consent.events().contains(finding.subject())
+          && GiveUpEvents.LOSSES.contains(finding.kind())) {
+        givenUp.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
+        continue;
+      }
       switch (finding.kind()) {
         case UNDELETED_EVENTS, UNCLEARED_EVENTS, UNADOPTED_BATCH ->
             leftovers.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
@@ -136,6 +146,7 @@ final class Planner {
     if (!stale.isEmpty()) {
       mends.add(new RemoveCopies(stale));
     }
+    givenUp.forEach(this::giveUp);
     unusable.forEach(this::deleteSnapshots);
     leftovers.forEach(this::takeOver);
     listWriter(list);
@@ -163,10 +174,25 @@ final class Planner {
     return !except.containsAll(damage.getOrDefault(subject, Set.of()));
   }
 
-  /**
-   * Leaves damaged streams alone: if rows of the last batch are lost, a take-over would delete the
-   * rest of the batch, as one that was never acknowledged.
-   */
+  private void giveUp(String persistenceId, List<Finding> findings) {
+    broken.add(persistenceId);
+    Optional<StreamOwnership> row = reads.owner(persistenceId);
+    Set<FindingKind> expected = EnumSet.copyOf(UNUSABLE_SNAPSHOTS);
+    expected.addAll(GiveUpEvents.LOSSES);
+    if (row.isEmpty() || logsAreDamaged || isDamaged(persistenceId, expected)) {
+      leave(findings, "not given up, since the stream or the writer logs have other damage");
+    } else {
+      GiveUpEvents.plan(reads, report, findings, row.get())
+          .ifPresentOrElse(
+              mends::add,
+              () ->
+                  leave(
+                      findings,
+                      "not given up, since the stream goes on after lost events; restore them, or truncate it"));
+    }
+  }
+
+  /** Leaves damaged streams alone: a take-over could fail, or reuse the versions of lost events. */
   private void takeOver(String persistenceId, List<Finding> findings) {
     Optional<StreamOwnership> found = reads.owner(persistenceId);
     if (logsAreDamaged) {
@@ -298,15 +324,59 @@ final class Planner {
           reads.get(keyspace -> keyspace.readHighestSequenceNr(persistenceId, owner.get()));
       List<StoredSnapshot> all = reads.get(keyspace -> keyspace.readSnapshots(persistenceId));
       Optional<StoredSnapshot> kept = latestUsable(all, highest);
-      if (kept.map(StoredSnapshot::sequenceNr).orElse(0L) < owner.get().deletedTo()) {
+      Optional<String> loss =
+          consent.snapshots().contains(persistenceId)
+              ? Optional.empty()
+              : lossOfState(all, kept, owner.get().deletedTo(), highest);
+      if (loss.isPresent()) {
         leave(
             findings,
-            "not mended, since the events up to %s are deleted and no other snapshot has them"
-                .formatted(owner.get().deletedTo()));
+            "not mended, since %s; --give-up-snapshots deletes it all the same"
+                .formatted(loss.get()));
       } else {
         mends.add(new DeleteSnapshots(findings, all, kept));
       }
     }
+  }
+
+  /**
+   * Why events cannot rebuild the snapshots after the kept one; empty if they can. A filler may
+   * stand for imported state, and so may a snapshot before the first event.
+   *
+   * @param all the latest first
+   */
+  private Optional<String> lossOfState(
+      List<StoredSnapshot> all, Optional<StoredSnapshot> kept, long deletedTo, long highest) {
+    long from = kept.map(StoredSnapshot::sequenceNr).orElse(0L);
+    if (from < deletedTo) {
+      return Optional.of(
+          "the events up to %s are deleted and no other snapshot has them".formatted(deletedTo));
+    }
+    if (all.isEmpty()) {
+      return Optional.empty();
+    }
+    StoredSnapshot latest = all.get(0);
+    boolean precedesEvents = kept.isEmpty() && all.get(all.size() - 1).sequenceNr() == 0;
+    return precedesEvents
+            || latest.sequenceNr() > highest
+            || countEvents(latest.persistenceId(), from + 1, latest.sequenceNr())
+                < latest.sequenceNr() - from
+        ? Optional.of(
+            "the snapshot at %s may hold state that no event has".formatted(latest.sequenceNr()))
+        : Optional.empty();
+  }
+
+  private long countEvents(String persistenceId, long first, long last) {
+    Partitions partitions = reads.keyspace().partitions();
+    AtomicLong events = new AtomicLong();
+    for (long p = partitions.lowestOf(first);
+        first <= last && p <= partitions.highestOf(last);
+        p++) {
+      reads.forEachPage(
+          reads.keyspace().scanEvents(persistenceId, p, first, last),
+          rows -> events.addAndGet(rows.stream().filter(row -> !row.isFiller()).count()));
+    }
+    return events.get();
   }
 
   /** Of several snapshots of one event, the first one counts. */

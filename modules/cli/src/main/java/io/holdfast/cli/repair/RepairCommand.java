@@ -13,6 +13,9 @@ import io.holdfast.cli.verify.Report;
 import io.holdfast.cli.verify.VerifyOptions;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +49,22 @@ public final class RepairCommand extends KeyspaceCommand {
   private boolean restored;
 
   @Option(
+      names = "--give-up-events",
+      paramLabel = "ID",
+      description =
+          "With --stopped: ends this stream before its last batch if that has lost data, and takes"
+              + " the batch out of the feed. Later events get its versions. May be repeated.")
+  private List<String> giveUpEvents = new ArrayList<>();
+
+  @Option(
+      names = "--give-up-snapshots",
+      paramLabel = "ID",
+      description =
+          "With --stopped: deletes this actor's snapshots that are damaged or beyond its events,"
+              + " even if their state is lost with them. May be repeated.")
+  private List<String> giveUpSnapshots = new ArrayList<>();
+
+  @Option(
       names = "--record",
       paramLabel = "FILE",
       description = "With --apply: adds a line of JSON to this file before and after each change.")
@@ -55,10 +74,15 @@ public final class RepairCommand extends KeyspaceCommand {
 
   @Override
   protected int run(KeyspaceReader keyspace) {
+    Consent consent = new Consent(Set.copyOf(giveUpEvents), Set.copyOf(giveUpSnapshots));
+    if (!stopped && !restored && !consent.equals(Consent.NONE)) {
+      throw new IllegalArgumentException(
+          "--give-up-events and --give-up-snapshots are safe only while no node runs: stop all nodes, and add --stopped.");
+    }
     Reads reads = new Reads(keyspace, options.scan().maxRowsPerSecond());
     requireStopped(reads);
     Report found = options.verify(keyspace, this::tell);
-    Plan plan = new Planner(reads, found, stopped || restored, restored).plan();
+    Plan plan = new Planner(reads, found, stopped || restored, restored, consent).plan();
     Report left = found.with(plan.left());
     try (ChangeRecord changes = new ChangeRecord(keyspace.keyspace(), apply ? record : null)) {
       Repair repair = new Repair(reads, plan.mends(), changes, restored);

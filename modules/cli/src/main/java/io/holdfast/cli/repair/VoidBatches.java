@@ -34,6 +34,14 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
 
   @Override
   public Optional<String> apply(WritingNode node) {
+    // Two changes of one repair may rewrite the same row.
+    synchronized (VoidBatches.class) {
+      mark(node);
+    }
+    return Optional.empty();
+  }
+
+  private void mark(WritingNode node) {
     Map<UUID, SortedMap<Long, Set<Integer>>> logs = new HashMap<>();
     for (LoggedBatch batch : lost) {
       logs.computeIfAbsent(batch.writer(), writer -> new TreeMap<>())
@@ -62,7 +70,6 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
                       "row %s of the log of writer %s still lacks a mark"
                           .formatted(row.position(), writer));
                 }));
-    return Optional.empty();
   }
 
   /**

@@ -109,8 +109,8 @@ public enum FindingKind {
           + " state without history. Nothing is lost if the snapshot was imported, or if an"
           + " earlier build saved it after a rejected event.",
       Remedy.repair("events")
-          + "restore the events from a backup. If they are lost for good, "
-          + Remedy.DISCARD),
+          + "restore the events from a backup, or keep the snapshot: the actor continues after it."
+          + " `holdfast repair --stopped --give-up-snapshots ID` deletes it, and its state is lost."),
   MISSING_CHUNKS(
       Level.DAMAGE,
       Subject.STREAM,
@@ -235,10 +235,11 @@ public enum FindingKind {
   private static final class Remedy {
     static final String RESTORE =
         repair("events")
-            + "restore the partition from a backup (docs/operations.md, Damaged streams).";
+            + "restore the partition from a backup (docs/operations.md, Damaged streams). If a stream's"
+            + " last events are lost for good, run `holdfast repair --stopped --give-up-events ID`.";
     static final String DISCARD =
         "stop all nodes of Holdfast, and run `holdfast repair --stopped`. It deletes the snapshot if"
-            + " the actor recovers without it.";
+            + " events can rebuild its state, or with `--give-up-snapshots ID`.";
     static final String NOW = " `holdfast repair` does it at once.";
     static final String RESTORED =
         " If the keyspace was restored from a backup that was made while nodes ran, run `holdfast"

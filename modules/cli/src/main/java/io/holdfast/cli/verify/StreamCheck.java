@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *       epoch.
  * </ul>
  *
- * <p>The last batch of a stream may be one that was never acknowledged. Only the writer log can
- * tell, so {@link LogPasses} looks for lost rows there.
+ * <p>The last batch of a stream may be one that was never acknowledged. It is judged as a claim
+ * would judge it. {@link LogPasses} finds batches of which no row is left.
  */
 final class StreamCheck {
   /** Names a partition of {@code events}. */
@@ -141,7 +141,15 @@ final class StreamCheck {
     }
     List<Finding> strange = new ArrayList<>(rows.strange());
     strange.addAll(checkBorder(rows, owner.deletedTo()));
-    boolean settled = strange.isEmpty() || rows.lastBatchBegins() <= owner.head() || goesOn(rows);
+    boolean endsEarly = rows.last().batchLastSequenceNr() > last;
+    boolean settled =
+        (strange.isEmpty() && !endsEarly) || rows.lastBatchBegins() <= owner.head() || goesOn(rows);
+    if (!settled
+        && reads.get(keyspace -> keyspace.findLostBatch(persistenceId, owner)).isPresent()) {
+      settled = true;
+      finding(FindingKind.PARTIAL_BATCH, rows, last + 1, rows.last().batchLastSequenceNr())
+          .ifPresent(strange::add);
+    }
     for (Finding one : strange) {
       boolean mayBeUnacknowledged = !settled && one.first() >= rows.lastBatchBegins();
       if (one.last() > owner.deletedTo() && !(mayBeUnacknowledged && isLoss(one.kind()))) {

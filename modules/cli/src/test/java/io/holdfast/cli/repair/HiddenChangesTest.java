@@ -111,7 +111,15 @@ class HiddenChangesTest {
   /** The state of each change, with the kind of its first finding. */
   private List<String> repair() throws Exception {
     Tool.Result repaired =
-        tool.run("repair", "--restored", "--apply", "--yes", "--json", "--pause", "1");
+        tool.run(
+            "repair",
+            "--restored",
+            "--give-up-snapshots=diary",
+            "--apply",
+            "--yes",
+            "--json",
+            "--pause",
+            "1");
     List<String> changes = new ArrayList<>();
     for (JsonNode change : repaired.json().get("changes")) {
       changes.add(change.get("state").asText() + ": " + change.at("/findings/0/kind").asText());

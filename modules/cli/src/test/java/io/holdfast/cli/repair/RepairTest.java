@@ -149,7 +149,14 @@ class RepairTest {
     }
     Path record = folder.resolve("record");
     String[] repair = {
-      "repair", "--apply", "--yes", "--stopped", "--json", "--record", record.toString()
+      "repair",
+      "--apply",
+      "--yes",
+      "--stopped",
+      "--json",
+      "--give-up-snapshots=beyond",
+      "--record",
+      record.toString()
     };
 
     // A take-over relies on the list of writers, so that is mended before.
@@ -227,7 +234,7 @@ class RepairTest {
           new Finding(FindingKind.MISSING_EVENTS, "Lost", 1, 2L * Report.MOST_LOST, "");
       Report many =
           new Report(tool.keyspace(), 1, 1, Duration.ZERO, false, 0, List.of(missing), lost);
-      assertThat(new Planner(reads, many, true, true).plan().left())
+      assertThat(new Planner(reads, many, true, true, Consent.NONE).plan().left())
           .extracting(Finding::subject)
           .containsExactly("Lost");
 
