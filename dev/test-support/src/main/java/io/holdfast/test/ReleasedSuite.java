@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.test;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -47,7 +49,8 @@ public record ReleasedSuite(Release release, String module, String classes, Path
         Files.createTempDirectory(
             Files.createDirectories(Path.of("target/released-suites").toAbsolutePath()),
             release + "-");
-    Path folder = find(release.sources(), 3, module + "/pom.xml").get(0).getParent();
+    Path folder =
+        requireNonNull(find(release.sources(), 3, module + "/pom.xml").get(0).getParent());
     compile(folder.resolve("src/test/java"), output.resolve("classes"));
     Release.compile(fixture, System.getProperty("java.class.path"), output.resolve("classes"));
     Properties results = run(folder, output);

@@ -75,9 +75,7 @@ public final class Admission {
     return isBlank && !stamp.earlier().isEmpty() ? Verdict.CREATE_STREAM : Verdict.DECIDE;
   }
 
-  /**
-   * @param stream its acknowledged state
-   */
+  /** A ticket of the present term, for a stream with this acknowledged state. */
   public Ticket ticket(StreamReply.Info stream) {
     return new Ticket(term, stream.version(), deletes(stream));
   }

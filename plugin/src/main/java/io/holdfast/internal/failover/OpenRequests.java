@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.failover;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -67,12 +66,8 @@ public final class OpenRequests {
 
   /** Removes and returns requests that the caller will fail. */
   List<Request> take(Predicate<Request> wanted) {
-    List<Request> found = new ArrayList<>();
-    for (Request request : open) {
-      if (wanted.test(request) && open.remove(request)) {
-        found.add(request);
-      }
-    }
+    List<Request> found = open.stream().filter(wanted).toList();
+    found.forEach(open::remove);
     return found;
   }
 }

@@ -241,8 +241,8 @@ class AttemptSearchTest {
       next.accept(
           new World(
               world.stored(),
-              world.other(),
-              world.actor(),
+              /* actor= */ world.other(),
+              /* other= */ world.actor(),
               world.caller(),
               world.network(),
               world.recoveries()));

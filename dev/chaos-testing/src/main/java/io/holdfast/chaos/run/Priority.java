@@ -4,15 +4,12 @@ package io.holdfast.chaos.run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.util.Locale;
 
 /**
  * Lets processes that start have the CPU before those that are of use already. Otherwise, a few
  * threads of a JVM that starts compete with hundreds, and the start takes minutes.
  */
 final class Priority {
-  private static final String RENICE =
-      "renice -n 10 -p $(grep -LE 'Compiler|^VM Thread' /proc/%d/task/*/comm | cut -d/ -f5)";
 
   private Priority() {}
 
@@ -21,8 +18,11 @@ final class Priority {
    * that compile and that collect garbage keep theirs, since all others depend on them.
    */
   static void lower(long pid) {
+    String renice =
+        "renice -n 10 -p $(grep -LE 'Compiler|^VM Thread' /proc/%s/task/*/comm | cut -d/ -f5)"
+            .formatted(pid);
     try {
-      new ProcessBuilder("/bin/sh", "-c", String.format(Locale.ROOT, RENICE, pid))
+      new ProcessBuilder("/bin/sh", "-c", renice)
           .redirectOutput(Redirect.DISCARD)
           .redirectError(Redirect.DISCARD)
           .start();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.eventstore;
 
+import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -19,7 +20,6 @@ import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Stages;
-import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.testkit.TestClock;
 import java.time.Instant;
@@ -189,9 +189,6 @@ class InMemoryEventStoreTest extends EventStoreContract {
     assertThat(get(large.readStream("Large|1", all, 1)).continueFrom()).hasValue(2);
     assertThat(get(large.readStream("Large|1", all, 9_100_000)).continueFrom()).hasValue(46);
     assertThat(get(large.readStream("Large|1", all, 1 << 30)).continueFrom()).hasValue(53);
-    assertThat(large.readStream("Large|1", all, 0))
-        .failsWithin(Patience.LIMIT)
-        .withThrowableThat()
-        .withCauseInstanceOf(RejectedException.class);
+    failure(large.readStream("Large|1", all, 0), RejectedException.class);
   }
 }
