@@ -86,9 +86,9 @@ final class JsonSplitter {
     }
     long bytes = offset() - pieceStart;
     if (!keepsPiece) {
-      String problem = "the text has %d bytes; the most for one event is %d";
-      return new Piece(
-          place, bytes, new byte[0], String.format(Locale.ROOT, problem, bytes, maxPieceBytes));
+      String problem =
+          "the text has %s bytes; the most for one event is %s".formatted(bytes, maxPieceBytes);
+      return new Piece(place, bytes, new byte[0], problem);
     }
     keepsPiece = false;
     int from = (int) (pieceStart - dropped);

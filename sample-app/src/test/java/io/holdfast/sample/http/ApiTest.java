@@ -165,9 +165,9 @@ class ApiTest {
         .isEqualTo(412);
 
     String otherEvent =
-        "{\"streams\":[{\"streamId\":\"%s\",\"events\":{\"id\":\"a\",\"type\":\"B\"}}]}";
-    Answer withoutCondition =
-        api.post(1, "/api/streams", String.format(Locale.ROOT, otherEvent, id));
+        "{\"streams\":[{\"streamId\":\"%s\",\"events\":{\"id\":\"a\",\"type\":\"B\"}}]}"
+            .formatted(id);
+    Answer withoutCondition = api.post(1, "/api/streams", otherEvent);
     assertThat(withoutCondition.status()).isEqualTo(409);
     assertThat(withoutCondition.json().path("detail").asText()).contains("'a'");
   }

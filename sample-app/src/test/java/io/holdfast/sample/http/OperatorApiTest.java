@@ -270,8 +270,9 @@ class OperatorApiTest {
   @Test
   void findsTheEventsOfATransaction() {
     String streams =
-        "{\"streams\":[{\"streamId\":\"from-%1$s\",\"events\":{\"type\":\"A\"}},{\"streamId\":\"to-%1$s\",\"events\":{\"type\":\"B\"}}]}";
-    Answer stored = api.post(0, "/api/streams", String.format(Locale.ROOT, streams, unique));
+        "{\"streams\":[{\"streamId\":\"from-%s\",\"events\":{\"type\":\"A\"}},{\"streamId\":\"to-%s\",\"events\":{\"type\":\"B\"}}]}"
+            .formatted(unique, unique);
+    Answer stored = api.post(0, "/api/streams", streams);
     String id = stored.json().at("/streams/0/events/0/transactionId").asText();
     assertThat(texts(get("/api/related-events?id=" + id).path("events"), "streamId"))
         .containsExactlyInAnyOrder("from-" + unique, "to-" + unique);

@@ -110,9 +110,9 @@ class ServerTest {
   /** The events may be stored later. */
   private RawHttp.Answer importLog(String query, String type, byte[] log) throws IOException {
     String head =
-        "POST /import%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: %s\r\nContent-Length: %d";
-    return RawHttp.send(
-        node, RawHttp.request(String.format(Locale.ROOT, head, query, type, log.length), log));
+        "POST /import%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: %s\r\nContent-Length: %s"
+            .formatted(query, type, log.length);
+    return RawHttp.send(node, RawHttp.request(head, log));
   }
 
   private static String cloudEvent(int id) {

@@ -376,8 +376,9 @@ class PageTest extends PageFixture {
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(log))) {
       for (int i = 1; i <= 300; i++) {
         String line =
-            "{\"specversion\":\"1.0\",\"id\":\"import-%d\",\"source\":\"test\",\"subject\":\"imported-%d\",\"type\":\"Noted\",\"data\":{\"n\":%d}}\n";
-        out.write(String.format(Locale.ROOT, line, i, i % 10, i).getBytes(StandardCharsets.UTF_8));
+            "{\"specversion\":\"1.0\",\"id\":\"import-%s\",\"source\":\"test\",\"subject\":\"imported-%s\",\"type\":\"Noted\",\"data\":{\"n\":%s}}\n"
+                .formatted(i, i % 10, i);
+        out.write(line.getBytes(StandardCharsets.UTF_8));
       }
     }
 

@@ -51,7 +51,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
@@ -228,18 +227,15 @@ class ErasedTextsTest {
   }
 
   private String instanceError(DurableSubscription subscription) {
-    String select = "SELECT error FROM %s.subscription_instances WHERE name = ? AND instance = 0";
+    String select =
+        "SELECT error FROM %s.subscription_instances WHERE name = ? AND instance = 0"
+            .formatted(keyspace);
     String error =
         await()
             .until(
                 () ->
                     Optional.ofNullable(
-                            CASSANDRA
-                                .session()
-                                .execute(
-                                    String.format(Locale.ROOT, select, keyspace),
-                                    subscription.name())
-                                .one())
+                            CASSANDRA.session().execute(select, subscription.name()).one())
                         .map(row -> row.getString(0)),
                 Optional::isPresent)
             .orElseThrow();

@@ -23,7 +23,6 @@ import io.holdfast.serialization.RecordedEvent;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
-import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.persistence.JournalProtocol;
@@ -113,12 +112,9 @@ class UnloggedBatchesTest {
 
   private static int sweptParts(UUID writer) {
     String select =
-        "SELECT position FROM %s.commit_log WHERE writer_id = ? AND position < 0 ALLOW FILTERING";
-    return CASSANDRA
-        .session()
-        .execute(String.format(Locale.ROOT, select, keyspace), writer)
-        .all()
-        .size();
+        "SELECT position FROM %s.commit_log WHERE writer_id = ? AND position < 0 ALLOW FILTERING"
+            .formatted(keyspace);
+    return CASSANDRA.session().execute(select, writer).all().size();
   }
 
   /** All cases share one wait, which takes more than half a minute. */

@@ -71,18 +71,15 @@ class SchemaCheckTest {
   }
 
   private String version() {
-    String select = "SELECT value FROM %s.settings WHERE name = 'schema-version'";
-    return String.valueOf(
-        CASSANDRA
-            .session()
-            .execute(String.format(Locale.ROOT, select, keyspace))
-            .one()
-            .getString(0));
+    String select =
+        "SELECT value FROM %s.settings WHERE name = 'schema-version'".formatted(keyspace);
+    return String.valueOf(CASSANDRA.session().execute(select).one().getString(0));
   }
 
   private void setVersion(String version) {
-    String update = "UPDATE %s.settings SET value = ? WHERE name = 'schema-version'";
-    CASSANDRA.session().execute(String.format(Locale.ROOT, update, keyspace), version);
+    String update =
+        "UPDATE %s.settings SET value = ? WHERE name = 'schema-version'".formatted(keyspace);
+    CASSANDRA.session().execute(update, version);
   }
 
   @Test

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two nodes in two JVMs. Clients call A, while B is stopped (SIGSTOP) and continued. */
 @Tag("slow")
+@SuppressWarnings("NullAway.Init") // Each test calls start.
 class PausedNodeTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -96,7 +98,7 @@ class PausedNodeTest {
   }
 
   private static int shardOf(String stream) {
-    return Math.abs(stream.hashCode()) % SHARDS;
+    return Integer.parseInt(new HashCodeMessageExtractor<>(SHARDS).shardId(stream));
   }
 
   private List<String> streams(String prefix, boolean ofB, int count) {

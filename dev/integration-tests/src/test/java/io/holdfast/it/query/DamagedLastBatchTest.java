@@ -122,7 +122,7 @@ class DamagedLastBatchTest {
       assertThat(
               failure(
                   events.runWith(Sink.ignore(), journal.system()), QueryUnavailableException.class))
-          .matches(told -> ((QueryUnavailableException) told).isDamage());
+          .matches(QueryUnavailableException::isDamage);
     }
   }
 

@@ -9,7 +9,11 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
+import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
@@ -25,10 +29,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.pekko.persistence.query.typed.EventEnvelope;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
@@ -101,10 +107,12 @@ class StreamsFirstTest {
   }
 
   private void storeWithLastBatchesThatAreNoHistory() {
-    for (String id : List.of("Half|row", "Half|batch", "Fenced|1")) {
-      store(id, 2, 2);
-      expect(id, 1, 2);
+    for (String id : List.of("Half|row", "Half|batch")) {
+      store(id, 2);
+      insertUnlogged(id, 3, 4);
     }
+    store("Fenced|1", 2, 2);
+    expect("Fenced|1", 1, 2);
     String lastRow = "FROM %s.events WHERE persistence_id = ? AND partition_nr = 0 AND seq_nr = 4";
     CASSANDRA
         .session()
@@ -113,6 +121,25 @@ class StreamsFirstTest {
         .session()
         .execute("DELETE " + String.format(Locale.ROOT, lastRow, keyspace), "Half|batch");
     claim("Fenced|1", 2, 0);
+  }
+
+  /** A batch that was never acknowledged. If a logged one lacks data, that is damage. */
+  private void insertUnlogged(String id, long first, long last) {
+    EventRow.ActorEvent event =
+        new EventRow.ActorEvent(new SerializedObject(20, "", ByteString.fromString("text")));
+    List<EventRow> rows =
+        LongStream.rangeClosed(first, last)
+            .mapToObj(number -> new EventRow(id, number, 1, "", "", Set.of(), event, null))
+            .toList();
+    StoredOwner owner = StoredOwner.of(CASSANDRA.session(), keyspace, id);
+    get(
+        new CassandraStorage(journal.system())
+            .insert(
+                new Batch<>(id, first, last, rows, Set.of(), Set.of()),
+                first,
+                owner.epoch(),
+                owner.writer(),
+                LogRow.FIRST_POSITION));
   }
 
   private void storeTransactions() {
