@@ -44,12 +44,12 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
   }
 
   private static @Nullable Method accessor(Field field, Class<?> owner) {
-    String name = field.getName();
-    String capital = Character.toUpperCase(name.charAt(0)) + name.substring(1);
-    return Stream.of(name, "get" + capital, "is" + capital)
+    String name = ObjectFields.plainName(field.getName());
+    return Stream.of(name, "get" + name, "is" + name)
         .flatMap(
             wanted ->
-                Stream.of(owner.getMethods()).filter(method -> method.getName().equals(wanted)))
+                Stream.of(owner.getMethods())
+                    .filter(method -> ObjectFields.plainName(method.getName()).equals(wanted)))
         .filter(
             method -> method.getParameterCount() == 0 && !Modifier.isStatic(method.getModifiers()))
         // A method that returns nothing or its object, such as validated(), sets the field.

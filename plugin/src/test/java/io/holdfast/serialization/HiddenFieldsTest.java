@@ -290,6 +290,22 @@ class HiddenFieldsTest {
     }
   }
 
+  static class Prefixed {
+    public String code = "";
+    private long _cents;
+
+    public long cents() {
+      return _cents;
+    }
+  }
+
+  @Test
+  void findsTheAccessorOfAFieldWithAPrefix() {
+    Prefixed prefixed = new Prefixed();
+    prefixed._cents = 5;
+    assertRefused(serializer(Prefixed.class), prefixed, "_cents");
+  }
+
   @Test
   void judgesNoFieldByItsName() {
     Found found = new Found();

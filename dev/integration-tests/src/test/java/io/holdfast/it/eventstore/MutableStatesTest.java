@@ -439,6 +439,22 @@ class MutableStatesTest {
   }
 
   @Test
+  void decidesAgainWithoutAChangeThatWasMadeThroughAView() {
+    CommandService<String, Cart, String> lastTwo =
+        deciding(
+            String.class,
+            () -> new Cart(new ArrayList<>()),
+            (item, cart) -> cart.items().contains(item) ? List.of() : List.of(item),
+            (cart, item) ->
+                add(cart, item).items().size() > 2 ? new Cart(cart.items().subList(1, 3)) : cart);
+    List.of("a", "b", "c").forEach(item -> get(lastTwo.handle(CART, item)));
+    get(carts().handle(CART, "d"));
+
+    assertThat(get(lastTwo.handle(CART, "e")).state().items()).containsExactly("d", "e");
+    assertThat(get(store.getStreamVersion(CART))).isEqualTo(5);
+  }
+
+  @Test
   void foldsOnlyTheNewEventsAfterAConflict() {
     CommandService<String, Cart, String> carts = carts();
     get(carts.handle(CART, "a b c d e"));

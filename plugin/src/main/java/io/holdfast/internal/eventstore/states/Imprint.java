@@ -26,7 +26,7 @@ public final class Imprint {
   private final List<Object> skipped = new ArrayList<>();
   private boolean isMutable;
 
-  /** The class of an object that cannot be inspected or copied. */
+  /** The class of an object that cannot be inspected, copied or restored. */
   private volatile @Nullable Class<?> unknown;
 
   Imprint(Parts parts, Collection<?> roots, Predicate<Object> isSkipped) {
@@ -62,6 +62,10 @@ public final class Imprint {
       nodes.add(node);
       byObject.put(object, node);
       isMutable |= Parts.isMutable(object);
+      if (JdkParts.isWritableView(object)) {
+        isMutable = true;
+        unknown = object.getClass();
+      }
     }
     if (owner != null) {
       node.owners().add(owner);

@@ -107,6 +107,11 @@ final class JdkParts {
             || name.endsWith("Values"));
   }
 
+  /** Whether a collection can be changed through this view. Such a change cannot be undone. */
+  static boolean isWritableView(Object object) {
+    return isView(object) && !object.getClass().getName().contains("$Unmodifiable");
+  }
+
   static boolean mayShow(Object view, Object other) {
     return has(other)
         && !isReadOnly(other)
