@@ -21,6 +21,16 @@ import org.jspecify.annotations.Nullable;
  * events since the ticket's version. Thread-safe.
  */
 public final class Outbox {
+  /** The tickets that an attempt may use. */
+  public enum Wanted {
+    /** Any that this node has. */
+    ANY,
+    /** Also {@link Ticket#FIRST}, because the attempt expects the stream to be new. */
+    ANY_OR_FIRST,
+    /** Only one that the stream gives after the attempt began, so that its version is not older. */
+    FRESH
+  }
+
   private static final int MAX_STREAMS = 50_000;
   private static final long BRIEF_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -41,11 +51,10 @@ public final class Outbox {
   /**
    * Sends an attempt, now or after those that wait. The result must be closed.
    *
-   * @param createsStream whether the attempt expects the stream to be new
    * @param send is called under a lock, once for each message
    */
   public Entry open(
-      String streamId, Unanswered earlier, boolean createsStream, BiConsumer<Entry, Stamp> send) {
+      String streamId, Unanswered earlier, Wanted wanted, BiConsumer<Entry, Stamp> send) {
     long now = nanoTime.getAsLong();
     if (now - sweptNanos > ticketNanos) {
       sweptNanos = now;
@@ -56,9 +65,10 @@ public final class Outbox {
       synchronized (lane) {
         if (!lane.isRemoved) {
           if (lane.isUnused(now)) {
-            lane.use(createsStream && earlier.isEmpty() ? Ticket.FIRST : null);
+            lane.use(wanted == Wanted.ANY_OR_FIRST && earlier.isEmpty() ? Ticket.FIRST : null);
           }
           Entry entry = new Entry(lane, earlier, send);
+          entry.mustAsk = wanted == Wanted.FRESH;
           lane.waiting.put(entry.number, entry);
           lane.flush();
           return entry;
@@ -109,6 +119,10 @@ public final class Outbox {
       while (!waiting.isEmpty() && (sent.isEmpty() || sent.lastKey() < waiting.firstKey())) {
         Entry next = waiting.pollFirstEntry().getValue();
         sent.put(next.number, next);
+        if (next.mustAsk) {
+          next.mustAsk = false;
+          current = null; // The attempts behind it must not overtake it.
+        }
         next.shared = current;
         long term = current == null ? Ticket.NO_TERM : current.ticket.term();
         next.send.accept(next, new Stamp(term, next.earlier, next::take));
@@ -138,6 +152,8 @@ public final class Outbox {
 
     /** {@code null} while no stream may decide the attempt. */
     private @Nullable Shared shared;
+
+    private boolean mustAsk;
 
     private Entry(Lane lane, Unanswered earlier, BiConsumer<Entry, Stamp> send) {
       this.lane = lane;

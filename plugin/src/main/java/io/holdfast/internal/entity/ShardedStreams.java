@@ -11,6 +11,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.attempt.Call;
+import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
@@ -97,7 +98,9 @@ public final class ShardedStreams implements Streams {
         new StreamRequests.Write(
             call,
             events.size(),
-            PendingAppend.createsStream(events, expectedVersion),
+            PendingAppend.createsStream(events, expectedVersion)
+                ? Outbox.Wanted.ANY_OR_FIRST
+                : Outbox.Wanted.ANY,
             ticket -> call.addUnanswered(streamId, ticket)),
         appendTimeout);
   }
@@ -148,7 +151,7 @@ public final class ShardedStreams implements Streams {
               new StreamRequests.Write(
                   call,
                   part.events().size(),
-                  false,
+                  Outbox.Wanted.ANY,
                   ticket -> tickets.put(part.streamId(), ticket)),
               timeout);
       return answer.whenComplete(
@@ -203,7 +206,10 @@ public final class ShardedStreams implements Streams {
         streamId,
         StreamReply.ToChange.class,
         replyTo -> new StreamCommand.Change(change, expectedVersion, replyTo),
-        new StreamRequests.Write(call, 0, false, ticket -> call.addUnanswered(streamId, ticket)),
+        // A change leaves no id. With an old ticket, a retry would take an older change for its
+        // own.
+        new StreamRequests.Write(
+            call, 0, Outbox.Wanted.FRESH, ticket -> call.addUnanswered(streamId, ticket)),
         appendTimeout);
   }
 

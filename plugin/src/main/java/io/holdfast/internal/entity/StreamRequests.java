@@ -41,7 +41,7 @@ final class StreamRequests {
    * @param events the number of its events
    * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
    */
-  record Write(Call call, int events, boolean createsStream, Consumer<Ticket> mayAct) {}
+  record Write(Call call, int events, Outbox.Wanted ticket, Consumer<Ticket> mayAct) {}
 
   private static final long SHORTEST_NANOS = Duration.ofMillis(1).toNanos();
 
@@ -118,7 +118,7 @@ final class StreamRequests {
               outbox.open(
                   streamId,
                   write.call().unanswered(streamId),
-                  write.createsStream(),
+                  write.ticket(),
                   (sent, stamp) ->
                       send(
                           request,

@@ -24,8 +24,15 @@ class OutboxTest {
   private final Deque<Sent> network = new ArrayDeque<>();
 
   private Outbox.Entry open(int number) {
+    return open(number, Outbox.Wanted.ANY);
+  }
+
+  private Outbox.Entry open(int number, Outbox.Wanted wanted) {
     return outbox.open(
-        "s", Unanswered.NONE, false, (entry, stamp) -> network.add(new Sent(number, entry, stamp)));
+        "s",
+        Unanswered.NONE,
+        wanted,
+        (entry, stamp) -> network.add(new Sent(number, entry, stamp)));
   }
 
   @Test
@@ -41,7 +48,7 @@ class OutboxTest {
       if (step == 0) {
         term++;
       } else if (step < 5 && opened < 2_000) {
-        open(opened++);
+        open(opened++, step == 1 ? Outbox.Wanted.FRESH : Outbox.Wanted.ANY);
       } else if (step < 32 && !network.isEmpty()) {
         Sent sent = network.remove();
         Ticket ticket = new Ticket(term, decided.size(), false);

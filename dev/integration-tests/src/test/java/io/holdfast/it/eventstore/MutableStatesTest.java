@@ -454,6 +454,25 @@ class MutableStatesTest {
     assertThat(get(store.getStreamVersion(CART))).isEqualTo(5);
   }
 
+  record Latest(List<String> all, List<String> last) {}
+
+  @Test
+  void survivesAFailedCommandThatHasMadeAViewInvalid() {
+    CommandService<String, Latest, String> latest =
+        service(
+            () -> new Latest(new ArrayList<>(), List.of()),
+            (state, item) -> {
+              List<String> all = state.all();
+              all.add(item);
+              return new Latest(all, all.subList(all.size() - 1, all.size()));
+            });
+    get(latest.handle(CART, "a"));
+    failure(latest.handle(CART, "unfoldable"), IllegalStateException.class);
+
+    assertThat(get(latest.handle(CART, "b")).state())
+        .isEqualTo(new Latest(List.of("a", "b"), List.of("b")));
+  }
+
   @Test
   void foldsOnlyTheNewEventsAfterAConflict() {
     CommandService<String, Cart, String> carts = carts();

@@ -17,6 +17,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamActors;
+import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.it.fixtures.Keyspaces;
@@ -26,6 +27,7 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -135,6 +137,21 @@ class PausedNodeTest {
             });
   }
 
+  /** A keeps a ticket of version 1, while others delete that event and append the next. */
+  private void refillUnnoticed(String stream) {
+    get(store.appendBatch(batch(stream, "item")));
+    CompletionStage<StreamReply.ToChange> deleted =
+        StreamActors.start(a.system())
+            .entityRef(stream)
+            .ask(
+                replyTo ->
+                    new StreamCommand.Change(
+                        new StreamChange.Delete(), ExpectedVersion.any(), replyTo),
+                Patience.LIMIT);
+    assertThat(get(deleted)).isInstanceOf(StreamReply.Info.class);
+    get(b.append(new Subject(Subject.Kind.STREAM, stream), "next", OptionalLong.empty()));
+  }
+
   private void awaitNoStandIns() {
     await()
         .until(
@@ -163,8 +180,11 @@ class PausedNodeTest {
       for (int i = 0; i < all.size(); i += 2) {
         get(store.appendBatch(AppendBatchInput.of(all.get(i), List.of())));
       }
+      String refilled = streams("refilled" + round, true, 1).get(0);
+      refillUnnoticed(refilled);
       b.pause();
       List<CompletionStage<?>> refused = new ArrayList<>();
+      refused.add(store.deleteStream(refilled, ExpectedVersion.exactly(1)));
       appended.forEach(
           id ->
               refused.add(

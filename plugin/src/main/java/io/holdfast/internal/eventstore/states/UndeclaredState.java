@@ -120,7 +120,7 @@ final class UndeclaredState<S> implements HeldState<S> {
       return after(copies, evolve);
     } finally {
       if (!isShareable()) {
-        undo = contents().own().undoing();
+        undo = isCopyable() ? contents().own().undoing() : () -> {};
       }
     }
   }
