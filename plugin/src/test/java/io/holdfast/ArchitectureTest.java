@@ -91,21 +91,26 @@ class ArchitectureTest {
               "io.holdfast.internal.entity..",
               "io.holdfast.internal.attempt..",
               "io.holdfast.internal.failover..",
-              "io.holdfast.internal.subscription..")
+              "io.holdfast.internal.subscription",
+              "io.holdfast.internal.subscription.control..",
+              "io.holdfast.internal.subscription.instance..")
           .layer("query")
           .definedBy("io.holdfast.query..", "io.holdfast.internal.query..")
           .layer("feed")
-          .definedBy("io.holdfast.feed..", "io.holdfast.internal.feed..")
+          .definedBy(
+              "io.holdfast.feed..",
+              "io.holdfast.internal.feed..",
+              "io.holdfast.internal.subscription.store..")
           .layer("journal")
           .definedBy("io.holdfast.journal..", "io.holdfast.internal.journal..")
           .layer("cassandra")
           .definedBy("io.holdfast.cassandra..", "io.holdfast.internal.cassandra..")
           .layer("fence")
           .definedBy("io.holdfast.internal.fence..")
-          .layer("commitlog")
-          .definedBy("io.holdfast.internal.commitlog..")
-          .layer("hints")
-          .definedBy("io.holdfast.internal.hints..")
+          .layer("writerlog")
+          .definedBy("io.holdfast.internal.writerlog..")
+          .layer("notifications")
+          .definedBy("io.holdfast.internal.notifications..", "io.holdfast.internal.hints..")
           .layer("serialization")
           .definedBy("io.holdfast.serialization..", "io.holdfast.internal.serialization..")
           .layer("metrics")
@@ -124,12 +129,12 @@ class ArchitectureTest {
           .mayOnlyBeAccessedByLayers("journal", "query", "feed")
           .whereLayer("fence")
           .mayOnlyBeAccessedByLayers("journal", "query", "feed", "cassandra")
-          .whereLayer("commitlog")
-          .mayOnlyBeAccessedByLayers("journal", "feed", "hints", "cassandra", "fence")
-          .whereLayer("hints")
+          .whereLayer("writerlog")
+          .mayOnlyBeAccessedByLayers("journal", "feed", "notifications", "cassandra", "fence")
+          .whereLayer("notifications")
           .mayOnlyBeAccessedByLayers("journal", "feed")
           .whereLayer("serialization")
-          .mayOnlyBeAccessedByLayers("eventstore", "journal", "query", "hints", "cassandra")
+          .mayOnlyBeAccessedByLayers("eventstore", "journal", "query", "notifications", "cassandra")
           .whereLayer("settings")
           .mayOnlyBeAccessedByLayers("eventstore", "journal", "query", "feed", "cassandra")
           .whereLayer("metrics")
@@ -149,7 +154,7 @@ class ArchitectureTest {
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
               "io.holdfast.internal.fence..",
-              "io.holdfast.internal.commitlog..",
+              "io.holdfast.internal.writerlog..",
               "io.holdfast.internal",
               "java..",
               "org.jspecify..");
@@ -158,11 +163,11 @@ class ArchitectureTest {
   static final ArchRule COMMIT_LOG_KNOWS_NOBODY =
       classes()
           .that()
-          .resideInAPackage("io.holdfast.internal.commitlog..")
+          .resideInAPackage("io.holdfast.internal.writerlog..")
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
-              "io.holdfast.internal.commitlog..",
+              "io.holdfast.internal.writerlog..",
               "io.holdfast.internal",
               "java..",
               "org.jspecify..");

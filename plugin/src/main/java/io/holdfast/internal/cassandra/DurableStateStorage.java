@@ -14,7 +14,7 @@ import io.holdfast.internal.cassandra.states.DurableStateWrite.WriteLog;
 import io.holdfast.internal.cassandra.states.DurableStatesTable;
 import io.holdfast.internal.cassandra.states.StoredState;
 import io.holdfast.internal.cassandra.table.PersistenceIdPages;
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

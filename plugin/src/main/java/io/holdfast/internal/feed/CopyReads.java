@@ -10,11 +10,11 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.log.CopyFormat;
 import io.holdfast.internal.cassandra.log.StoredCopies;
-import io.holdfast.internal.commitlog.CopyPlace;
-import io.holdfast.internal.commitlog.LogEntry;
 import io.holdfast.internal.feed.SharedPages.Page;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
+import io.holdfast.internal.writerlog.CopyPlace;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +30,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes batches from their {@linkplain io.holdfast.internal.commitlog.BatchCopy copies}. The
+ * Takes batches from their {@linkplain io.holdfast.internal.writerlog.BatchCopy copies}. The
  * readers of an actor system share what is read, and each decodes only the batches that it wants.
  * Nothing fails here: a batch that is not found is read from its stream. Thread-safe.
  */

@@ -4,9 +4,9 @@ package io.holdfast.internal.feed;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.RegisteredWriter;
 import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

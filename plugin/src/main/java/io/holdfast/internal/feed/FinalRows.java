@@ -8,7 +8,7 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Polling;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

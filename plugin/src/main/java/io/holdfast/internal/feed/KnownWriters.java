@@ -3,7 +3,7 @@ package io.holdfast.internal.feed;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.commitlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;

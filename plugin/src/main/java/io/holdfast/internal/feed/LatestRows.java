@@ -2,7 +2,7 @@
 package io.holdfast.internal.feed;
 
 import io.holdfast.internal.cassandra.log.LogPage;
-import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.writerlog.LogRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

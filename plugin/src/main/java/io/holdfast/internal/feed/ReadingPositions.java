@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.commitlog.LogRow;
 import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
 import io.holdfast.internal.feed.offset.FeedPosition.UsedPart;
 import io.holdfast.internal.feed.offset.NumberRanges;
+import io.holdfast.internal.writerlog.LogRow;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -3,9 +3,9 @@ package io.holdfast.internal.feed;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.RecentEntries;
-import io.holdfast.internal.commitlog.LogEntry;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.util.Map;
 
 /**

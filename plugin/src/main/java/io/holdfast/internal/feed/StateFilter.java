@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.states.DurableStateRow;
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.LogEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

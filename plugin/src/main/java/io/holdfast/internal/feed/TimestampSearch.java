@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.commitlog.LogDeletion;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.RegisteredWriter;
 import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
+import io.holdfast.internal.writerlog.LogDeletion;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

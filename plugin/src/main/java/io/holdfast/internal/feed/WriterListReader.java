@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.commitlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,10 +2,10 @@
 package io.holdfast.internal.fence;
 
 import io.holdfast.internal.StorageException;
-import io.holdfast.internal.commitlog.BatchCopy;
-import io.holdfast.internal.commitlog.LogEntry;
-import io.holdfast.internal.commitlog.LogStorage;
-import io.holdfast.internal.commitlog.StoredBatch;
+import io.holdfast.internal.writerlog.BatchCopy;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogStorage;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.commitlog.LogEntry;
-import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;

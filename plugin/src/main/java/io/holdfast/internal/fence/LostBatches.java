@@ -4,12 +4,12 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.DamageException;
-import io.holdfast.internal.commitlog.LogEntry;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.LogSearch;
-import io.holdfast.internal.commitlog.LogSearch.Found;
-import io.holdfast.internal.commitlog.LogSearch.Outcome;
-import io.holdfast.internal.commitlog.StoredBatch;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogSearch;
+import io.holdfast.internal.writerlog.LogSearch.Found;
+import io.holdfast.internal.writerlog.LogSearch.Outcome;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;

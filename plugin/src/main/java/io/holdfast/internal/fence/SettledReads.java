@@ -3,8 +3,8 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.commitlog.LogSearch;
-import io.holdfast.internal.commitlog.StoredBatch;
+import io.holdfast.internal.writerlog.LogSearch;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -92,7 +92,7 @@ public final class SettledReads {
 
   /**
    * The same for a reader that continues in the logs. A last batch in doubt is decided if the log
-   * of its writer {@linkplain io.holdfast.internal.commitlog.LogDeletion has no rows} any more from
+   * of its writer {@linkplain io.holdfast.internal.writerlog.LogDeletion has no rows} any more from
    * the batch's position on: it is settled, unless it is recorded as unlogged. In that case the
    * next owner of the stream logs it.
    */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.commitlog.LogReads;
-import io.holdfast.internal.commitlog.StoredBatch;
+import io.holdfast.internal.writerlog.LogReads;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;

@@ -3,10 +3,10 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.commitlog.LogProof;
-import io.holdfast.internal.commitlog.LogProof.PreviousOwner;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.StoredBatch;
+import io.holdfast.internal.writerlog.LogProof;
+import io.holdfast.internal.writerlog.LogProof.PreviousOwner;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;

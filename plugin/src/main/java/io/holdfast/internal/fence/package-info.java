@@ -30,6 +30,6 @@
 package io.holdfast.internal.fence;
 
 import io.holdfast.internal.Clocks;
-import io.holdfast.internal.commitlog.CommitLog;
 import io.holdfast.internal.fence.Claim.Revoker;
+import io.holdfast.internal.writerlog.CommitLog;
 import org.jspecify.annotations.NullMarked;

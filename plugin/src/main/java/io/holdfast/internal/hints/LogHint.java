@@ -11,12 +11,12 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  *
  * @param end the position after the row that made them final
  */
-record LogHint(UUID writer, long end) implements DeadLetterSuppression {
+public record LogHint(UUID writer, long end) implements DeadLetterSuppression {
   /**
    * The key under which the nodes of a cluster find those that want notifications. Nodes without
    * readers, and nodes of builds without notifications, are not found.
    */
-  static ServiceKey<LogHint> receivers(String keyspace) {
+  public static ServiceKey<LogHint> receivers(String keyspace) {
     return ServiceKey.create(LogHint.class, "holdfast-log-hints-" + keyspace);
   }
 }

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
  * Writes {@link LogHint}s to the network, and reads them. Its format may only grow, like that of
  * the stream protocol: the test has the bytes.
  */
-final class LogHintSerializer extends WireSerializer {
+public final class LogHintSerializer extends WireSerializer {
   LogHintSerializer(ExtendedActorSystem system) {
     super(
         system,

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Notifications between the nodes of a cluster: whose log has grown. They wake the readers of the
- * feed, which otherwise look at intervals. Nothing depends on a notification: if one is lost, late,
- * repeated or wrong, only the time changes at which readers look.
+ * The message of {@link io.holdfast.internal.notifications}. These classes cannot move: released
+ * configurations and the receptionist's key contain their names.
  */
 @NullMarked
 package io.holdfast.internal.hints;

@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.commitlog.SilentWriters;
 import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.Doubt;
 import io.holdfast.internal.fence.Writer;
+import io.holdfast.internal.writerlog.SilentWriters;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

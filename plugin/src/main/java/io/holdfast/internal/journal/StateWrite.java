@@ -2,7 +2,7 @@
 package io.holdfast.internal.journal;
 
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

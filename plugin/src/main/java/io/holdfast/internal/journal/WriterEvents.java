@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.commitlog.LogRow;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.WriterListener;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.metrics.TimedOperation;
+import io.holdfast.internal.writerlog.LogRow;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,8 @@ package io.holdfast.internal.subscription;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
-import io.holdfast.internal.feed.subscriptions.ParkedRows;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;

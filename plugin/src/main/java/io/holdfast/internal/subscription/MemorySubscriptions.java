@@ -10,7 +10,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
 
 /** Converts failures of operations on a subscription to the exceptions of the event store. */
 public final class SubscriptionFailures {

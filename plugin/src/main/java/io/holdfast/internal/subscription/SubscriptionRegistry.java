@@ -4,9 +4,9 @@ package io.holdfast.internal.subscription;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.internal.feed.subscriptions.CassandraSubscriptions;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore;
 import io.holdfast.internal.settings.Section;
+import io.holdfast.internal.subscription.store.CassandraSubscriptions;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.net.URLEncoder;
 import java.util.Map;
 import java.util.Set;

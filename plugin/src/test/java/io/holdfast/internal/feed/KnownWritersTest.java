@@ -3,7 +3,7 @@ package io.holdfast.internal.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.commitlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;

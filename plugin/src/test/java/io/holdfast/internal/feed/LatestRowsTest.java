@@ -4,7 +4,7 @@ package io.holdfast.internal.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.cassandra.log.LogPage;
-import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.writerlog.LogRow;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

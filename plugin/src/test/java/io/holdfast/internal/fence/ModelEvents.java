@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.fence.ModelStorage.Violation;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

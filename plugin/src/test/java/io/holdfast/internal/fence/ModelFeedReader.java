@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.commitlog.LogEntry;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.MergedLogs;
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.fence.ModelStorage.Violation;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.MergedLogs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.commitlog.LogDeletion;
+import io.holdfast.internal.writerlog.LogDeletion;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

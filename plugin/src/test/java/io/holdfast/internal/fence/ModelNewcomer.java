@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.fence.ModelEvents.Row;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

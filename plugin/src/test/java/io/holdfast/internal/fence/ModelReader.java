@@ -4,10 +4,10 @@ package io.holdfast.internal.fence;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.commitlog.LogEntry;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.fence.ModelEvents.Row;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

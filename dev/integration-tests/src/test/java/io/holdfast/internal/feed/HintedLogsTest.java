@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.RegisteredWriter;
 import io.holdfast.internal.settings.Section;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;

@@ -5,9 +5,9 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.commitlog.LogEntry;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.MergedLogs;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.MergedLogs;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.StoredHeader;

@@ -13,7 +13,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.commitlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.PageCompiler;

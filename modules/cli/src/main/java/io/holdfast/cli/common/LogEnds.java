@@ -2,7 +2,7 @@
 package io.holdfast.cli.common;
 
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
-import io.holdfast.internal.commitlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;

@@ -3,7 +3,7 @@ package io.holdfast.cli.repair;
 
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.verify.Finding;
-import io.holdfast.internal.commitlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

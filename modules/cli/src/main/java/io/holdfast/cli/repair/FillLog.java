@@ -3,7 +3,7 @@ package io.holdfast.cli.repair;
 
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.verify.Finding;
-import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.writerlog.LogRow;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.verify.Finding;
 import io.holdfast.internal.cassandra.table.TokenRange;
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.LoggedBatch;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.writerlog.LogRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.holdfast.cli.common.Table;
 import io.holdfast.cli.common.WriterState;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
-import io.holdfast.internal.commitlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

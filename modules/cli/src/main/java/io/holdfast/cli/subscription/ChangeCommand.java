@@ -7,7 +7,7 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Mixin;
 

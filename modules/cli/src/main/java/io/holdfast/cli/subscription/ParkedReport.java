@@ -3,8 +3,8 @@ package io.holdfast.cli.subscription;
 
 import io.holdfast.cli.common.Answers;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.feed.subscriptions.ParkedRows;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore;
+import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.time.Instant;
 import java.util.List;
 

@@ -4,7 +4,7 @@ package io.holdfast.cli.verify;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.internal.cassandra.table.TokenRange;
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.util.List;
 
 /**

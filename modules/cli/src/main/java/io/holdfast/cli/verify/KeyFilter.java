@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.verify;
 
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLongArray;

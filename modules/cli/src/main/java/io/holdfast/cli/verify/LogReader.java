@@ -3,9 +3,9 @@ package io.holdfast.cli.verify;
 
 import io.holdfast.cli.common.Reads;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.MergedLogs;
-import io.holdfast.internal.commitlog.MergedLogs.Taken;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.MergedLogs;
+import io.holdfast.internal.writerlog.MergedLogs.Taken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.verify;
 
-import io.holdfast.internal.commitlog.LogEntry;
-import io.holdfast.internal.commitlog.MergedLogs.Taken;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.MergedLogs.Taken;
 import java.util.UUID;
 
 /**

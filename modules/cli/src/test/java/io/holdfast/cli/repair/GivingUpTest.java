@@ -16,7 +16,7 @@ import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
-import io.holdfast.internal.commitlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
 import java.util.stream.Stream;

@@ -8,7 +8,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.cli.Application;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
-import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.writerlog.LogRow;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@
 package io.holdfast.internal.cassandra.events;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.commitlog.LogEntry;
-import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.fence.Tail;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;

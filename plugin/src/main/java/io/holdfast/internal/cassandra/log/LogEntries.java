@@ -4,8 +4,8 @@ package io.holdfast.internal.cassandra.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.internal.cassandra.events.EventHeader;
-import io.holdfast.internal.commitlog.CopyPlace;
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.CopyPlace;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

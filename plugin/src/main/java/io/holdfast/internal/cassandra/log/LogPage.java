@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
-import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.writerlog.LogRow;
 import java.util.List;
 
 /**

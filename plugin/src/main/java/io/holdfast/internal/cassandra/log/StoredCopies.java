@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
-import io.holdfast.internal.commitlog.CopyPlace;
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.CopyPlace;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

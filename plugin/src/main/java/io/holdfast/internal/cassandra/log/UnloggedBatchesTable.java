@@ -5,7 +5,7 @@ import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -10,7 +10,7 @@ import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
-import io.holdfast.internal.commitlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.states.DurableStatesTable.Stored;
 import io.holdfast.internal.cassandra.table.ChecksumIds;
-import io.holdfast.internal.commitlog.LogEntry;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;

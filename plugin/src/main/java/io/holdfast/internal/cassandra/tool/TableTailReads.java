@@ -3,14 +3,14 @@ package io.holdfast.internal.cassandra.tool;
 
 import io.holdfast.internal.cassandra.Tables;
 import io.holdfast.internal.cassandra.log.LogPage;
-import io.holdfast.internal.commitlog.LogBegin;
-import io.holdfast.internal.commitlog.LogEntry;
-import io.holdfast.internal.commitlog.LogRow;
-import io.holdfast.internal.commitlog.StoredBatch;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.fence.TailReads;
+import io.holdfast.internal.writerlog.LogBegin;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

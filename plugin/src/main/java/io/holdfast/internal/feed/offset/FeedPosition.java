@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
-import io.holdfast.internal.commitlog.LogRow;
+import io.holdfast.internal.writerlog.LogRow;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

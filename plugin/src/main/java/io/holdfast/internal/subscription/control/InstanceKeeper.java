@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Subscription;
 import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.instance.InstanceActor;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;

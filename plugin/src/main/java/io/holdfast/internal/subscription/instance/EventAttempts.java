@@ -2,13 +2,13 @@
 package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.HandlerException;
 import io.holdfast.internal.subscription.Retry;
 import io.holdfast.internal.subscription.TransactionalInstance.OffsetMovedException;
 import io.holdfast.internal.subscription.TransactionalInstance.OffsetUnknownException;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;

@@ -3,10 +3,10 @@ package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Subscription;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.Retry;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

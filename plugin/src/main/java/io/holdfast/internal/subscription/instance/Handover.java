@@ -5,12 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.feed.offset.InstanceSlices;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Progress;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Subscription;
 import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.InstanceHandler;
 import io.holdfast.internal.subscription.OffsetText;
 import io.holdfast.internal.subscription.Retry;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,6 @@
 package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Subscription;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.subscription.EventConsumer;
@@ -13,6 +11,8 @@ import io.holdfast.internal.subscription.HandledMessage;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.RetryWarnings;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

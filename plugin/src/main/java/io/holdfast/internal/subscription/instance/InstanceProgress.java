@@ -3,8 +3,8 @@ package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.UUID;

@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.feed.subscriptions.ParkedRows;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Progress;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Subscription;
 import io.holdfast.internal.subscription.EventHandling;
+import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

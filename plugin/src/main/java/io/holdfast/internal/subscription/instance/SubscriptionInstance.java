@@ -3,11 +3,11 @@ package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.feed.offset.InstanceSlices;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Progress;
-import io.holdfast.internal.feed.subscriptions.SubscriptionStore.Subscription;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.HandledAnswer;
 import io.holdfast.internal.subscription.Retry;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

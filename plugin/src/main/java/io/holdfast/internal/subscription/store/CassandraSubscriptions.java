@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.store;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
+import io.holdfast.internal.cassandra.subscriptions.ParkedEventsTable.ParkedRow;
+import io.holdfast.internal.cassandra.subscriptions.SubscriptionInstancesTable;
+import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
+import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
+import io.holdfast.internal.feed.Feed;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.jspecify.annotations.Nullable;
+
+/** The durable subscriptions in a store's keyspace. Thread-safe. */
+public final class CassandraSubscriptions implements SubscriptionStore {
+  private final CassandraStorage storage;
+  private final Feed feed;
+  private final WayBack wayBack;
+
+  /**
+   * @param store the path of the store's sections in the system's configuration
+   */
+  public CassandraSubscriptions(ClassicActorSystemProvider system, String store) {
+    this.storage = new CassandraStorage(system, store);
+    this.feed = Feed.get(system, store);
+    this.wayBack = new WayBack(storage);
+  }
+
+  private <T> CompletionStage<T> definitions(
+      Function<SubscriptionsTable, CompletionStage<T>> operation) {
+    return storage.with(tables -> operation.apply(tables.subscriptions()));
+  }
+
+  private <T> CompletionStage<T> instances(
+      Function<SubscriptionInstancesTable, CompletionStage<T>> operation) {
+    return storage.with(tables -> operation.apply(tables.subscriptionInstances()));
+  }
+
+  @Override
+  public CompletionStage<Subscription> register(String name, int instances, FeedOffset from) {
+    return feed.storeId()
+        .thenCompose(fed -> definitions(table -> table.read(name)))
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? completedFuture(found.get())
+                    : feed.find(from)
+                        .thenCompose(wayBack::allowBeginning)
+                        .thenCompose(
+                            begin ->
+                                definitions(
+                                    table -> table.register(name, instances, begin.toString()))))
+        .thenApply(CassandraSubscriptions::subscription);
+  }
+
+  @Override
+  public CompletionStage<Subscription> read(String name) {
+    return definitions(table -> table.read(name))
+        .thenApply(found -> subscription(found.orElseThrow()));
+  }
+
+  @Override
+  public CompletionStage<Void> reset(String name, FeedOffset to) {
+    return feed.find(to)
+        .thenCompose(wayBack::allowBeginning)
+        .thenCompose(begin -> definitions(table -> table.reset(name, begin.toString())))
+        .thenCompose(done -> done ? completedFuture(null) : resetAgain(name, to));
+  }
+
+  private CompletionStage<Void> resetAgain(String name, FeedOffset to) {
+    return definitions(table -> table.read(name))
+        .thenCompose(
+            found -> {
+              requireRow(name, found.isPresent());
+              Subscription now = subscription(found.orElseThrow());
+              if (now.isRescaling()) {
+                throw now.stillRescaling();
+              }
+              return reset(name, to);
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next) {
+    CompletionStage<Void> allowed = next == 0 ? completedFuture(null) : wayBack.allowRescaling();
+    return allowed.thenCompose(
+        done ->
+            definitions(
+                table ->
+                    table.setNextInstances(
+                        name, before.generation(), before.nextInstances(), next)));
+  }
+
+  @Override
+  public CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning) {
+    return definitions(
+        table ->
+            table.rescale(
+                name,
+                before.generation(),
+                before.partitions(),
+                before.nextInstances(),
+                beginning.toString()));
+  }
+
+  @Override
+  public CompletionStage<Boolean> lease(
+      String name, @Nullable UUID before, @Nullable UUID next, Duration time) {
+    return instances(table -> table.lease(name, before, next, time));
+  }
+
+  @Override
+  public CompletionStage<Void> setPaused(String name, boolean paused) {
+    return definitions(table -> table.setPaused(name, paused))
+        .thenAccept(done -> requireRow(name, done));
+  }
+
+  private static void requireRow(String name, boolean isThere) {
+    if (!isThere) {
+      throw new StorageException(
+          "the row of subscription '%s' was deleted from the table subscriptions; start it again"
+              .formatted(name),
+          Effect.NONE);
+    }
+  }
+
+  @Override
+  public CompletionStage<Optional<Progress>> progress(String name, int instance) {
+    return instances(table -> table.read(name, instance))
+        .thenApply(found -> found.flatMap(CassandraSubscriptions::reported));
+  }
+
+  @Override
+  public CompletionStage<Optional<Progress>> take(String name, int instance, UUID owner) {
+    return instances(table -> table.take(name, instance, owner))
+        .thenApply(CassandraSubscriptions::reported);
+  }
+
+  @Override
+  public CompletionStage<Boolean> isOwner(String name, int instance, UUID owner) {
+    return instances(table -> table.read(name, instance))
+        .thenApply(found -> found.filter(row -> row.owner().equals(owner)).isPresent());
+  }
+
+  @Override
+  public CompletionStage<Boolean> checkpoint(
+      String name, int instance, UUID owner, Progress progress) {
+    return wayBack
+        .ofProgress(progress.offset(), () -> storedOffset(name, instance, progress.generation()))
+        .thenCompose(offset -> store(name, instance, owner, progress, offset));
+  }
+
+  private CompletionStage<FeedOffset> storedOffset(String name, int instance, UUID generation) {
+    return progress(name, instance)
+        .thenCombine(
+            read(name),
+            (found, definition) ->
+                found
+                    .filter(stored -> stored.generation().equals(generation))
+                    .map(Progress::offset)
+                    .orElse(definition.beginning()));
+  }
+
+  private CompletionStage<Boolean> store(
+      String name, int instance, UUID owner, Progress progress, FeedOffset offset) {
+    return instances(
+        table ->
+            table.checkpoint(
+                name,
+                instance,
+                owner,
+                new InstanceRow.Progress(
+                    progress.generation(),
+                    offset.toString(),
+                    progress.state(),
+                    progress.attempts(),
+                    progress.error(),
+                    progress.at())));
+  }
+
+  @Override
+  public CompletionStage<Void> park(String name, ParkedEvent event) {
+    return wayBack
+        .ofParked(event.offset())
+        .thenCompose(
+            common ->
+                storage.with(
+                    tables -> tables.parkedEvents().insert(name, row(event), common.toString())));
+  }
+
+  @Override
+  public CompletionStage<List<ParkedEvent>> parked(String name, int instance) {
+    return storage
+        .with(tables -> tables.parkedEvents().read(name, instance))
+        .thenApply(rows -> rows.stream().map(CassandraSubscriptions::parkedEvent).toList());
+  }
+
+  @Override
+  public CompletionStage<List<ParkedEvent>> parked(
+      String name, int instance, String streamId, long fromVersion, long toVersion) {
+    return storage
+        .with(
+            tables -> tables.parkedEvents().read(name, instance, streamId, fromVersion, toVersion))
+        .thenApply(rows -> rows.stream().map(CassandraSubscriptions::parkedEvent).toList());
+  }
+
+  @Override
+  public CompletionStage<Void> removeParked(String name, ParkedEvent event) {
+    return storage.with(tables -> tables.parkedEvents().delete(name, row(event)));
+  }
+
+  static Subscription subscription(SubscriptionRow row) {
+    return new Subscription(
+        row.instances(),
+        row.generation(),
+        FeedOffset.parse(row.beginsAt()),
+        row.paused(),
+        row.firstInstances(),
+        row.nextInstances());
+  }
+
+  static Optional<Progress> reported(InstanceRow row) {
+    return Optional.ofNullable(row.progress())
+        .map(
+            stored ->
+                new Progress(
+                    stored.generation(),
+                    FeedOffset.parse(stored.offset()),
+                    stored.state(),
+                    stored.attempts(),
+                    stored.error(),
+                    stored.at()));
+  }
+
+  private static ParkedEvent parkedEvent(ParkedRow row) {
+    return new ParkedEvent(
+        row.instance(),
+        row.streamId(),
+        row.version(),
+        FeedOffset.parse(row.offset()),
+        row.attempts(),
+        row.error(),
+        row.parkedAt(),
+        row.generation());
+  }
+
+  private static ParkedRow row(ParkedEvent event) {
+    return new ParkedRow(
+        event.instance(),
+        event.streamId(),
+        event.version(),
+        event.generation(),
+        event.offset().toString(),
+        event.attempts(),
+        event.error(),
+        event.parkedAt());
+  }
+}

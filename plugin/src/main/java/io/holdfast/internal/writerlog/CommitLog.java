@@ -1,0 +1,693 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.DeferredActions;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writer's log. It has an entry for every batch, so every acknowledged batch is logged.
+ *
+ * <p>Batches whose rows are stored join the next log row, while their fence read is in flight. A
+ * batch is acknowledged when it has passed the fence and its log row and all earlier log rows are
+ * stored. A later row publishes the outcome of each entry: the next row or, if no other row follows
+ * soon, an empty one, a <em>marker</em>. For this reason a row is sent only when all but a few of
+ * the rows before it are settled. A row that gets no answer is sent again, unchanged, until it has
+ * one; meanwhile the batches that wait for it fail.
+ *
+ * <p>A row is limited in its entries, in their bytes and in the rows that must be read before it.
+ * These limits are far below those of Cassandra. If storage refuses a row nevertheless, and no
+ * earlier attempt to send it can have taken effect, the batches of this row fail, and no others,
+ * and an empty row takes its place.
+ *
+ * <p>Each row says which earlier rows {@linkplain LogDeletion may be deleted}. They are those
+ * before the first batch that is in flight. A batch that fails may be stored nevertheless, and then
+ * stay the last one of its stream for any time. So it is recorded as unlogged before the rows say
+ * that its place may be deleted.
+ *
+ * <p>When a row is settled, the {@linkplain BatchCopy copies} of its acknowledged batches are sent
+ * together, just before the row that lets readers take them.
+ *
+ * <p>A claim leaves its results here. The next row, whichever stream it is for, says how far
+ * readers must have come in other logs before they read on in this one. Batches that may be in no
+ * log are adopted, in a row without entries. Thread-safe.
+ */
+public final class CommitLog {
+  /** Delay before a marker row is written. */
+  static final Duration MARKER_DELAY = Duration.ofMillis(10);
+
+  /** Delay before a row that got no answer is sent again. */
+  public static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  /** How long storing a row may take before this is a {@link #problem}. */
+  static final Duration MAX_DELAY = Duration.ofSeconds(15);
+
+  private static final int MAX_ENTRIES = 1_000;
+
+  /** The most other logs that a row names in {@code after}. */
+  static final int MAX_AFTER = 1_000;
+
+  /** A batch that waits for its row, or for its outcome. */
+  private static final class Pending {
+    final List<LogEntry> entries;
+    final int bytes;
+    final CompletableFuture<Void> answer = new CompletableFuture<>();
+    @Nullable BatchCopy copy;
+    @Nullable OpenRow row;
+    boolean fencePassed;
+    boolean decided;
+
+    Pending(List<LogEntry> entries) {
+      this.entries = entries;
+      this.bytes = entries.stream().mapToInt(LogEntry::sizeInBytes).sum();
+    }
+  }
+
+  /** A row that was made and is not settled yet. */
+  private static final class OpenRow {
+    LogRow row;
+    final Moment made;
+    final List<Pending> waiting;
+    final Set<Integer> voided = new TreeSet<>();
+    boolean stored;
+
+    /** Whether all rows before this one are stored as well. */
+    boolean stands;
+
+    int undecided;
+
+    /** Whether an attempt to store the row may have taken effect, or may still do so. */
+    boolean perhapsStored;
+
+    /** Why the last attempt to store the row has failed. */
+    volatile @Nullable StorageException failure;
+
+    OpenRow(LogRow row, Moment made, List<Pending> waiting) {
+      this.row = row;
+      this.made = made;
+      this.waiting = waiting;
+      this.undecided = waiting.size();
+    }
+
+    boolean isDecided() {
+      return stored && undecided == 0;
+    }
+  }
+
+  private final boolean enabled;
+  private final WriterStorage storage;
+  private final UUID writer;
+  private final Clocks clocks;
+  private final int maxOpenRows;
+  private final WriterRegistration registration;
+  private final IssuedBatches issued;
+  private final Consumer<LogRow> onRowStored;
+
+  private final List<Pending> entries = new ArrayList<>();
+  private final List<Pending> adoptions = new ArrayList<>();
+  private final Deque<OpenRow> open = new ArrayDeque<>();
+  private final Map<UUID, Long> after = new TreeMap<>();
+  private final Map<Long, Set<Integer>> voided = new TreeMap<>();
+
+  private long next = LogRow.FIRST_POSITION;
+
+  /** The position after the last settled row that has entries. */
+  private long settledTo = LogRow.FIRST_POSITION;
+
+  /** The value of {@code settledTo} in the last row that was made. */
+  private long publishedTo = LogRow.FIRST_POSITION;
+
+  /** The position that the awaited marker would have; 0 if no marker is awaited. */
+  private long markerPosition;
+
+  /**
+   * Set when the log accepts no more batches; completes when everything that is to be logged is
+   * logged.
+   */
+  private @Nullable CompletableFuture<Void> ending;
+
+  private boolean closed;
+
+  /**
+   * Whether a row without an answer is no longer sent again, so that no later row can be settled.
+   */
+  private boolean abandoned;
+
+  private final Runnable send = this::send;
+
+  /** When the last row was made. This time never goes back. */
+  private Instant loggedAt = Instant.EPOCH;
+
+  /**
+   * @param maxOpenRows the most rows that are in flight, or wait for the outcome of their batches,
+   *     at a time; 0 for no log
+   * @param onRowStored gets each stored row. Must be quick and must not throw
+   */
+  public CommitLog(
+      WriterStorage storage,
+      UUID writer,
+      Clocks clocks,
+      int maxOpenRows,
+      Consumer<LogRow> onRowStored) {
+    this.enabled = maxOpenRows > 0;
+    this.storage = storage;
+    this.writer = writer;
+    this.clocks = clocks;
+    this.maxOpenRows = maxOpenRows;
+    this.registration = new WriterRegistration(storage, writer, clocks);
+    this.issued = new IssuedBatches(storage);
+    this.onRowStored = onRowStored;
+  }
+
+  /**
+   * Issues a batch.
+   *
+   * @param write stores the rows of the batch, which need this log position, and {@linkplain
+   *     #append logs} it
+   * @return the result of {@code write}. If it fails with effect {@code NONE}, the batch is not
+   *     part of its stream and never will be
+   */
+  public <T> CompletionStage<T> issue(LogEntry batch, LongFunction<CompletionStage<T>> write) {
+    if (!enabled) {
+      return write.apply(StoredBatch.UNLOGGED);
+    }
+    long position;
+    synchronized (this) {
+      position = next;
+      issued.add(position);
+    }
+    return register()
+        .thenCompose(registered -> write.apply(position))
+        .whenComplete((acknowledged, failure) -> issued.ended(batch, position, failure));
+  }
+
+  /**
+   * Completes when the writer is on the list of writers. A writer must be before it leaves a batch
+   * unlogged: nobody would notice its death otherwise. Fails with effect {@code NONE}, also if the
+   * log has ended.
+   */
+  public CompletionStage<?> register() {
+    synchronized (this) {
+      if (ending != null || abandoned) {
+        return failedFuture(StorageException.withoutEffect(ended()));
+      }
+    }
+    return StorageException.withoutEffect(registration.number());
+  }
+
+  /**
+   * Logs a batch whose rows are stored.
+   *
+   * @param fenced completes when the batch has passed the fence
+   * @return completes when the batch is acknowledged; fails with effect {@code UNKNOWN}
+   */
+  public CompletionStage<Void> append(LogEntry entry, CompletionStage<Void> fenced) {
+    return append(entry, null, fenced);
+  }
+
+  /**
+   * Like {@link #append(LogEntry, CompletionStage)}.
+   *
+   * @param copy is stored if the batch is acknowledged; {@code null} for none
+   */
+  public CompletionStage<Void> append(
+      LogEntry entry, @Nullable BatchCopy copy, CompletionStage<Void> fenced) {
+    if (!enabled) {
+      return fenced;
+    }
+    Pending batch = new Pending(List.of(copy == null ? entry : copy.entry()));
+    batch.copy = copy;
+    synchronized (this) {
+      if (ending != null || abandoned) {
+        return failedFuture(ended());
+      }
+      entries.add(batch);
+    }
+    DeferredActions.defer(send);
+    fenced.whenComplete((passed, failure) -> fenced(batch, failure));
+    return batch.answer;
+  }
+
+  /**
+   * Logs batches of one stream again. Completes when their row is stored, or all of their rows if
+   * they do not fit in one. The batches of a later row are logged only after those of the earlier
+   * rows, so that no reader gets them without the batches before them.
+   */
+  public CompletionStage<Void> adopt(List<LogEntry> batches) {
+    if (!enabled || batches.isEmpty()) {
+      return completedFuture(null);
+    }
+    int bytes = 0;
+    int fitting = 0;
+    while (fitting < Math.min(MAX_ENTRIES, batches.size())) {
+      bytes += batches.get(fitting).sizeInBytes();
+      if (fitting > 0 && bytes > LogRow.MAX_BYTES) {
+        break;
+      }
+      fitting++;
+    }
+    List<LogEntry> rest = batches.subList(fitting, batches.size());
+    return adoptTogether(batches.subList(0, fitting)).thenCompose(done -> adopt(rest));
+  }
+
+  private CompletionStage<Void> adoptTogether(List<LogEntry> batches) {
+    Pending adoption = new Pending(batches);
+    adoption.fencePassed = true;
+    synchronized (this) {
+      if (ending != null || abandoned) {
+        return failedFuture(ended());
+      }
+      adoptions.add(adoption);
+    }
+    send();
+    return adoption.answer;
+  }
+
+  private StorageException ended() {
+    return new StorageException(
+        "writer %s has ended its log and writes no more".formatted(writer), Effect.UNKNOWN);
+  }
+
+  /**
+   * Makes readers take the next row, whichever stream it is for, only after they have reached these
+   * positions in other logs.
+   */
+  public synchronized void addDependencies(Map<UUID, Long> rows) {
+    rows.forEach(
+        (other, position) -> {
+          if (!other.equals(writer)) {
+            after.merge(other, position, Math::max);
+          }
+        });
+  }
+
+  private void fenced(Pending batch, @Nullable Throwable failure) {
+    if (failure != null) {
+      fail(List.of(batch), failure);
+      return;
+    }
+    boolean acknowledged;
+    boolean lastOfRow;
+    synchronized (this) {
+      batch.fencePassed = true;
+      acknowledged = decide(batch);
+      lastOfRow = acknowledged && isDecided(batch.row);
+    }
+    if (lastOfRow) {
+      settle();
+    }
+    if (acknowledged) {
+      batch.answer.complete(null);
+    }
+  }
+
+  private static boolean isDecided(@Nullable OpenRow row) {
+    return row != null && row.isDecided();
+  }
+
+  /** Decides whether the batch is to be acknowledged now. The answer is true only once. */
+  private static boolean decide(Pending batch) {
+    OpenRow row = batch.row;
+    if (batch.decided || !batch.fencePassed || row == null || !row.stands) {
+      return false;
+    }
+    batch.decided = true;
+    row.undecided--;
+    return true;
+  }
+
+  /** Sends the next row, if there is something to send and not too many rows are unsettled. */
+  private void send() {
+    OpenRow row;
+    synchronized (this) {
+      boolean adopts = !adoptions.isEmpty();
+      List<Pending> waiting = adopts ? adoptions : entries;
+      if (waiting.isEmpty() || open.size() >= maxOpenRows) {
+        return;
+      }
+      row = after.size() > MAX_AFTER ? make(List.of(), true) : make(takeFirst(waiting), adopts);
+    }
+    insert(row);
+  }
+
+  /** Takes as many batches as a row has room for, and at least one. */
+  private static List<Pending> takeFirst(List<Pending> waiting) {
+    int count = 0;
+    int entries = 0;
+    long bytes = 0;
+    for (Pending next : waiting) {
+      entries += next.entries.size();
+      bytes += next.bytes;
+      if (count > 0 && (entries > MAX_ENTRIES || bytes > LogRow.MAX_BYTES)) {
+        break;
+      }
+      count++;
+    }
+    List<Pending> first = waiting.subList(0, count);
+    List<Pending> taken = List.copyOf(first);
+    first.clear();
+    return taken;
+  }
+
+  private OpenRow make(List<Pending> taken, boolean adopts) {
+    List<LogEntry> logged = taken.stream().flatMap(one -> one.entries.stream()).toList();
+    long deletableTo = deletableTo();
+    Moment now = clocks.now();
+    loggedAt = now.wall().isBefore(loggedAt) ? loggedAt : now.wall();
+    OpenRow row =
+        new OpenRow(
+            new LogRow(
+                next++,
+                adopts ? List.of() : logged,
+                settledTo,
+                voided,
+                takeAfter(),
+                adopts ? logged : List.of(),
+                deletableTo,
+                loggedAt),
+            now,
+            taken);
+    taken.forEach(one -> one.row = row);
+    voided.clear();
+    publishedTo = settledTo;
+    open.add(row);
+    return row;
+  }
+
+  /** The first position that a reader, or the next owner of a stream, may still need. */
+  private long deletableTo() {
+    return issued.firstNeeded(open.isEmpty() ? next : open.element().row.position());
+  }
+
+  /** Takes as many positions as a row has room for. The rest goes into the next row. */
+  private Map<UUID, Long> takeAfter() {
+    Map<UUID, Long> taken = new TreeMap<>();
+    Iterator<Map.Entry<UUID, Long>> all = after.entrySet().iterator();
+    while (all.hasNext() && taken.size() < MAX_AFTER) {
+      Map.Entry<UUID, Long> next = all.next();
+      taken.put(next.getKey(), next.getValue());
+      all.remove();
+    }
+    return taken;
+  }
+
+  private void insert(OpenRow row) {
+    registration
+        .number()
+        .thenCompose(
+            registered ->
+                registration.isExpired()
+                    ? failedFuture(
+                        new StorageException(
+                            "writer %s was cut off for so long that its log has been ended"
+                                .formatted(writer),
+                            Effect.UNKNOWN))
+                    : storage.insertLogRow(writer, row.row))
+        .whenComplete(
+            (stored, failure) -> {
+              if (failure == null) {
+                onRowStored.accept(row.row);
+                stored(row);
+              } else if (isReplaced(row, failure)) {
+                fail(row.waiting, StorageException.ofUnknownEffect(failure));
+                insert(row);
+              } else {
+                retry(row, StorageException.ofUnknownEffect(failure));
+              }
+            });
+  }
+
+  /**
+   * Replaces a refused row by an empty one, if the refused row can never take effect. The batches
+   * in it fail, both if the row was too large and if Cassandra has too few replicas. Their events
+   * are stored, and the next claim of their streams adopts them.
+   */
+  private synchronized boolean isReplaced(OpenRow row, Throwable failure) {
+    row.perhapsStored |= !StorageException.hasNoEffect(failure);
+    if (row.perhapsStored || (row.row.entries().isEmpty() && row.row.adopted().isEmpty())) {
+      return false;
+    }
+    row.row = row.row.withoutBatches();
+    row.voided.clear();
+    return true;
+  }
+
+  private void retry(OpenRow row, StorageException failure) {
+    row.failure = failure;
+    fail(waitingFor(row), failure);
+    clocks
+        .pause(RETRY_DELAY)
+        .thenAccept(
+            paused -> {
+              if (isAbandoned()) {
+                fail(waitingFor(row), ended());
+                endIfQuiet();
+              } else {
+                insert(row);
+              }
+            });
+  }
+
+  /** All batches that are not acknowledged before this row is stored. */
+  private synchronized List<Pending> waitingFor(OpenRow row) {
+    List<Pending> waiting = new ArrayList<>();
+    open.stream()
+        .filter(other -> other.row.position() >= row.row.position())
+        .forEach(other -> waiting.addAll(other.waiting));
+    waiting.addAll(entries);
+    waiting.addAll(adoptions);
+    return waiting;
+  }
+
+  private synchronized boolean isAbandoned() {
+    abandoned |= closed;
+    return abandoned;
+  }
+
+  /** Why no batch is acknowledged; empty unless storing a row has failed for {@link #MAX_DELAY}. */
+  public synchronized Optional<String> problem() {
+    for (OpenRow row : open) {
+      StorageException failure = row.failure;
+      Duration delay = Duration.ofNanos(clocks.nanosSince(row.made));
+      if (!row.stored && failure != null && delay.compareTo(MAX_DELAY) >= 0) {
+        return Optional.of(
+            "row %s of the log of writer %s could not be stored for %s s: %s"
+                .formatted(row.row.position(), writer, delay.toSeconds(), failure.getMessage()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Must be called every few seconds. */
+  public CompletionStage<Void> maintain() {
+    return registration.maintain().thenCompose(done -> issued.recordFailed());
+  }
+
+  /** Whether this writer has been silent for so long that it can never log anything again. */
+  public boolean isExpired() {
+    return registration.isExpired();
+  }
+
+  /**
+   * Ends the log. It accepts no more batches. When all accepted batches are settled and a row has
+   * published this, the writer is retired. Fails if a row is left without an answer after {@link
+   * #close}, because then nobody knows where the log ends.
+   */
+  public CompletionStage<Void> end() {
+    return end(() -> completedFuture(null));
+  }
+
+  /**
+   * Like {@link #end()}.
+   *
+   * @param beforeRetirement runs when the log is complete. The writer is not retired if it fails
+   */
+  public CompletionStage<Void> end(Supplier<CompletionStage<Void>> beforeRetirement) {
+    CompletableFuture<Void> over;
+    synchronized (this) {
+      if (ending == null) {
+        ending = new CompletableFuture<>();
+      }
+      over = ending;
+    }
+    endIfQuiet();
+    return over.thenCompose(quiet -> beforeRetirement.get())
+        .thenCompose(done -> registration.retire(nextPosition()));
+  }
+
+  private synchronized long nextPosition() {
+    return next;
+  }
+
+  private void endIfQuiet() {
+    CompletableFuture<Void> over;
+    boolean lost;
+    synchronized (this) {
+      boolean quiet =
+          entries.isEmpty() && adoptions.isEmpty() && open.isEmpty() && settledTo == publishedTo;
+      lost = abandoned;
+      over = quiet || lost ? ending : null;
+    }
+    if (over != null && lost) {
+      over.completeExceptionally(ended());
+    } else if (over != null) {
+      over.complete(null);
+    }
+  }
+
+  /**
+   * Stops retrying rows: a row that fails from now on is not sent again. If that happens, the
+   * batches that wait for the row fail, and the log accepts no more batches. Everything else that
+   * is in flight continues.
+   */
+  public synchronized void close() {
+    closed = true;
+  }
+
+  private void fail(List<Pending> batches, Throwable failure) {
+    List<Pending> failed = new ArrayList<>();
+    synchronized (this) {
+      for (Pending batch : batches) {
+        if (!batch.decided) {
+          batch.decided = true;
+          batch.copy = null;
+          failed.add(batch);
+          entries.remove(batch);
+          adoptions.remove(batch);
+          OpenRow row = batch.row;
+          if (row != null) {
+            row.undecided--;
+            if (!row.row.entries().isEmpty()) {
+              row.voided.add(row.waiting.indexOf(batch));
+            }
+          }
+        }
+      }
+    }
+    settle();
+    failed.forEach(batch -> batch.answer.completeExceptionally(Stages.unwrap(failure)));
+  }
+
+  private void stored(OpenRow stored) {
+    List<Pending> acknowledged = new ArrayList<>();
+    synchronized (this) {
+      stored.stored = true;
+      for (OpenRow row : open) {
+        if (!row.stored) {
+          break;
+        }
+        if (!row.stands) {
+          row.stands = true;
+          for (Pending batch : row.waiting) {
+            if (decide(batch)) {
+              acknowledged.add(batch);
+            }
+          }
+        }
+      }
+    }
+    settle();
+    acknowledged.forEach(batch -> batch.answer.complete(null));
+  }
+
+  /** Settles the rows in which every batch is decided, and continues with the next ones. */
+  private void settle() {
+    List<BatchCopy> copies = new ArrayList<>();
+    synchronized (this) {
+      while (!open.isEmpty() && open.element().isDecided()) {
+        OpenRow row = open.remove();
+        for (Pending batch : row.waiting) {
+          if (batch.copy != null) {
+            copies.add(batch.copy);
+          }
+        }
+        if (!row.row.entries().isEmpty()) {
+          settledTo = row.row.position() + 1;
+        }
+        if (!row.voided.isEmpty()) {
+          voided.put(row.row.position(), Set.copyOf(row.voided));
+        }
+      }
+    }
+    if (!copies.isEmpty()) {
+      storage.insertCopies(copies);
+    }
+    send();
+    awaitMarker();
+    endIfQuiet();
+  }
+
+  private void awaitMarker() {
+    synchronized (this) {
+      if (settledTo == publishedTo || markerPosition > 0 || open.size() >= maxOpenRows) {
+        return;
+      }
+      markerPosition = next;
+    }
+    clocks.pause(MARKER_DELAY).thenAccept(paused -> mark());
+  }
+
+  private void mark() {
+    OpenRow marker = null;
+    synchronized (this) {
+      if (next == markerPosition && settledTo > publishedTo) {
+        marker = make(List.of(), true);
+      }
+      markerPosition = 0;
+    }
+    if (marker != null) {
+      insert(marker);
+    } else {
+      awaitMarker();
+    }
+  }
+
+  /**
+   * All state that can make a difference later. After {@code #} follows what only matters if rows
+   * are deleted.
+   */
+  @Override
+  public synchronized String toString() {
+    StringBuilder state = new StringBuilder();
+    state.append(next).append(' ').append(settledTo).append(' ').append(publishedTo);
+    state.append(voided).append(after).append(markerPosition);
+    open.forEach(
+        row -> {
+          LogRow sent = row.row;
+          state.append(sent.position()).append(sent.entries()).append(sent.settledTo());
+          state.append(sent.voided()).append(sent.after()).append(sent.adopted());
+          state.append(row.stored).append(row.perhapsStored).append(row.voided);
+          row.waiting.forEach(one -> state.append(one.fencePassed).append(one.decided));
+        });
+    entries.forEach(one -> state.append(one.entries).append(one.fencePassed));
+    adoptions.forEach(one -> state.append(one.entries));
+    state.append('#').append(issued);
+    open.forEach(row -> state.append(row.row.deletableTo()));
+    return state.toString();
+  }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.StorageException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The batches of one writer that may still need the log from their log positions on. A batch is one
+ * of them from the moment when it is issued until it is acknowledged, or known not to be stored, or
+ * recorded as unlogged. Thread-safe.
+ */
+final class IssuedBatches {
+  private final WriterStorage storage;
+
+  /** For each log position, how many of these batches were issued there. */
+  private final TreeMap<Long, Integer> positions = new TreeMap<>();
+
+  /** Batches that have failed and are not recorded yet, with their log positions. */
+  private final Map<LogEntry, Long> failed = new LinkedHashMap<>();
+
+  private boolean recording;
+
+  IssuedBatches(WriterStorage storage) {
+    this.storage = storage;
+  }
+
+  synchronized void add(long position) {
+    positions.merge(position, 1, Integer::sum);
+  }
+
+  /**
+   * Ends the write of a batch.
+   *
+   * @param failure {@code null} if the batch is acknowledged
+   */
+  synchronized void ended(LogEntry batch, long position, @Nullable Throwable failure) {
+    if (failure == null || StorageException.hasNoEffect(failure)) {
+      remove(position);
+    } else {
+      failed.put(batch, position);
+    }
+  }
+
+  private void remove(long position) {
+    positions.computeIfPresent(position, (at, batches) -> batches == 1 ? null : batches - 1);
+  }
+
+  /** The first position that one of these batches needs, if that is below the given one. */
+  synchronized long firstNeeded(long position) {
+    return positions.isEmpty() ? position : Math.min(position, positions.firstKey());
+  }
+
+  /** Records the batches that have failed, and may be stored, one after the other. */
+  CompletionStage<Void> recordFailed() {
+    List<LogEntry> batches;
+    synchronized (this) {
+      if (recording || failed.isEmpty()) {
+        return completedFuture(null);
+      }
+      recording = true;
+      batches = List.copyOf(failed.keySet());
+    }
+    CompletionStage<Void> all = completedFuture(null);
+    for (LogEntry batch : batches) {
+      all = all.thenCompose(done -> storage.recordUnlogged(batch)).thenRun(() -> recorded(batch));
+    }
+    return all.whenComplete((done, failure) -> endRecording());
+  }
+
+  private synchronized void endRecording() {
+    recording = false;
+  }
+
+  private synchronized void recorded(LogEntry batch) {
+    Long position = failed.remove(batch);
+    if (position != null) {
+      remove(position);
+    }
+  }
+
+  /** All state. */
+  @Override
+  public synchronized String toString() {
+    return positions.toString() + failed + recording;
+  }
+}

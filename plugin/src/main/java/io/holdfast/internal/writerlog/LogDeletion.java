@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Deletes the first rows of logs. Any node may do this at any time, also several at once.
+ * Thread-safe.
+ *
+ * <p>Readers are one reason to keep a row, and the caller knows them. Claims are the other one: the
+ * next owner of a stream looks for the stream's last batch in the log of the batch's writer, from
+ * the batch's log position on. It must be able to tell a batch whose row was deleted from one that
+ * was never logged. So rows are deleted only up to {@link LogRow#deletableTo} of the log's last
+ * row. The outcome of every batch that was issued below that position is certain: it was logged and
+ * acknowledged, or it is no part of its stream, or it is {@linkplain LogStorage#recordUnlogged
+ * recorded} as unlogged. The last row of a log is never deleted, so its end can always be found.
+ *
+ * <p>There are two steps, with a pause between them. {@link #moveBegin} says where the log will
+ * begin. From then on, no reader begins with an earlier row. {@link #delete} then deletes rows,
+ * except for those that a reader needs which had begun before.
+ */
+public final class LogDeletion {
+  /**
+   * The result of {@link #moveBegin}.
+   *
+   * @param position where the log begins now
+   * @param isLast whether it cannot move on as long as no row is added to the log
+   */
+  public record Begin(long position, boolean isLast) {}
+
+  private final LogStorage storage;
+
+  public LogDeletion(LogStorage storage) {
+    this.storage = storage;
+  }
+
+  /**
+   * Moves the beginning of a log on, as far as possible.
+   *
+   * @param needed the first position that readers need
+   * @param before only rows that were made earlier are given up
+   */
+  public CompletionStage<Begin> moveBegin(UUID writer, long needed, Instant before) {
+    return storage
+        .readLogBegin(writer)
+        .thenCompose(
+            begin ->
+                needed <= begin.position()
+                    ? completedFuture(new Begin(begin.position(), false))
+                    : storage
+                        .readLogEnd(writer)
+                        .thenCompose(
+                            end -> moveBegin(writer, begin.position(), end, needed, before)));
+  }
+
+  private CompletionStage<Begin> moveBegin(
+      UUID writer, long begin, long end, long needed, Instant before) {
+    return storage
+        .readLog(writer, Math.max(begin, end - 1))
+        .thenCompose(
+            last -> {
+              long deletable = last.isEmpty() ? begin : last.get(0).deletableTo();
+              long wanted = Math.min(needed, deletable);
+              if (wanted <= begin) {
+                return completedFuture(new Begin(begin, deletable <= begin));
+              }
+              CompletionStage<Long> old =
+                  last.get(0).loggedAt().isBefore(before)
+                      ? completedFuture(wanted)
+                      : firstSince(storage, writer, before, begin, wanted);
+              return old.thenCompose(
+                  to ->
+                      (to == begin ? completedFuture(null) : storage.beginLogAt(writer, to))
+                          .thenApply(done -> new Begin(to, to == deletable)));
+            });
+  }
+
+  /**
+   * Deletes rows before the beginning of a log.
+   *
+   * @param begin where the log began some time ago. In the meantime, all readers that had begun
+   *     with an earlier row must have said so
+   * @param needed the first position that readers need now
+   */
+  public CompletionStage<Void> delete(UUID writer, long begin, long needed) {
+    return storage.deleteLog(writer, Math.min(begin, needed));
+  }
+
+  /**
+   * The first position from {@code low} to {@code high}, {@code high} excluded, whose row was made
+   * at that time or later; {@code high} if there is none. The times of a log never decrease, so
+   * this is a binary search.
+   */
+  public static CompletionStage<Long> firstSince(
+      LogStorage storage, UUID writer, Instant time, long low, long high) {
+    if (low >= high) {
+      return completedFuture(low);
+    }
+    long middle = low + (high - low) / 2;
+    return storage
+        .readLog(writer, middle)
+        .thenCompose(
+            rows ->
+                !rows.isEmpty() && rows.get(0).loggedAt().isBefore(time)
+                    ? firstSince(storage, writer, time, middle + 1, high)
+                    : firstSince(storage, writer, time, low, middle));
+  }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log's entry for one batch: the position of its rows, and the properties by which readers
+ * select events. An entry can also stand for a {@linkplain #ofState write of a durable state}. It
+ * has no events then.
+ *
+ * @param persistenceId the stream
+ * @param firstSequenceNr the first sequence number of the batch
+ * @param lastSequenceNr the last sequence number of the batch
+ * @param epoch the epoch of its rows
+ * @param eventTypes the types of its events
+ * @param tags the tags of its events
+ * @param copy where the batch's {@linkplain BatchCopy copy} is, unless it is not stored yet, lost
+ *     or removed; {@code null} if it has none
+ */
+public record LogEntry(
+    String persistenceId,
+    long firstSequenceNr,
+    long lastSequenceNr,
+    long epoch,
+    Set<String> eventTypes,
+    Set<String> tags,
+    @Nullable CopyPlace copy) {
+  /** Three numbers, and the lengths of all parts. */
+  private static final int FIXED_BYTES = 3 * Long.BYTES + 9 * Integer.BYTES;
+
+  public LogEntry {
+    eventTypes = Set.copyOf(eventTypes);
+    tags = Set.copyOf(tags);
+  }
+
+  /** The entry of a batch without a copy. */
+  public LogEntry(
+      String persistenceId,
+      long firstSequenceNr,
+      long lastSequenceNr,
+      long epoch,
+      Set<String> eventTypes,
+      Set<String> tags) {
+    this(persistenceId, firstSequenceNr, lastSequenceNr, epoch, eventTypes, tags, null);
+  }
+
+  /** The same entry, for a batch that gets a copy. */
+  public LogEntry copiedAt(CopyPlace place) {
+    return new LogEntry(
+        persistenceId, firstSequenceNr, lastSequenceNr, epoch, eventTypes, tags, place);
+  }
+
+  /**
+   * The entry for a write of a durable state. It is logged before the write is made.
+   *
+   * @param revision the revision that the write would store
+   * @param writeNumber distinguishes the write from others; negative, as no epoch is
+   * @param tags the state's tag; empty for a deletion, which does not change the tag
+   */
+  public static LogEntry ofState(
+      String persistenceId, long revision, long writeNumber, Set<String> tags) {
+    return new LogEntry(persistenceId, revision, 0, writeNumber, Set.of(), tags);
+  }
+
+  /** Whether this is an entry {@link #ofState}. */
+  public boolean isState() {
+    return lastSequenceNr == 0;
+  }
+
+  /**
+   * The approximate number of bytes that the entry takes in a row of the log. The real number is up
+   * to three times as high if the strings are not ASCII.
+   */
+  public int sizeInBytes() {
+    int size = FIXED_BYTES + persistenceId.length();
+    for (String type : eventTypes) {
+      size += Integer.BYTES + type.length();
+    }
+    for (String tag : tags) {
+      size += Integer.BYTES + tag.length();
+    }
+    return size;
+  }
+
+  /** Whether both entries are for the same batch. */
+  public boolean isSame(LogEntry other) {
+    return persistenceId.equals(other.persistenceId)
+        && firstSequenceNr == other.firstSequenceNr
+        && epoch == other.epoch;
+  }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Finds out, for the claimer of a stream, which batches at the stream's end are in a log that
+ * readers will read. The search goes back from the tail, batch by batch, to one that is <em>proved
+ * logged</em>: it has an entry, not void, in a final row of its writer's log. A reader that has
+ * read that row has received the whole stream up to that batch, because the row's writer made the
+ * same search when it took the stream. All later batches are <em>unproved</em>. There are at most
+ * two of them, unless claims were retried.
+ *
+ * <p>If the row where the search for a batch begins was {@linkplain LogDeletion deleted}, the
+ * outcome of the batch was certain before that: it is proved logged, unless it is recorded as
+ * unlogged.
+ */
+public final class LogProof {
+
+  /**
+   * The result of the proof.
+   *
+   * @param after the position that a reader must have reached in each of these logs to have read
+   *     all proved batches
+   * @param unproved the unproved batches, oldest first
+   * @param beyond an acknowledged batch after the last one, if the rows that were read show one
+   */
+  public record Result(Map<UUID, Long> after, List<LogEntry> unproved, Optional<LogEntry> beyond) {
+    public static final Result NOTHING = new Result(Map.of(), List.of());
+
+    Result(Map<UUID, Long> after, List<LogEntry> unproved) {
+      this(after, unproved, Optional.empty());
+    }
+  }
+
+  /**
+   * The writer that owned the stream until now.
+   *
+   * @param deletedTo the stream's events up to this sequence number are deleted; 0 for none
+   */
+  public record PreviousOwner(UUID writer, long deletedTo) {}
+
+  private final LogStorage storage;
+  private final LogSearch logs;
+
+  public LogProof(LogStorage storage) {
+    this.storage = storage;
+    this.logs = new LogSearch(storage);
+  }
+
+  /**
+   * Searches the logs for batches of a stream.
+   *
+   * @param previous the stream's previous owner, which is revoked
+   * @param last the last batch that is stored; empty if all events are deleted
+   */
+  public CompletionStage<Result> search(PreviousOwner previous, Optional<StoredBatch> last) {
+    return search(previous, last, List.of());
+  }
+
+  private CompletionStage<Result> search(
+      PreviousOwner previous, Optional<StoredBatch> last, List<LogEntry> unproved) {
+    if (last.isEmpty()) {
+      return dependOnAll(previous, unproved);
+    }
+    StoredBatch batch = last.get();
+    if (batch.logPosition() == StoredBatch.UNLOGGED) {
+      return completedFuture(new Result(Map.of(), unproved));
+    }
+    return logs.find(batch)
+        .thenCompose(
+            found ->
+                found.isPresent() && found.get().isAcknowledged()
+                    ? completedFuture(
+                        new Result(
+                            Map.of(batch.writer(), found.get().position() + 1),
+                            unproved,
+                            unproved.isEmpty() ? found.get().successor() : Optional.empty()))
+                    : searchDeleted(previous, batch, unproved));
+  }
+
+  private CompletionStage<Result> searchDeleted(
+      PreviousOwner previous, StoredBatch batch, List<LogEntry> unproved) {
+    return logs.wasInDeletedRows(batch)
+        .thenCompose(
+            logged ->
+                logged
+                    ? dependOn(batch.writer(), unproved)
+                    : searchBefore(previous, batch.entry(), unproved));
+  }
+
+  private CompletionStage<Result> searchBefore(
+      PreviousOwner previous, LogEntry batch, List<LogEntry> unproved) {
+    List<LogEntry> longer = new ArrayList<>(unproved.size() + 1);
+    longer.add(batch);
+    longer.addAll(unproved);
+    long before = batch.firstSequenceNr() - 1;
+    return before <= previous.deletedTo()
+        ? dependOnAll(previous, longer)
+        : storage
+            .readBatch(batch.persistenceId(), before)
+            .thenCompose(found -> search(previous, found, longer));
+  }
+
+  /**
+   * Any events before the unproved batches are deleted. But a reader may still be about to deliver
+   * them, from any row of the owner's log, final or not. It must not deliver them after the
+   * unproved batches.
+   */
+  private CompletionStage<Result> dependOnAll(PreviousOwner previous, List<LogEntry> unproved) {
+    return previous.deletedTo() == 0
+        ? completedFuture(new Result(Map.of(), unproved))
+        : dependOn(previous.writer(), unproved);
+  }
+
+  private CompletionStage<Result> dependOn(UUID writer, List<LogEntry> unproved) {
+    return storage.readLogEnd(writer).thenApply(end -> new Result(Map.of(writer, end), unproved));
+  }
+}

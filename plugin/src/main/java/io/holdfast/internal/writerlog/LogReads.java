@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+
+/** The reads that tell whether a batch is logged. They are at quorum. Thread-safe. */
+public interface LogReads {
+  /**
+   * Rows of a log from a position on, ascending and without gaps. The result may be a part of them.
+   * It is empty only if the first one does not exist. {@link #readLogBegin} then tells whether it
+   * was deleted.
+   */
+  CompletionStage<List<LogRow>> readLog(UUID writer, long from);
+
+  /** Where a log begins. Rows from there on are never deleted. */
+  CompletionStage<LogBegin> readLogBegin(UUID writer);
+
+  /** Whether {@link WriterStorage#recordUnlogged} was called for the batch. */
+  CompletionStage<Boolean> isUnlogged(LogEntry batch);
+
+  /**
+   * The stored batch that ends with this sequence number.
+   *
+   * @return empty if there is no such row
+   */
+  CompletionStage<Optional<StoredBatch>> readBatch(String persistenceId, long lastSequenceNr);
+}

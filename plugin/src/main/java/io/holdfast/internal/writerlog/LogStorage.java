@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * All storage operations on the logs: those that writers need, and those that read and delete rows
+ * of any log.
+ */
+public interface LogStorage extends WriterStorage, LogReads {
+
+  /**
+   * Lets a log begin at a position, unless it begins later. Does nothing if the row before that is
+   * missing.
+   */
+  CompletionStage<Void> beginLogAt(UUID writer, long position);
+
+  /**
+   * Deletes the rows of a log below a position.
+   *
+   * @param to at most the {@linkplain #readLogBegin beginning} of the log
+   */
+  CompletionStage<Void> deleteLog(UUID writer, long to);
+}

@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Merges the logs of all writers into one sequence. In it, each stream's batches are in order and
+ * none is missing. It has no batch whose write was not acknowledged, unless a claim made that batch
+ * history.
+ *
+ * <p>The rows of each log are taken in the order of their positions. A row is taken when it is
+ * final and the reader has come as far in other logs as the row requires. Its void entries are left
+ * out. If the last row of a log stays last, {@link #unsettled} returns it, so that it can be
+ * settled by other means. Of several rows that may be taken, the one that was logged first by its
+ * writer's clock is taken. This affects order only, not correctness. Not thread-safe.
+ */
+public final class MergedLogs {
+  /**
+   * A row that was taken.
+   *
+   * @param voided the indexes of the row's void entries
+   */
+  public record Taken(UUID writer, LogRow row, Set<Integer> voided) {
+    /** Passes the row's valid entries, with their indexes in the row. */
+    public void forEach(ObjIntConsumer<LogEntry> action) {
+      List<LogEntry> told = row.entries().isEmpty() ? row.adopted() : row.entries();
+      for (int i = 0; i < told.size(); i++) {
+        if (voided.isEmpty() || !voided.contains(i)) {
+          action.accept(told.get(i), i);
+        }
+      }
+    }
+
+    /** The row's valid entries, by their index in the row. */
+    public Map<Integer, LogEntry> entries() {
+      Map<Integer, LogEntry> valid = new TreeMap<>();
+      forEach((entry, index) -> valid.put(index, entry));
+      return valid;
+    }
+  }
+
+  /** The rows that were read of one log and not taken yet. */
+  private static final class Log {
+    long position;
+    long settledTo;
+    final Deque<LogRow> rows = new ArrayDeque<>();
+    final Map<Long, Set<Integer>> voided = new TreeMap<>();
+
+    /** No row is taken from this position on. */
+    long end = Long.MAX_VALUE;
+
+    Log(long position) {
+      this.position = position;
+    }
+
+    boolean isFinal(LogRow row) {
+      return row.entries().isEmpty() || row.position() < settledTo;
+    }
+  }
+
+  private final Map<UUID, Log> logs = new TreeMap<>();
+  private final Predicate<UUID> isFinished;
+
+  /** Merges logs of which none is finished. */
+  public MergedLogs() {
+    this(writer -> false);
+  }
+
+  /**
+   * @param isFinished for logs that are not being read: whether all their rows have been taken and
+   *     no more will follow
+   */
+  public MergedLogs(Predicate<UUID> isFinished) {
+    this.isFinished = isFinished;
+  }
+
+  /**
+   * Begins to read a log, unless it was added before.
+   *
+   * @param position the first row to take
+   */
+  public void add(UUID writer, long position) {
+    logs.computeIfAbsent(writer, id -> new Log(position));
+  }
+
+  /** Takes no row of a log from that position on. These rows may still be read. */
+  public void endAt(UUID writer, long end) {
+    log(writer).end = end;
+  }
+
+  /** Stops reading a log, because it is finished. */
+  public void finish(UUID writer) {
+    logs.remove(writer);
+  }
+
+  /** Whether all rows of a log that are to be taken have been taken. */
+  public boolean isAtEnd(UUID writer) {
+    return log(writer).position >= log(writer).end;
+  }
+
+  /** How many rows of a log were read but not taken yet. */
+  public int ahead(UUID writer) {
+    return log(writer).rows.size();
+  }
+
+  /** The position of the first row of a log that has not been read yet. */
+  public long nextToRead(UUID writer) {
+    Log log = log(writer);
+    return log.position + log.rows.size();
+  }
+
+  /** Adds rows that were read, from {@link #nextToRead} on, without gaps. */
+  public void read(UUID writer, List<LogRow> rows) {
+    Log log = log(writer);
+    for (LogRow row : rows) {
+      if (row.position() != nextToRead(writer)) {
+        throw new IllegalArgumentException(
+            "row %s of log %s instead of %s".formatted(row.position(), writer, nextToRead(writer)));
+      }
+      log.rows.add(row);
+      log.settledTo = Math.max(log.settledTo, row.settledTo());
+      log.voided.putAll(row.voided());
+    }
+  }
+
+  /** Takes the next row, if there is one that may be taken. */
+  public Optional<Taken> take() {
+    return logs.entrySet().stream()
+        .filter(one -> mayBeTaken(one.getValue()))
+        .min(Comparator.comparing(one -> one.getValue().rows.element().loggedAt()))
+        .map(one -> take(one.getKey(), one.getValue()));
+  }
+
+  /** Takes the next row of one log, if it may be taken. */
+  public Optional<Taken> take(UUID writer) {
+    Log log = log(writer);
+    return mayBeTaken(log) ? Optional.of(take(writer, log)) : Optional.empty();
+  }
+
+  private boolean mayBeTaken(Log log) {
+    LogRow row = log.rows.peek();
+    return row != null && row.position() < log.end && log.isFinal(row) && isBehind(row);
+  }
+
+  private boolean isBehind(LogRow row) {
+    return row.after().entrySet().stream()
+        .allMatch(needed -> isReached(needed.getKey(), needed.getValue()));
+  }
+
+  /**
+   * Whether a log has been taken up to a position. A writer that has logged nothing may not be in
+   * the list of writers, so nothing is awaited from it.
+   */
+  private boolean isReached(UUID writer, long position) {
+    Log log = logs.get(writer);
+    return position <= LogRow.FIRST_POSITION
+        || (log == null ? isFinished.test(writer) : log.position >= position);
+  }
+
+  private Taken take(UUID writer, Log log) {
+    LogRow row = log.rows.remove();
+    log.position++;
+    Set<Integer> voided = requireNonNull(log.voided.getOrDefault(row.position(), Set.of()));
+    log.voided.remove(row.position());
+    return new Taken(writer, row, voided);
+  }
+
+  /**
+   * The next row of a log, if it is the last one that was read and is not final.
+   *
+   * @return empty if the row must wait for other logs in any case
+   */
+  public Optional<LogRow> unsettled(UUID writer) {
+    LogRow row = log(writer).rows.peek();
+    return row == null
+            || row.position() >= log(writer).end
+            || log(writer).isFinal(row)
+            || !isBehind(row)
+        ? Optional.empty()
+        : Optional.of(row);
+  }
+
+  /**
+   * Takes the row that {@link #unsettled} returned.
+   *
+   * @param voided the indexes of the row's entries that are not history and never will be
+   */
+  public Taken settle(UUID writer, Set<Integer> voided) {
+    Log log = log(writer);
+    LogRow row = log.rows.element();
+    log.settledTo = Math.max(log.settledTo, row.position() + 1);
+    log.voided.put(row.position(), voided);
+    return take(writer, log);
+  }
+
+  /** The logs for which the next row of some log waits. */
+  public Set<UUID> awaited() {
+    Set<UUID> awaited = new HashSet<>();
+    for (Log log : logs.values()) {
+      LogRow row = log.rows.peek();
+      if (row != null) {
+        row.after()
+            .forEach(
+                (writer, position) -> {
+                  if (!isReached(writer, position)) {
+                    awaited.add(writer);
+                  }
+                });
+      }
+    }
+    return awaited;
+  }
+
+  private Log log(UUID writer) {
+    Log log = logs.get(writer);
+    if (log == null) {
+      throw new IllegalArgumentException("the log of writer %s was not added".formatted(writer));
+    }
+    return log;
+  }
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import java.time.Instant;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/**
+ * An entry of the list of all writers. Readers find the logs through this list.
+ *
+ * @param number 1, 2, 3, … without gaps, in the order in which the writers began
+ * @param lastHeartbeat when the writer last reported that it is alive, by its clock; its start time
+ *     if it never did
+ * @param end set once the writer is retired: the first position of its log that has no row and
+ *     never will
+ */
+public record RegisteredWriter(long number, UUID id, Instant lastHeartbeat, OptionalLong end) {
+  /** The number of the list's first entry. */
+  public static final long FIRST_NUMBER = 1;
+}

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writer's entry in the list of all writers. Readers find its log there, so the entry is made
+ * before the log's first row, and before the writer's first batch.
+ *
+ * <p>The entry is ended together with the log: by the writer itself when it is closed, or by any
+ * other writer when this one has been silent for {@link #MAX_SILENCE}. This decision by a clock is
+ * safe: a writer that was silent for a day never logs anything again, so clocks may differ by
+ * almost two days. A writer that finds its entry deleted makes another one. Thread-safe.
+ */
+final class WriterRegistration {
+  /** The time without a heartbeat after which other writers end this writer's log. */
+  static final Duration MAX_SILENCE = Duration.ofDays(3);
+
+  /** The time without a heartbeat after which this writer itself logs nothing more. */
+  private static final Duration MAX_OWN_SILENCE = Duration.ofDays(1);
+
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration SEARCH_INTERVAL = Duration.ofHours(1);
+
+  private final WriterStorage storage;
+  private final UUID writer;
+  private final Clocks clocks;
+
+  private @Nullable CompletableFuture<Long> number;
+
+  /**
+   * When this writer's latest successful report to the others began. They cannot have seen it
+   * earlier.
+   */
+  private Moment lastHeard;
+
+  private Moment lastHeartbeat;
+  private Moment lastSearch;
+
+  /** The latest time that this writer has put into its entry. */
+  private Instant reported = Instant.MIN;
+
+  WriterRegistration(WriterStorage storage, UUID writer, Clocks clocks) {
+    this.storage = storage;
+    this.writer = writer;
+    this.clocks = clocks;
+    this.lastHeard = clocks.now();
+    this.lastHeartbeat = lastHeard;
+    this.lastSearch = lastHeard;
+  }
+
+  /**
+   * Completes with the writer's number when readers can find its log. The first call registers the
+   * writer.
+   */
+  CompletionStage<Long> number() {
+    CompletableFuture<Long> registered;
+    synchronized (this) {
+      registered = number;
+      if (registered != null && !registered.isCompletedExceptionally()) {
+        return registered;
+      }
+      if (registered == null) {
+        lastHeard = clocks.now();
+      }
+      registered = new CompletableFuture<>();
+      number = registered;
+    }
+    CompletableFuture<Long> result = registered;
+    new WriterList(storage)
+        .register(writer, report())
+        .whenComplete((known, failure) -> Stages.complete(result, known, failure));
+    return result;
+  }
+
+  /**
+   * Whether this writer has been silent for so long that others may soon consider it dead. It must
+   * not log anything any more.
+   */
+  synchronized boolean isExpired() {
+    return number != null && clocks.hasPassed(MAX_OWN_SILENCE, lastHeard);
+  }
+
+  /**
+   * The time for the entry. It changes even if the clock stands still: see {@link SilentWriters}.
+   */
+  private synchronized Instant report() {
+    Instant now = clocks.wall().instant();
+    Instant least = reported.plusMillis(1);
+    reported = now.isAfter(least) ? now : least;
+    return reported;
+  }
+
+  private synchronized void heard(Moment began) {
+    if (began.nanoTime() - lastHeard.nanoTime() > 0 && !isExpired()) {
+      lastHeard = began;
+    }
+  }
+
+  /**
+   * Must be called every few seconds. Reports that this writer is alive, and retires dead writers.
+   */
+  CompletionStage<Void> maintain() {
+    CompletableFuture<Long> registered;
+    boolean isDue;
+    boolean searches;
+    synchronized (this) {
+      registered = number;
+      if (registered == null || !registered.isDone()) {
+        return completedFuture(null);
+      }
+      isDue = clocks.hasPassed(HEARTBEAT_INTERVAL, lastHeartbeat) && !isExpired();
+      searches = clocks.hasPassed(SEARCH_INTERVAL, lastSearch);
+      lastHeartbeat = isDue ? clocks.now() : lastHeartbeat;
+      lastSearch = searches ? clocks.now() : lastSearch;
+    }
+    if (registered.isCompletedExceptionally()) {
+      return number().thenAccept(known -> {});
+    }
+    CompletionStage<Void> recorded = isDue ? heartbeat(registered) : completedFuture(null);
+    return searches
+        ? recorded.thenCompose(done -> retireDead(RegisteredWriter.FIRST_NUMBER))
+        : recorded;
+  }
+
+  private CompletionStage<Void> heartbeat(CompletableFuture<Long> registered) {
+    Moment began = clocks.now();
+    return storage
+        .heartbeat(writer, registered.join(), report())
+        .thenCompose(
+            isThere -> {
+              if (isThere) {
+                heard(began);
+                return completedFuture(null);
+              }
+              return registerAgain(registered).thenApply(number -> null);
+            });
+  }
+
+  /**
+   * Registers again after the entry was deleted, because readers find the log only through an
+   * entry.
+   */
+  private CompletionStage<Long> registerAgain(CompletableFuture<Long> former) {
+    synchronized (this) {
+      if (number == former) {
+        number = null;
+      }
+    }
+    return number();
+  }
+
+  private CompletionStage<Void> retireDead(long from) {
+    return storage
+        .readWriters(from)
+        .thenCompose(
+            writers -> {
+              CompletionStage<Void> all = completedFuture(null);
+              for (RegisteredWriter other : writers) {
+                if (isDead(other)) {
+                  all =
+                      all.thenCompose(
+                          done -> new WriterList(storage).end(other, clocks.wall().instant()));
+                }
+              }
+              return writers.isEmpty()
+                  ? all
+                  : all.thenCompose(done -> retireDead(from + writers.size()));
+            });
+  }
+
+  private boolean isDead(RegisteredWriter other) {
+    return other.end().isEmpty()
+        && !other.id().equals(writer)
+        && Duration.between(other.lastHeartbeat(), clocks.wall().instant()).compareTo(MAX_SILENCE)
+            > 0;
+  }
+
+  /** Ends the entry. Does nothing if there is none. */
+  CompletionStage<Void> retire(long end) {
+    CompletableFuture<Long> registered;
+    synchronized (this) {
+      registered = number;
+    }
+    return registered == null ? completedFuture(null) : retire(registered, end);
+  }
+
+  private CompletionStage<Void> retire(CompletableFuture<Long> registered, long end) {
+    return registered
+        .thenCompose(known -> storage.retire(writer, known, end, clocks.wall().instant()))
+        .thenCompose(
+            isThere ->
+                isThere
+                    ? completedFuture(null)
+                    : registerAgain(registered).thenCompose(again -> retire(end)));
+  }
+}
