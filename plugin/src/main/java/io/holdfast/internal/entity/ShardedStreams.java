@@ -25,7 +25,6 @@ import io.holdfast.internal.query.StoredStreams;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.SubjectKeyStore;
-import io.holdfast.query.QueryUnavailableException;
 import io.holdfast.serialization.EventData;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -290,30 +289,8 @@ public final class ShardedStreams implements Streams {
         .thenCompose(
             decided ->
                 access.isOpen()
-                    ? fromStorage(probe())
+                    ? fromStorage(storage.probe(readTimeout).<Void>thenApply(time -> null))
                     : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
-  }
-
-  /**
-   * Connects to Cassandra, if there is no connection yet, and makes a small read.
-   *
-   * @return fails with an {@link IllegalStateException} if Cassandra cannot be used with its
-   *     present setup
-   */
-  private CompletionStage<Void> probe() {
-    return storage
-        .probe(readTimeout)
-        .<Void>thenApply(time -> null)
-        .exceptionally(
-            failure -> {
-              Throwable cause = Stages.unwrap(failure);
-              boolean isWrong =
-                  cause.getCause() instanceof IllegalStateException
-                      || cause.getCause() instanceof IllegalArgumentException;
-              throw isWrong
-                  ? new IllegalStateException(cause.getMessage(), cause)
-                  : new QueryUnavailableException(String.valueOf(cause.getMessage()), cause);
-            });
   }
 
   /** Completes when this node can use Cassandra, whether or not it is in a cluster. */

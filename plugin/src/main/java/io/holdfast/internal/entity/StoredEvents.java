@@ -4,6 +4,7 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.FailureKind;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
@@ -116,7 +117,7 @@ final class StoredEvents {
 
   /** The same answer with a reason of the caller. */
   static StreamReply.ToAny refusalFor(String reason, Throwable cause) {
-    return StreamReader.isOverload(cause)
+    return FailureKind.of(cause) == FailureKind.OVERLOAD
         ? new StreamReply.Overloaded(reason)
         : new StreamReply.Unavailable(Reason.of(cause, reason).encode());
   }

@@ -11,11 +11,11 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.DamageException;
+import io.holdfast.internal.FailureKind;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.entity.Reason;
-import io.holdfast.internal.query.StreamReader;
 import io.holdfast.serialization.SerializationException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -118,23 +118,22 @@ final class Refusals {
     if (cause instanceof EventStoreException known) {
       return known;
     }
-    Optional<DamageException> damage = DamageException.in(cause);
-    if (damage.isPresent()) {
-      return new DamagedDataException(
-          damage.get().persistenceId().orElse(streamId),
-          String.valueOf(damage.get().getMessage()),
-          cause);
-    }
-    if (StreamReader.isOverload(cause)) {
-      return new OverloadedException(streamId, String.valueOf(cause.getMessage()));
-    }
-    boolean isWrong =
-        cause instanceof SerializationException || cause instanceof IllegalArgumentException;
-    return isWrong
-        ? new RejectedException(streamId, String.valueOf(cause.getMessage()), cause)
-        : new UnavailableException(
-            streamId,
-            "events of stream '%s' could not be read: %s".formatted(streamId, cause.getMessage()),
-            cause);
+    String message = String.valueOf(cause.getMessage());
+    return switch (cause instanceof SerializationException
+        ? FailureKind.INVALID_INPUT
+        : FailureKind.of(cause)) {
+      case DAMAGE -> {
+        DamageException damage = DamageException.in(cause).orElseThrow();
+        yield new DamagedDataException(
+            damage.persistenceId().orElse(streamId), String.valueOf(damage.getMessage()), cause);
+      }
+      case OVERLOAD -> new OverloadedException(streamId, message);
+      case INVALID_INPUT -> new RejectedException(streamId, message, cause);
+      case OUTAGE, SETUP, INVALID_STATE ->
+          new UnavailableException(
+              streamId,
+              "events of stream '%s' could not be read: %s".formatted(streamId, message),
+              cause);
+    };
   }
 }

@@ -4,12 +4,16 @@ package io.holdfast.internal.eventstore;
 import static io.holdfast.internal.eventstore.Refusals.ALL_STREAMS;
 
 import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.FailureKind;
+import io.holdfast.internal.Retrying;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.Streams;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,61 +21,33 @@ import org.jspecify.annotations.Nullable;
  * help.
  */
 final class RetryUntilReady {
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Backoff PAUSES = Backoff.ofMillis(200, 200);
 
-  private final Streams streams;
-  private final Clocks clocks;
-  private final CompletableFuture<Void> result = new CompletableFuture<>();
-
-  /** Why the streams were not ready the last time. */
-  private volatile @Nullable Throwable reason;
-
-  private RetryUntilReady(Streams streams, Clocks clocks) {
-    this.streams = streams;
-    this.clocks = clocks;
-  }
+  private RetryUntilReady() {}
 
   /**
    * @param timeoutPath the path of the setting with the timeout
    */
   static CompletionStage<Void> ask(
       Streams streams, Clocks clocks, Duration timeout, String timeoutPath) {
-    RetryUntilReady asking = new RetryUntilReady(streams, clocks);
-    asking.look();
-    clocks.onTimeout(asking.result, timeout, () -> asking.giveUp(timeoutPath));
-    return asking.result;
+    // There may be no other reason, for example while Cassandra is busy creating tables.
+    AtomicReference<Throwable> reason =
+        new AtomicReference<>(
+            notReady("Cassandra and the cluster have not answered within " + timeoutPath, null));
+    CompletableFuture<Void> ready =
+        new Retrying(clocks, PAUSES)
+            .run(
+                streams::ready,
+                (failures, failure) -> {
+                  reason.set(failure);
+                  FailureKind kind = FailureKind.of(failure);
+                  return !kind.isFinal() && kind != FailureKind.SETUP && !streams.hasEnded();
+                });
+    clocks.onTimeout(ready, timeout, () -> ready.completeExceptionally(reason.get()));
+    return Stages.translated(ready, RetryUntilReady::notReady);
   }
 
-  private void giveUp(String timeoutPath) {
-    Throwable last = reason;
-    // There may be no reason yet, for example while Cassandra is busy creating tables.
-    result.completeExceptionally(
-        last == null
-            ? notReady("Cassandra and the cluster have not answered within " + timeoutPath, null)
-            : notReady(String.valueOf(last.getMessage()), last));
-  }
-
-  private void look() {
-    if (!result.isDone()) {
-      streams.ready().whenComplete((done, failure) -> decide(failure));
-    }
-  }
-
-  private void decide(@Nullable Throwable failure) {
-    if (failure == null) {
-      result.complete(null);
-      return;
-    }
-    Throwable cause = Stages.unwrap(failure);
-    if (cause instanceof IllegalStateException || streams.hasEnded()) {
-      result.completeExceptionally(notReady(String.valueOf(cause.getMessage()), cause));
-    } else {
-      reason = cause;
-      clocks.pause(PAUSE).thenRun(this::look);
-    }
-  }
-
-  /** The exception for a failure that is not one of streams. */
+  /** The exception for a failure of the start. */
   static Throwable notReady(Throwable failure) {
     return failure instanceof UnavailableException known
         ? known

@@ -8,8 +8,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.FailureKind;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
@@ -64,13 +63,7 @@ final class Subscriptions {
   }
 
   private boolean mayPass(Throwable failure) {
-    return !isFinal(Stages.unwrap(failure)) && !streams.hasEnded();
-  }
-
-  private static boolean isFinal(Throwable failure) {
-    return failure instanceof IllegalStateException
-        || failure instanceof IllegalArgumentException
-        || DamageException.in(failure).isPresent();
+    return !FailureKind.of(failure).isFinal() && !streams.hasEnded();
   }
 
   /** The events of one stream from a version on. */

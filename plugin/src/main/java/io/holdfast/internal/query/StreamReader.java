@@ -11,7 +11,6 @@ import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventPages.Use;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
-import io.holdfast.internal.cassandra.session.ReadsOverloadedException;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.FeedRow;
 import io.holdfast.internal.serialization.GzipPayloads;
@@ -297,16 +296,6 @@ public final class StreamReader implements StoredStreams {
         ? List.of(
             new FeedItem(row.persistenceId(), toEvent(row.persistenceId(), row), item.offset()))
         : List.of();
-  }
-
-  /** Whether a read failed because this node reads too much data at a time. */
-  public static boolean isOverload(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof ReadsOverloadedException) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private CompletionStage<EventPages> open(String streamId, Range range, long limit, Use use) {

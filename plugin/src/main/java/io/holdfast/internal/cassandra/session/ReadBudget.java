@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.ReadsOverloadedException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;

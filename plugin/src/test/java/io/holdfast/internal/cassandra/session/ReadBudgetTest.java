@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.internal.ReadsOverloadedException;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.session.ReadBudget.Holder;
 import io.holdfast.internal.cassandra.session.ReadBudget.Share;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.internal.cassandra.session;
+package io.holdfast.internal;
 
 /**
  * The cause of a failed read that found no room in {@code holdfast.cassandra.max-read-bytes}. No
@@ -8,7 +8,7 @@ package io.holdfast.internal.cassandra.session;
 public final class ReadsOverloadedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  ReadsOverloadedException(String message) {
+  public ReadsOverloadedException(String message) {
     super(message);
   }
 }
