@@ -8,6 +8,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.journal.HealthCheckSettings;
 import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.settings.Section;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,7 +103,8 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
   private CompletionStage<Void> probe() {
     try {
       List<CassandraStorage> used = CassandraStorage.inUse(system);
-      List<CassandraStorage> all = used.isEmpty() ? List.of(new CassandraStorage(system)) : used;
+      List<CassandraStorage> all =
+          used.isEmpty() ? List.of(CassandraStorage.of(system, Section.DEFAULT_STORE)) : used;
       return CompletableFuture.allOf(
           all.stream()
               .map(storage -> storage.probe(settings.timeout()).toCompletableFuture())

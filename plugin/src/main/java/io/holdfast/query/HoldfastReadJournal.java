@@ -105,7 +105,7 @@ public final class HoldfastReadJournal
   private final Feed feed;
 
   HoldfastReadJournal(ActorSystem system, String store, QuerySettings settings) {
-    CassandraStorage storage = new CassandraStorage(system, store);
+    CassandraStorage storage = CassandraStorage.of(system, store);
     Clocks clocks = Clocks.system();
     this.events = new SettledEvents(system, storage, settings, clocks);
     this.ids = new PersistenceIdListings(system, storage, settings, clocks);

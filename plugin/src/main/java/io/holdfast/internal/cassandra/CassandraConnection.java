@@ -38,7 +38,6 @@ import io.holdfast.internal.metrics.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -134,12 +133,7 @@ final class CassandraConnection {
    * @param store the path of the store's sections
    */
   static CassandraConnection get(ClassicActorSystemProvider system, String store) {
-    return CassandraConnections.of(system).get(store);
-  }
-
-  /** The paths of the stores that an actor system uses. */
-  static Set<String> stores(ClassicActorSystemProvider system) {
-    return CassandraConnections.of(system).stores();
+    return CassandraConnections.of(system).storage(store).connection();
   }
 
   CassandraSettings settings() {

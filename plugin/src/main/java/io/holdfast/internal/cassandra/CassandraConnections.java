@@ -5,21 +5,21 @@ import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.ReadBudget;
 import io.holdfast.internal.settings.Section;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
 
-/** The connections of an actor system, by the paths of their stores. Thread-safe. */
+/** Builds the connection and the storage of each store of an actor system, once. Thread-safe. */
 final class CassandraConnections implements Extension {
   /** The section with the read limits, which all stores of an actor system share. */
   private static final String READ_LIMITS = Section.DEFAULT_STORE + ".cassandra";
 
   private final ExtendedActorSystem system;
-  private final Map<String, CassandraConnection> byStore = new HashMap<>();
+  private final Map<String, CassandraStorage> byStore = new HashMap<>();
 
   /** The budget is shared, because all stores read into the memory of one node. */
   private final ReadBudget reads;
@@ -38,20 +38,20 @@ final class CassandraConnections implements Extension {
     return Id.INSTANCE.get(system);
   }
 
-  synchronized CassandraConnection get(String store) {
-    CassandraConnection known = byStore.get(store);
+  synchronized CassandraStorage storage(String store) {
+    CassandraStorage known = byStore.get(store);
     if (known != null) {
       return known;
     }
     CassandraSettings settings = CassandraSettings.of(system.settings().config(), store);
-    for (CassandraConnection other : byStore.values()) {
-      if (other.settings().keyspace().equals(settings.keyspace())) {
+    for (CassandraStorage other : byStore.values()) {
+      if (other.keyspace().equals(settings.keyspace())) {
         throw new IllegalStateException(
             "%s = %s: this actor system has that keyspace open as the store '%s'; give each store a keyspace of its own"
                 .formatted(
                     settings.path("cassandra.keyspace"),
                     settings.keyspace(),
-                    other.settings().store()));
+                    other.connection().settings().store()));
       }
     }
     if (!settings.reads().equals(reads.limits())) {
@@ -59,13 +59,15 @@ final class CassandraConnections implements Extension {
           "%s, max-queued-reads or read-queue-timeout: not as in %s, which bounds the reads of all stores of an actor system together; set them there only"
               .formatted(settings.path("cassandra.max-read-bytes"), READ_LIMITS));
     }
-    CassandraConnection opened = new CassandraConnection(system, settings, reads);
+    CassandraStorage opened =
+        new CassandraStorage(
+            new CassandraConnection(system, settings, reads), system.eventStream());
     byStore.put(store, opened);
     return opened;
   }
 
-  synchronized Set<String> stores() {
-    return Set.copyOf(byStore.keySet());
+  synchronized List<CassandraStorage> all() {
+    return List.copyOf(byStore.values());
   }
 
   private static final class Id extends AbstractExtensionId<CassandraConnections>

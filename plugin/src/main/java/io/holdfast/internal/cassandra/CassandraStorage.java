@@ -55,27 +55,38 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   private final CassandraConnection connection;
   private final EventStream eventStream;
 
-  /** The storage of the store {@code holdfast}. */
+  /** For tests: a further view of the store {@code holdfast}. */
   public CassandraStorage(ClassicActorSystemProvider system) {
     this(system, Section.DEFAULT_STORE);
   }
 
+  /** For tests and benchmarks, which may override operations: a further view of a store. */
+  public CassandraStorage(ClassicActorSystemProvider system, String store) {
+    this(of(system, store).connection, system.classicSystem().eventStream());
+  }
+
+  CassandraStorage(CassandraConnection connection, EventStream eventStream) {
+    this.connection = connection;
+    this.eventStream = eventStream;
+  }
+
   /**
-   * The storage that the store's section {@code cassandra}, and {@code datastax-java-driver},
+   * The one storage that the store's section {@code cassandra}, and {@code datastax-java-driver},
    * describe.
    *
    * @param store the path of the store's sections in the system's configuration
    */
-  public CassandraStorage(ClassicActorSystemProvider system, String store) {
-    this.connection = CassandraConnection.get(system, store);
-    this.eventStream = system.classicSystem().eventStream();
+  public static CassandraStorage of(ClassicActorSystemProvider system, String store) {
+    return CassandraConnections.of(system).storage(store);
   }
 
   /** The storage of each store that the actor system has used so far. */
   public static List<CassandraStorage> inUse(ClassicActorSystemProvider system) {
-    return CassandraConnection.stores(system).stream()
-        .map(store -> new CassandraStorage(system, store))
-        .toList();
+    return CassandraConnections.of(system).all();
+  }
+
+  CassandraConnection connection() {
+    return connection;
   }
 
   /** An id for a new writer: a time UUID, unique over all nodes and starts. */

@@ -71,7 +71,7 @@ public final class ShardedStreams implements Streams {
     this.failover = streams.failover();
     this.requests = streams.requests();
     this.access = streams.access();
-    this.storage = new CassandraStorage(streams.system(), settings.store());
+    this.storage = CassandraStorage.of(streams.system(), settings.store());
     this.reader = new StreamReader(streams.system(), settings.store(), access::untilEnd);
     this.subjectKeys = new SubjectKeyStorage(streams.system(), settings.store());
     this.machineClock = machineClock;
@@ -295,14 +295,14 @@ public final class ShardedStreams implements Streams {
 
   /** Completes when this node can use Cassandra, whether or not it is in a cluster. */
   static CompletionStage<Void> connect(ActorSystem<?> system, StreamEntitySettings settings) {
-    return new CassandraStorage(system, settings.store())
+    return CassandraStorage.of(system, settings.store())
         .probe(settings.readTimeout())
         .thenApply(time -> null);
   }
 
   /** Keeps shards away from the nodes that cannot use the keyspace. */
   static ShardAllocationStrategy allocation(ActorSystem<?> system, StreamEntitySettings settings) {
-    CassandraStorage storage = new CassandraStorage(system, settings.store());
+    CassandraStorage storage = CassandraStorage.of(system, settings.store());
     return Readiness.start(
         system.classicSystem(),
         settings.failover(),

@@ -3,8 +3,6 @@ package io.holdfast.internal.eventstore;
 
 import static io.holdfast.internal.eventstore.Refusals.ALL_STREAMS;
 import static io.holdfast.internal.eventstore.Refusals.checked;
-import static io.holdfast.internal.eventstore.Refusals.notStored;
-import static io.holdfast.internal.eventstore.Refusals.readFailure;
 import static io.holdfast.internal.eventstore.Refusals.reject;
 import static java.util.Objects.requireNonNull;
 
@@ -15,16 +13,13 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendResult;
 import io.holdfast.eventstore.AppendToStreams;
-import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
-import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamMetadata;
@@ -38,22 +33,14 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
-import io.holdfast.internal.eventstore.DecodedSources.Ready;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
-import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.query.MapConcat;
-import io.holdfast.internal.query.StreamReader;
-import io.holdfast.internal.query.StreamReader.FeedItem;
-import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import io.holdfast.serialization.TypeChange;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -62,20 +49,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event store over any implementation of {@link Streams}. It reads events itself, and leaves
- * the rest to {@link StreamAppends}, {@link StreamChanges}, {@link StreamInfos}, {@link Snapshots}
- * and {@link Subscriptions}.
+ * The event store over any implementation of {@link Streams}. It passes each call on: to {@link
+ * StreamAppends}, {@link StreamChanges}, {@link StreamInfos}, {@link DecodedStreams}, {@link
+ * DecodedFeed} or {@link Snapshots}.
  */
 final class StreamEventStore implements EventStore {
   private final String config;
@@ -86,16 +69,15 @@ final class StreamEventStore implements EventStore {
   private final StreamEntitySettings settings;
   private final @Nullable Duration limit;
   private final StreamLimits limits;
-  private final int maxReadEvents;
+  private final TimeLimit time;
   private final Duration appendTimeout;
   private final StreamAppends appends;
   private final SeveralAppends severalAppends;
   private final StreamChanges changes;
   private final StreamInfos infos;
-  private final StreamPages pages;
   private final Snapshots snapshots;
-  private final Subscriptions subscriptions;
-  private final DecodedSources sources;
+  private final DecodedStreams reads;
+  private final DecodedFeed feed;
   private final List<TypeChange> typeChanges;
   private final UpcastAppends upcastAppends;
 
@@ -133,7 +115,7 @@ final class StreamEventStore implements EventStore {
     this.settings = settings;
     this.limit = limit;
     this.limits = settings.limits();
-    this.maxReadEvents = settings.maxReadEvents();
+    this.time = new TimeLimit(clocks, limit);
     this.appendTimeout =
         limit == null || limit.compareTo(settings.appendTimeout()) > 0
             ? settings.appendTimeout()
@@ -144,13 +126,24 @@ final class StreamEventStore implements EventStore {
     this.severalAppends = new SeveralAppends(appends);
     this.changes = new StreamChanges(attempts);
     this.infos = new StreamInfos(streams);
-    this.pages = new StreamPages(streams, settings);
     this.snapshots = new Snapshots(streams, codec, limits);
-    this.sources = new DecodedSources(codec);
     this.typeChanges = List.copyOf(codec.serializer().typeChanges());
     this.upcastAppends =
         new UpcastAppends(streams, codec, limits, typeChanges, clocks, appendTimeout);
-    this.subscriptions = new Subscriptions(streams, sources, infos, limits, clocks.wall());
+    DecodedSources sources = new DecodedSources(codec);
+    Subscriptions subscriptions = new Subscriptions(streams, sources, infos, limits, clocks.wall());
+    this.reads =
+        new DecodedStreams(
+            streams,
+            infos,
+            new StreamPages(streams, settings),
+            codec,
+            sources,
+            subscriptions,
+            typeChanges,
+            settings,
+            time);
+    this.feed = new DecodedFeed(streams, sources, subscriptions, typeChanges, time);
   }
 
   @Override
@@ -271,193 +264,46 @@ final class StreamEventStore implements EventStore {
   @Override
   public CompletionStage<ReadStreamResult> readStream(
       String streamId, ReadStreamOptions options, long pageBytes) {
-    requireNonNull(streamId, "streamId");
-    requireNonNull(options, "options");
-    return answered(
-        streamId,
-        () -> {
-          checkRead(streamId, options);
-          if (pageBytes < 1) {
-            throw new RejectedException(
-                streamId,
-                "stream '%s': pageBytes is %s, and must be at least 1"
-                    .formatted(streamId, pageBytes));
-          }
-          int maxEvents = Math.min(options.limit().orElse(maxReadEvents), maxReadEvents);
-          TypeSelection types = new TypeSelection(typeChanges, options.query());
-          return infos
-              .info(streamId, options.consistency())
-              .thenCompose(
-                  info -> {
-                    StreamReader.Range range = range(options, types, info);
-                    return pages
-                        .read(streamId, range, maxEvents, pageBytes, types, codec)
-                        .thenCompose(
-                            page ->
-                                codec
-                                    .toDecode(page.events())
-                                    .thenApply(
-                                        ready ->
-                                            readResult(
-                                                ready,
-                                                types,
-                                                range,
-                                                page,
-                                                described(streamId, afterRead(info, page)))));
-                  })
-              .exceptionally(
-                  failure -> {
-                    throw readFailure(streamId, failure);
-                  });
-        });
-  }
-
-  /** The stream without the events that were deleted while the page was read. */
-  private static StreamReply.Info afterRead(StreamReply.Info info, StreamReader.Page page) {
-    long deletedTo = Math.min(page.goneTo(), info.version());
-    return deletedTo <= info.deletedTo()
-        ? info
-        : new StreamReply.Info(
-            info.version(), deletedTo, info.closed(), info.metadata(), info.metadataRevision());
-  }
-
-  private static ReadStreamResult readResult(
-      EventCodec ready,
-      TypeSelection types,
-      StreamReader.Range range,
-      StreamReader.Page page,
-      StreamInfo stream) {
-    List<StreamDomainEvent<?>> events = new ArrayList<>(page.events().size());
-    for (VersionedEvent event : page.events()) {
-      events.addAll(types.decode(ready, stream.streamId(), event, null));
-    }
-    long readTo =
-        range.reverse() ? range.toVersion() : page.continueFrom().orElse(range.toVersion() + 1) - 1;
-    return new ReadStreamResult(events, page.continueFrom(), stream, readTo);
+    return reads.readStream(streamId, options, pageBytes);
   }
 
   @Override
   public CompletionStage<Optional<StreamDomainEvent<?>>> readLastEvent(
       String streamId, ReadConsistency consistency) {
-    requireNonNull(consistency, "consistency");
-    ReadStreamOptions last = ReadStreamOptions.all().reversed().limit(1).consistency(consistency);
-    return checked(
-        () ->
-            readStream(streamId, last)
-                .thenApply(
-                    read ->
-                        read.events().isEmpty()
-                            ? Optional.empty()
-                            : Optional.of(read.events().get(read.events().size() - 1))));
+    return reads.readLastEvent(streamId, consistency);
   }
 
   @Override
   public Source<StreamDomainEvent<?>, NotUsed> streamEvents(
       String streamId, ReadStreamOptions options) {
-    requireNonNull(streamId, "streamId");
-    requireNonNull(options, "options");
-    // A limit below 1 is rejected with the range, for which take(0) would not ask.
-    long limit =
-        options.limit().isPresent() ? Math.max(1, options.limit().getAsInt()) : Long.MAX_VALUE;
-    TypeSelection types = new TypeSelection(typeChanges, options.query());
-    Source<VersionedEvent, NotUsed> events =
-        streams
-            .stored()
-            .read(
-                streamId,
-                () ->
-                    checked(
-                        () -> {
-                          checkRead(streamId, options);
-                          return infos
-                              .info(streamId, options.consistency())
-                              .thenApply(info -> range(options, types, info).first(limit));
-                        }));
-    if (!types.isWider()) {
-      return decoded(streamId, types, sources.withKeys(events.take(limit), event -> event));
-    }
-    // Events that turn out not to match do not count for the limit.
-    Function<Ready<VersionedEvent>, List<Ready<VersionedEvent>>> included =
-        event -> types.includes(event.codec(), streamId, event.item()) ? List.of(event) : List.of();
-    return decoded(
-        streamId,
-        types,
-        sources.withKeys(events, event -> event).via(new MapConcat<>(included)).take(limit));
+    return reads.streamEvents(streamId, options);
   }
 
   @Override
   public Source<StreamDomainEvent<?>, NotUsed> subscribeToStream(
       String streamId, long fromVersion) {
-    requireNonNull(streamId, "streamId");
-    TypeSelection all = new TypeSelection(typeChanges, EventQuery.all());
-    return decoded(streamId, all, subscriptions.toStream(streamId, fromVersion));
-  }
-
-  private static Source<StreamDomainEvent<?>, NotUsed> decoded(
-      String streamId, TypeSelection types, Source<Ready<VersionedEvent>, NotUsed> events) {
-    return DecodedSources.decode(
-            events, (ready, event) -> types.decode(ready, streamId, event, null))
-        .mapError(Throwable.class, failure -> readFailure(streamId, failure));
+    return reads.subscribeToStream(streamId, fromVersion);
   }
 
   @Override
   public Source<FeedEvent, NotUsed> subscribeAll(FeedFilter filter, FeedOffset from) {
-    requireNonNull(filter, "filter");
-    requireNonNull(from, "from");
-    TypeSelection types = TypeSelection.of(typeChanges, filter);
-    return decoded(types, from, subscriptions.toAll(types.stored(filter), from));
+    return feed.subscribeAll(filter, from);
   }
 
   @Override
   public Source<FeedEvent, NotUsed> readAll(FeedFilter filter, FeedOffset from) {
-    requireNonNull(filter, "filter");
-    requireNonNull(from, "from");
-    TypeSelection types = TypeSelection.of(typeChanges, filter);
-    return decoded(
-        types,
-        from,
-        sources.withKeys(streams.stored().readAll(types.stored(filter), from), FeedItem::event));
+    return feed.readAll(filter, from);
   }
 
   @Override
   public CompletionStage<Optional<Instant>> findLatest(
       FeedFilter filter, Instant before, int events) {
-    requireNonNull(filter, "filter");
-    requireNonNull(before, "before");
-    if (events < 1) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              ALL_STREAMS, "events is %s; it must be 1 or more".formatted(events)));
-    }
-    return answered(
-        ALL_STREAMS,
-        () ->
-            CompletableFuture.completedFuture(TypeSelection.of(typeChanges, filter).stored(filter))
-                .thenCompose(stored -> streams.stored().findLatest(stored, before, events))
-                .exceptionally(
-                    failure -> {
-                      throw readFailure(ALL_STREAMS, failure);
-                    }));
+    return feed.findLatest(filter, before, events);
   }
 
   @Override
   public CompletionStage<FeedOffset> findOffset(FeedOffset from) {
-    requireNonNull(from, "from");
-    return answered(
-        ALL_STREAMS,
-        () ->
-            CompletableFuture.completedFuture(from)
-                .thenCompose(streams.stored()::find)
-                .exceptionally(
-                    failure -> {
-                      throw readFailure(ALL_STREAMS, failure);
-                    }));
-  }
-
-  private static Source<FeedEvent, NotUsed> decoded(
-      TypeSelection types, FeedOffset from, Source<Ready<FeedItem>, NotUsed> items) {
-    return DecodedSources.decode(items, new FeedEvents(types, FeedPosition.of(from))::of)
-        .mapError(Throwable.class, failure -> readFailure(ALL_STREAMS, failure));
+    return feed.findOffset(from);
   }
 
   @Override
@@ -472,18 +318,14 @@ final class StreamEventStore implements EventStore {
 
   @Override
   public CompletionStage<StreamInfo> getStreamInfo(String streamId, ReadConsistency consistency) {
-    return checkedInfo(streamId, consistency, info -> described(streamId, info));
-  }
-
-  private static StreamInfo described(String streamId, StreamReply.Info info) {
-    return new StreamInfo(
-        streamId, info.version(), KeptEvents.firstVersion(info), info.closed(), info.metadata());
+    return checkedInfo(streamId, consistency, info -> StreamInfos.described(streamId, info));
   }
 
   @Override
   public CompletionStage<Void> saveSnapshot(StreamSnapshot<?> snapshot) {
     requireNonNull(snapshot, "snapshot");
-    return limited(snapshot.streamId(), snapshots.save(snapshot), UnknownOutcomeException::new);
+    return time.limited(
+        snapshot.streamId(), snapshots.save(snapshot), UnknownOutcomeException::new);
   }
 
   @Override
@@ -491,7 +333,7 @@ final class StreamEventStore implements EventStore {
       StreamInfo stream, String name, int schemaVersion) {
     requireNonNull(stream, "stream");
     requireNonNull(name, "name");
-    return limited(
+    return time.limited(
         stream.streamId(), snapshots.read(stream, name, schemaVersion), UnavailableException::new);
   }
 
@@ -503,7 +345,7 @@ final class StreamEventStore implements EventStore {
       requireNonNull(id, "streamIds: one of them");
     }
     requireNonNull(consistency, "consistency");
-    return answered(
+    return time.answered(
         ALL_STREAMS,
         () -> {
           for (String id : ids) {
@@ -544,38 +386,7 @@ final class StreamEventStore implements EventStore {
       throw new IllegalStateException(
           "this store encrypts nothing for subjects: start it with EventStoreBuilder.encryption");
     }
-    return new Subjects() {
-      @Override
-      public CompletionStage<Boolean> erase(String subject) {
-        requireNonNull(subject, "subject");
-        return limited(
-            ALL_STREAMS,
-            checked(
-                () -> {
-                  reject(ALL_STREAMS, limits.checkSubject(subject));
-                  return changed(
-                      encryption.keys().erase(subject),
-                      "subject '%s' is perhaps not erased".formatted(subject));
-                }),
-            UnknownOutcomeException::new);
-      }
-
-      @Override
-      public CompletionStage<Long> reencryptKeys() {
-        return checked(
-            () ->
-                changed(
-                    encryption.keys().reencrypt(),
-                    "some keys of subjects are perhaps not encrypted again"));
-      }
-    };
-  }
-
-  private static <T> CompletionStage<T> changed(CompletionStage<T> change, String problem) {
-    return change.exceptionally(
-        failure -> {
-          throw notStored(ALL_STREAMS, problem, failure);
-        });
+    return new StoreSubjects(encryption, limits, time);
   }
 
   @Override
@@ -591,7 +402,7 @@ final class StreamEventStore implements EventStore {
     SubjectEncryption encryption = codec.encryption();
     return encryption == null
         ? ready
-        : limited(
+        : time.limited(
             ALL_STREAMS,
             Stages.translated(
                 ready.thenCompose(done -> encryption.keys().checkMasterKey()),
@@ -613,76 +424,22 @@ final class StreamEventStore implements EventStore {
               .thenApply(
                   reply -> {
                     if (reply instanceof StreamReply.Info info) {
-                      return described(streamId, info);
+                      return StreamInfos.described(streamId, info);
                     }
                     throw Refusals.of(streamId, reply);
                   });
         });
   }
 
-  /** The answer to a query, which changes nothing. */
-  private <T> CompletionStage<T> answered(String streamId, Supplier<CompletionStage<T>> question) {
-    return limited(streamId, checked(question), UnavailableException::new);
-  }
-
-  /**
-   * Fails a stage that is not complete when the time of this view is over.
-   *
-   * @param late makes the exception from the id of the stream and a message
-   */
-  private <T> CompletionStage<T> limited(
-      String streamId,
-      CompletionStage<T> stage,
-      BiFunction<String, String, EventStoreException> late) {
-    if (limit != null) {
-      long limitMillis = TimeUnit.MILLISECONDS.convert(limit);
-      clocks.onTimeout(
-          stage,
-          limit,
-          () ->
-              stage
-                  .toCompletableFuture()
-                  .completeExceptionally(
-                      late.apply(
-                          streamId,
-                          String.format(
-                              Locale.ROOT,
-                              "stream '%s' gave no answer within %,d ms",
-                              streamId,
-                              limitMillis))));
-    }
-    return stage;
-  }
-
   private <T> CompletionStage<T> checkedInfo(
       String streamId, ReadConsistency consistency, Function<StreamReply.Info, T> answer) {
     requireNonNull(streamId, "streamId");
     requireNonNull(consistency, "consistency");
-    return answered(
+    return time.answered(
         streamId,
         () -> {
           reject(streamId, limits.checkStreamId(streamId));
           return infos.info(streamId, consistency).thenApply(answer);
         });
-  }
-
-  private void checkRead(String streamId, ReadStreamOptions options) {
-    reject(streamId, limits.checkStreamId(streamId));
-    OptionalLong limit =
-        options.limit().isPresent()
-            ? OptionalLong.of(options.limit().getAsInt())
-            : OptionalLong.empty();
-    reject(streamId, limits.checkRange(options.fromVersion(), limit));
-  }
-
-  private StreamReader.Range range(
-      ReadStreamOptions options, TypeSelection types, StreamReply.Info info) {
-    return KeptEvents.range(
-        info,
-        options.fromVersion(),
-        options.toVersion(),
-        options.reverse(),
-        types.stored(),
-        clocks.wall().instant());
   }
 }

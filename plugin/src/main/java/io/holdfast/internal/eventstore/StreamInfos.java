@@ -3,9 +3,11 @@ package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ReadConsistency;
+import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.Streams;
 import java.util.Collection;
 import java.util.Iterator;
@@ -65,5 +67,10 @@ record StreamInfos(Streams streams) {
                   ? versions(ids, consistency, found)
                   : CompletableFuture.completedFuture(found);
             });
+  }
+
+  static StreamInfo described(String streamId, StreamReply.Info info) {
+    return new StreamInfo(
+        streamId, info.version(), KeptEvents.firstVersion(info), info.closed(), info.metadata());
   }
 }

@@ -77,7 +77,7 @@ public final class Feed {
   private Feed(ExtendedActorSystem system, String store) {
     Section sections = Section.ofStore(system.settings().config(), store);
     this.system = system;
-    this.storage = new CassandraStorage(system, store);
+    this.storage = CassandraStorage.of(system, store);
     this.settings = FeedSettings.of(sections);
     this.logs = new Logs(system, storage, settings, clocks);
     this.lastRows = new LastRowResolver(storage);

@@ -4,29 +4,80 @@ package io.holdfast.internal.journal;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.EventPages;
+import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.fence.RecoveredStream;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.metrics.TimedOperation;
+import io.holdfast.internal.pekko.ReplayRequest;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Recovers the streams of persistent actors. An imported or restored snapshot may be beyond the
- * last event, and would hide all events that are written up to its sequence number. So it counts as
- * the highest sequence number, also for an actor that has not loaded it. Thread-safe.
- */
-public final class ActorRecoveries {
-  private final CassandraStorage storage;
-  private final CurrentWriter writer;
-
-  public ActorRecoveries(CassandraStorage storage, CurrentWriter writer) {
-    this.storage = storage;
-    this.writer = writer;
-  }
+/** Recovers the streams of persistent actors, and replays their events. Thread-safe. */
+public record ActorRecoveries(
+    CassandraStorage storage,
+    CurrentWriter writer,
+    JournalSettings settings,
+    EventReplay events,
+    ReplayBackpressure replays,
+    Measurements measurements) {
 
   /**
    * Returns the sequence number after which the actor writes.
    *
    * @param loaded the sequence number of the actor's snapshot; 0 for none
+   * @param request the last request to replay that the journal has received
    */
-  public CompletionStage<Long> recover(String persistenceId, long loaded) {
+  public CompletionStage<Long> recover(
+      String persistenceId, long loaded, @Nullable ReplayRequest request) {
+    return Stopwatch.start(measurements, TimedOperation.RECOVERY)
+        .stopAfter(highest(PersistenceIds.checked(persistenceId), loaded))
+        .thenApply(
+            highest -> {
+              if (request != null && request.persistenceId().equals(persistenceId)) {
+                replays.expect(request, highest);
+              }
+              return highest;
+            });
+  }
+
+  /**
+   * Passes at most {@code max} events of a recovered stream to the consumer, at its actor's pace.
+   */
+  public CompletionStage<Void> replay(
+      String persistenceId,
+      long fromSequenceNr,
+      long toSequenceNr,
+      long max,
+      Consumer<PersistentRepr> replay) {
+    ReplayBackpressure.Replay running = replays.begin(persistenceId);
+    if (max <= 0) {
+      return completedFuture(null);
+    }
+    return Stopwatch.start(measurements, TimedOperation.REPLAY)
+        .stopAfter(
+            writer
+                .use(w -> w.current(persistenceId))
+                .thenCompose(
+                    stream -> {
+                      long from = Math.max(Math.max(1, fromSequenceNr), stream.deletedTo() + 1);
+                      long to = Math.min(toSequenceNr, stream.highestSequenceNr());
+                      return storage.readEvents(
+                          persistenceId,
+                          new EventPages.Range(from, to, max, settings.replayPageSize(), false),
+                          EventPages.Use.byNode(settings.replayPatience()));
+                    })
+                .thenCompose(pages -> events.run(pages, max, replay, running)));
+  }
+
+  /**
+   * An imported or restored snapshot may be beyond the last event, and would hide all events that
+   * are written up to its sequence number. So it counts as the highest sequence number, also for an
+   * actor that has not loaded it.
+   */
+  private CompletionStage<Long> highest(String persistenceId, long loaded) {
     CompletionStage<Long> stream = recoverStream(persistenceId);
     CompletionStage<Long> snapshot =
         storage.with(tables -> tables.snapshotLoads().highestAfter(persistenceId, loaded));

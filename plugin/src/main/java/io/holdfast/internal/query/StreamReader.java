@@ -130,7 +130,7 @@ public final class StreamReader implements StoredStreams {
 
   /** A reader for applications, whose pages and offsets must always complete. */
   public StreamReader(ClassicActorSystemProvider system, String store, End end) {
-    this.storage = new CassandraStorage(system, store);
+    this.storage = CassandraStorage.of(system, store);
     this.feed = Feed.get(system, store);
     Section sections = Section.ofStore(system.classicSystem().settings().config(), store);
     this.settled =

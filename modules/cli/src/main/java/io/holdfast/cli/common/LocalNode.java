@@ -66,7 +66,7 @@ public final class LocalNode implements AutoCloseable {
   public static void setUp(Config config, String store) {
     ActorSystem system = startSystem(config);
     try {
-      Answers.get(new CassandraStorage(system, store).connect());
+      Answers.get(CassandraStorage.of(system, store).connect());
     } finally {
       system.terminate();
     }
@@ -96,7 +96,7 @@ public final class LocalNode implements AutoCloseable {
 
   /** The tables, as nodes use them. */
   public CassandraStorage storage() {
-    return new CassandraStorage(system, store);
+    return CassandraStorage.of(system, store);
   }
 
   /** The snapshots of persistent actors, as nodes use them. */

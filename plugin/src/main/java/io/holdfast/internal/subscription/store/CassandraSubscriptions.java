@@ -33,7 +33,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
    * @param store the path of the store's sections in the system's configuration
    */
   public CassandraSubscriptions(ClassicActorSystemProvider system, String store) {
-    this.storage = new CassandraStorage(system, store);
+    this.storage = CassandraStorage.of(system, store);
     this.feed = Feed.get(system, store);
     this.wayBack = new WayBack(storage);
   }

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import static io.holdfast.internal.eventstore.Refusals.ALL_STREAMS;
+import static io.holdfast.internal.eventstore.Refusals.readFailure;
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.DecodedSources.Ready;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.query.StreamReader.FeedItem;
+import io.holdfast.serialization.TypeChange;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Reads and searches the feed, and decodes its events. Its methods are those of {@link EventStore}.
+ */
+record DecodedFeed(
+    Streams streams,
+    DecodedSources sources,
+    Subscriptions subscriptions,
+    List<TypeChange> typeChanges,
+    TimeLimit time) {
+  Source<FeedEvent, NotUsed> subscribeAll(FeedFilter filter, FeedOffset from) {
+    requireNonNull(filter, "filter");
+    requireNonNull(from, "from");
+    TypeSelection types = TypeSelection.of(typeChanges, filter);
+    return decoded(types, from, subscriptions.toAll(types.stored(filter), from));
+  }
+
+  Source<FeedEvent, NotUsed> readAll(FeedFilter filter, FeedOffset from) {
+    requireNonNull(filter, "filter");
+    requireNonNull(from, "from");
+    TypeSelection types = TypeSelection.of(typeChanges, filter);
+    return decoded(
+        types,
+        from,
+        sources.withKeys(streams.stored().readAll(types.stored(filter), from), FeedItem::event));
+  }
+
+  CompletionStage<Optional<Instant>> findLatest(FeedFilter filter, Instant before, int events) {
+    requireNonNull(filter, "filter");
+    requireNonNull(before, "before");
+    if (events < 1) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(
+              ALL_STREAMS, "events is %s; it must be 1 or more".formatted(events)));
+    }
+    return time.answered(
+        ALL_STREAMS,
+        () ->
+            CompletableFuture.completedFuture(TypeSelection.of(typeChanges, filter).stored(filter))
+                .thenCompose(stored -> streams.stored().findLatest(stored, before, events))
+                .exceptionally(
+                    failure -> {
+                      throw readFailure(ALL_STREAMS, failure);
+                    }));
+  }
+
+  CompletionStage<FeedOffset> findOffset(FeedOffset from) {
+    requireNonNull(from, "from");
+    return time.answered(
+        ALL_STREAMS,
+        () ->
+            CompletableFuture.completedFuture(from)
+                .thenCompose(streams.stored()::find)
+                .exceptionally(
+                    failure -> {
+                      throw readFailure(ALL_STREAMS, failure);
+                    }));
+  }
+
+  private static Source<FeedEvent, NotUsed> decoded(
+      TypeSelection types, FeedOffset from, Source<Ready<FeedItem>, NotUsed> items) {
+    return DecodedSources.decode(items, new FeedEvents(types, FeedPosition.of(from))::of)
+        .mapError(Throwable.class, failure -> readFailure(ALL_STREAMS, failure));
+  }
+}

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import static io.holdfast.internal.eventstore.Refusals.checked;
+import static io.holdfast.internal.eventstore.Refusals.readFailure;
+import static io.holdfast.internal.eventstore.Refusals.reject;
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.EventQuery;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ReadConsistency;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.ReadStreamResult;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.entity.KeptEvents;
+import io.holdfast.internal.entity.StreamEntitySettings;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.DecodedSources.Ready;
+import io.holdfast.internal.query.MapConcat;
+import io.holdfast.internal.query.StreamReader;
+import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.serialization.TypeChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Reads the events of single streams, and decodes them. Its methods are those of {@link
+ * EventStore}.
+ */
+record DecodedStreams(
+    Streams streams,
+    StreamInfos infos,
+    StreamPages pages,
+    EventCodec codec,
+    DecodedSources sources,
+    Subscriptions subscriptions,
+    List<TypeChange> typeChanges,
+    StreamEntitySettings settings,
+    TimeLimit time) {
+  CompletionStage<ReadStreamResult> readStream(
+      String streamId, ReadStreamOptions options, long pageBytes) {
+    requireNonNull(streamId, "streamId");
+    requireNonNull(options, "options");
+    return time.answered(
+        streamId,
+        () -> {
+          checkRead(streamId, options);
+          if (pageBytes < 1) {
+            throw new RejectedException(
+                streamId,
+                "stream '%s': pageBytes is %s, and must be at least 1"
+                    .formatted(streamId, pageBytes));
+          }
+          int maxEvents =
+              Math.min(options.limit().orElse(settings.maxReadEvents()), settings.maxReadEvents());
+          TypeSelection types = new TypeSelection(typeChanges, options.query());
+          return infos
+              .info(streamId, options.consistency())
+              .thenCompose(
+                  info -> {
+                    StreamReader.Range range = range(options, types, info);
+                    return pages
+                        .read(streamId, range, maxEvents, pageBytes, types, codec)
+                        .thenCompose(
+                            page ->
+                                codec
+                                    .toDecode(page.events())
+                                    .thenApply(
+                                        ready ->
+                                            readResult(
+                                                ready,
+                                                types,
+                                                range,
+                                                page,
+                                                StreamInfos.described(
+                                                    streamId, afterRead(info, page)))));
+                  })
+              .exceptionally(
+                  failure -> {
+                    throw readFailure(streamId, failure);
+                  });
+        });
+  }
+
+  /** The stream without the events that were deleted while the page was read. */
+  private static StreamReply.Info afterRead(StreamReply.Info info, StreamReader.Page page) {
+    long deletedTo = Math.min(page.goneTo(), info.version());
+    return deletedTo <= info.deletedTo()
+        ? info
+        : new StreamReply.Info(
+            info.version(), deletedTo, info.closed(), info.metadata(), info.metadataRevision());
+  }
+
+  private static ReadStreamResult readResult(
+      EventCodec ready,
+      TypeSelection types,
+      StreamReader.Range range,
+      StreamReader.Page page,
+      StreamInfo stream) {
+    List<StreamDomainEvent<?>> events = new ArrayList<>(page.events().size());
+    for (VersionedEvent event : page.events()) {
+      events.addAll(types.decode(ready, stream.streamId(), event, null));
+    }
+    long readTo =
+        range.reverse() ? range.toVersion() : page.continueFrom().orElse(range.toVersion() + 1) - 1;
+    return new ReadStreamResult(events, page.continueFrom(), stream, readTo);
+  }
+
+  CompletionStage<Optional<StreamDomainEvent<?>>> readLastEvent(
+      String streamId, ReadConsistency consistency) {
+    requireNonNull(consistency, "consistency");
+    ReadStreamOptions last = ReadStreamOptions.all().reversed().limit(1).consistency(consistency);
+    return checked(
+        () ->
+            readStream(streamId, last, Long.MAX_VALUE)
+                .thenApply(
+                    read ->
+                        read.events().isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(read.events().get(read.events().size() - 1))));
+  }
+
+  Source<StreamDomainEvent<?>, NotUsed> streamEvents(String streamId, ReadStreamOptions options) {
+    requireNonNull(streamId, "streamId");
+    requireNonNull(options, "options");
+    // A limit below 1 is rejected with the range, for which take(0) would not ask.
+    long limit =
+        options.limit().isPresent() ? Math.max(1, options.limit().getAsInt()) : Long.MAX_VALUE;
+    TypeSelection types = new TypeSelection(typeChanges, options.query());
+    Source<VersionedEvent, NotUsed> events =
+        streams
+            .stored()
+            .read(
+                streamId,
+                () ->
+                    checked(
+                        () -> {
+                          checkRead(streamId, options);
+                          return infos
+                              .info(streamId, options.consistency())
+                              .thenApply(info -> range(options, types, info).first(limit));
+                        }));
+    if (!types.isWider()) {
+      return decoded(streamId, types, sources.withKeys(events.take(limit), event -> event));
+    }
+    // Events that turn out not to match do not count for the limit.
+    Function<Ready<VersionedEvent>, List<Ready<VersionedEvent>>> included =
+        event -> types.includes(event.codec(), streamId, event.item()) ? List.of(event) : List.of();
+    return decoded(
+        streamId,
+        types,
+        sources.withKeys(events, event -> event).via(new MapConcat<>(included)).take(limit));
+  }
+
+  Source<StreamDomainEvent<?>, NotUsed> subscribeToStream(String streamId, long fromVersion) {
+    requireNonNull(streamId, "streamId");
+    TypeSelection all = new TypeSelection(typeChanges, EventQuery.all());
+    return decoded(streamId, all, subscriptions.toStream(streamId, fromVersion));
+  }
+
+  private static Source<StreamDomainEvent<?>, NotUsed> decoded(
+      String streamId, TypeSelection types, Source<Ready<VersionedEvent>, NotUsed> events) {
+    return DecodedSources.decode(
+            events, (ready, event) -> types.decode(ready, streamId, event, null))
+        .mapError(Throwable.class, failure -> readFailure(streamId, failure));
+  }
+
+  private void checkRead(String streamId, ReadStreamOptions options) {
+    reject(streamId, settings.limits().checkStreamId(streamId));
+    OptionalLong limit =
+        options.limit().isPresent()
+            ? OptionalLong.of(options.limit().getAsInt())
+            : OptionalLong.empty();
+    reject(streamId, settings.limits().checkRange(options.fromVersion(), limit));
+  }
+
+  private StreamReader.Range range(
+      ReadStreamOptions options, TypeSelection types, StreamReply.Info info) {
+    return KeptEvents.range(
+        info,
+        options.fromVersion(),
+        options.toVersion(),
+        options.reverse(),
+        types.stored(),
+        time.clocks().wall().instant());
+  }
+}

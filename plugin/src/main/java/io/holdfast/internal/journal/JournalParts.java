@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.journal;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.fence.Adoption;
+import io.holdfast.internal.fence.Writer;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.notifications.HintSender;
+import io.holdfast.internal.settings.Section;
+import io.holdfast.internal.subscription.store.LogRetention;
+import io.holdfast.internal.writerlog.LogRow;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.ActorContext;
+import org.apache.pekko.actor.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of one start of a journal, and the one place that builds and connects them. */
+public record JournalParts(
+    CurrentWriter writer,
+    ActorWrites writes,
+    ActorRecoveries recoveries,
+    OwnerRequests ownerRequests,
+    Maintenance maintenance) {
+  /**
+   * Builds the parts, or throws if a setting is wrong.
+   *
+   * @param journal the journal's section of the configuration
+   */
+  public static JournalParts of(
+      ActorContext context,
+      CassandraStorage storage,
+      String store,
+      Section journal,
+      Clocks clocks) {
+    ActorSystem system = context.system();
+    Section sections = Section.of(system.settings().config(), store);
+    JournalSettings settings = JournalSettings.of(sections, journal, storage.partitionSize());
+    Duration callTimeout = journal.positiveTime("circuit-breaker.call-timeout");
+    LogRetention retention = new LogRetention(storage, sections);
+    Measurements measurements = Measurements.get(system);
+    EventMapper mapper = new EventMapper(system, clocks.wall());
+    WriterLog log = new WriterLog(clocks.nanoTime());
+    WriteRequests requests =
+        new WriteRequests(journal.section("circuit-breaker"), system.scheduler(), clocks);
+
+    Writers writers =
+        new Writers(
+            storage,
+            clocks,
+            settings,
+            measurements,
+            log,
+            HintSender.start(context, storage.keyspace()));
+    OwnDoubts doubts = new OwnDoubts(clocks, writers::newAdoption, settings.feed());
+    CurrentWriter writer =
+        new CurrentWriter(writers::newWriter, doubts, storage.shutdown(), measurements);
+    EventWrites writes = new EventWrites(writer, measurements, log);
+    return new JournalParts(
+        writer,
+        new ActorWrites(writer, writes, requests, mapper, settings, callTimeout, measurements),
+        new ActorRecoveries(
+            storage,
+            writer,
+            settings,
+            new EventReplay(mapper, measurements, system.dispatcher()),
+            new ReplayBackpressure(context.self()),
+            measurements),
+        new OwnerRequests(storage, settings, writer, writes, requests, measurements),
+        new Maintenance(
+            storage,
+            settings,
+            writer,
+            requests,
+            log,
+            new CassandraWatch(storage, clocks, measurements),
+            retention,
+            new CutOffClaims(store, clocks, () -> writers.newAdoption(owner -> true)),
+            new StreamSweep(storage, clocks, writers::newAdoption)));
+  }
+
+  /** Makes the writers of a journal. */
+  private record Writers(
+      CassandraStorage storage,
+      Clocks clocks,
+      JournalSettings settings,
+      Measurements measurements,
+      WriterLog writerLog,
+      BiConsumer<UUID, LogRow> hints) {
+    Adoption newAdoption(Predicate<UUID> from) {
+      return new Adoption(storage, clocks, () -> newWriter(null), from);
+    }
+
+    Writer<EventRow> newWriter(@Nullable Writer<EventRow> predecessor) {
+      UUID id = CassandraStorage.newWriterId();
+      return new Writer<>(
+          id,
+          storage,
+          clocks,
+          settings.writer(),
+          new WriterEvents(id, measurements, writerLog, hints),
+          predecessor);
+    }
+  }
+}
