@@ -383,7 +383,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return with(tables -> tables.writers().read(from));
   }
 
-  /** The entry with that number, if there is one. */
+  @Override
   public CompletionStage<Optional<RegisteredWriter>> readWriter(long number) {
     return with(tables -> tables.writers().readOne(number));
   }

@@ -19,7 +19,7 @@ import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.feed.LogReader.FeedRange;
 import io.holdfast.internal.feed.SeenStreams.UnseenEvents;
 import io.holdfast.internal.feed.offset.FeedPosition;
-import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
+import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.fence.LastRowResolver;

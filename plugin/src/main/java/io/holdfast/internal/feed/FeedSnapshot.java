@@ -4,7 +4,8 @@ package io.holdfast.internal.feed;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.ArrayDeque;

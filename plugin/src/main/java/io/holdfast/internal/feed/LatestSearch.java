@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogDeletion;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;

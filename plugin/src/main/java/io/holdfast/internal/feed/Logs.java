@@ -11,12 +11,14 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.log.LogPage;
-import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
+import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.notifications.HintReceiver;
+import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.WriterList;
+import io.holdfast.internal.writerlog.WriterListReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -160,6 +162,7 @@ final class Logs {
   }
 
   private synchronized void replaced() {
+    LOG.warn("Rows of the table 'writers' were deleted. The list is read anew");
     latestRows.clear();
   }
 

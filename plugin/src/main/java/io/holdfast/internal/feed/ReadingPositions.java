@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
-import io.holdfast.internal.feed.offset.FeedPosition.UsedPart;
+import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.NumberRanges;
+import io.holdfast.internal.feed.offset.UsedPart;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.List;
 import java.util.SortedMap;

@@ -5,7 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogDeletion;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;

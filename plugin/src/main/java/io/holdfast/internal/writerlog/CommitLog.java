@@ -11,17 +11,12 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,58 +62,6 @@ public final class CommitLog {
   /** How long storing a row may take before this is a {@link #problem}. */
   static final Duration MAX_DELAY = Duration.ofSeconds(15);
 
-  private static final int MAX_ENTRIES = 1_000;
-
-  /** The most other logs that a row names in {@code after}. */
-  static final int MAX_AFTER = 1_000;
-
-  /** A batch that waits for its row, or for its outcome. */
-  private static final class Pending {
-    final List<LogEntry> entries;
-    final int bytes;
-    final CompletableFuture<Void> answer = new CompletableFuture<>();
-    @Nullable BatchCopy copy;
-    @Nullable OpenRow row;
-    boolean fencePassed;
-    boolean decided;
-
-    Pending(List<LogEntry> entries) {
-      this.entries = entries;
-      this.bytes = entries.stream().mapToInt(LogEntry::sizeInBytes).sum();
-    }
-  }
-
-  /** A row that was made and is not settled yet. */
-  private static final class OpenRow {
-    LogRow row;
-    final Moment made;
-    final List<Pending> waiting;
-    final Set<Integer> voided = new TreeSet<>();
-    boolean stored;
-
-    /** Whether all rows before this one are stored as well. */
-    boolean stands;
-
-    int undecided;
-
-    /** Whether an attempt to store the row may have taken effect, or may still do so. */
-    boolean perhapsStored;
-
-    /** Why the last attempt to store the row has failed. */
-    volatile @Nullable StorageException failure;
-
-    OpenRow(LogRow row, Moment made, List<Pending> waiting) {
-      this.row = row;
-      this.made = made;
-      this.waiting = waiting;
-      this.undecided = waiting.size();
-    }
-
-    boolean isDecided() {
-      return stored && undecided == 0;
-    }
-  }
-
   private final boolean enabled;
   private final WriterStorage storage;
   private final UUID writer;
@@ -128,19 +71,9 @@ public final class CommitLog {
   private final IssuedBatches issued;
   private final Consumer<LogRow> onRowStored;
 
-  private final List<Pending> entries = new ArrayList<>();
-  private final List<Pending> adoptions = new ArrayList<>();
+  private final Backlog backlog = new Backlog();
   private final Deque<OpenRow> open = new ArrayDeque<>();
-  private final Map<UUID, Long> after = new TreeMap<>();
-  private final Map<Long, Set<Integer>> voided = new TreeMap<>();
-
-  private long next = LogRow.FIRST_POSITION;
-
-  /** The position after the last settled row that has entries. */
-  private long settledTo = LogRow.FIRST_POSITION;
-
-  /** The value of {@code settledTo} in the last row that was made. */
-  private long publishedTo = LogRow.FIRST_POSITION;
+  private final NextRow next = new NextRow();
 
   /** The position that the awaited marker would have; 0 if no marker is awaited. */
   private long markerPosition;
@@ -159,9 +92,6 @@ public final class CommitLog {
   private boolean abandoned;
 
   private final Runnable send = this::send;
-
-  /** When the last row was made. This time never goes back. */
-  private Instant loggedAt = Instant.EPOCH;
 
   /**
    * @param maxOpenRows the most rows that are in flight, or wait for the outcome of their batches,
@@ -198,7 +128,7 @@ public final class CommitLog {
     }
     long position;
     synchronized (this) {
-      position = next;
+      position = next.position();
       issued.add(position);
     }
     return register()
@@ -246,7 +176,7 @@ public final class CommitLog {
       if (ending != null || abandoned) {
         return failedFuture(ended());
       }
-      entries.add(batch);
+      backlog.add(batch);
     }
     DeferredActions.defer(send);
     fenced.whenComplete((passed, failure) -> fenced(batch, failure));
@@ -262,15 +192,7 @@ public final class CommitLog {
     if (!enabled || batches.isEmpty()) {
       return completedFuture(null);
     }
-    int bytes = 0;
-    int fitting = 0;
-    while (fitting < Math.min(MAX_ENTRIES, batches.size())) {
-      bytes += batches.get(fitting).sizeInBytes();
-      if (fitting > 0 && bytes > LogRow.MAX_BYTES) {
-        break;
-      }
-      fitting++;
-    }
+    int fitting = Backlog.fitting(batches);
     List<LogEntry> rest = batches.subList(fitting, batches.size());
     return adoptTogether(batches.subList(0, fitting)).thenCompose(done -> adopt(rest));
   }
@@ -282,7 +204,7 @@ public final class CommitLog {
       if (ending != null || abandoned) {
         return failedFuture(ended());
       }
-      adoptions.add(adoption);
+      backlog.addAdoption(adoption);
     }
     send();
     return adoption.answer;
@@ -301,7 +223,7 @@ public final class CommitLog {
     rows.forEach(
         (other, position) -> {
           if (!other.equals(writer)) {
-            after.merge(other, position, Math::max);
+            next.dependOn(other, position);
           }
         });
   }
@@ -315,8 +237,8 @@ public final class CommitLog {
     boolean lastOfRow;
     synchronized (this) {
       batch.fencePassed = true;
-      acknowledged = decide(batch);
-      lastOfRow = acknowledged && isDecided(batch.row);
+      acknowledged = batch.acknowledge();
+      lastOfRow = acknowledged && batch.isRowDecided();
     }
     if (lastOfRow) {
       settle();
@@ -326,94 +248,31 @@ public final class CommitLog {
     }
   }
 
-  private static boolean isDecided(@Nullable OpenRow row) {
-    return row != null && row.isDecided();
-  }
-
-  /** Decides whether the batch is to be acknowledged now. The answer is true only once. */
-  private static boolean decide(Pending batch) {
-    OpenRow row = batch.row;
-    if (batch.decided || !batch.fencePassed || row == null || !row.stands) {
-      return false;
-    }
-    batch.decided = true;
-    row.undecided--;
-    return true;
-  }
-
   /** Sends the next row, if there is something to send and not too many rows are unsettled. */
   private void send() {
     OpenRow row;
     synchronized (this) {
-      boolean adopts = !adoptions.isEmpty();
-      List<Pending> waiting = adopts ? adoptions : entries;
-      if (waiting.isEmpty() || open.size() >= maxOpenRows) {
+      if (backlog.isEmpty() || open.size() >= maxOpenRows) {
         return;
       }
-      row = after.size() > MAX_AFTER ? make(List.of(), true) : make(takeFirst(waiting), adopts);
+      boolean adopts = backlog.hasAdoptions();
+      row = make(next.namesAllDependencies() ? backlog.take() : List.of(), adopts);
     }
     insert(row);
   }
 
-  /** Takes as many batches as a row has room for, and at least one. */
-  private static List<Pending> takeFirst(List<Pending> waiting) {
-    int count = 0;
-    int entries = 0;
-    long bytes = 0;
-    for (Pending next : waiting) {
-      entries += next.entries.size();
-      bytes += next.bytes;
-      if (count > 0 && (entries > MAX_ENTRIES || bytes > LogRow.MAX_BYTES)) {
-        break;
-      }
-      count++;
-    }
-    List<Pending> first = waiting.subList(0, count);
-    List<Pending> taken = List.copyOf(first);
-    first.clear();
-    return taken;
-  }
-
   private OpenRow make(List<Pending> taken, boolean adopts) {
     List<LogEntry> logged = taken.stream().flatMap(one -> one.entries.stream()).toList();
-    long deletableTo = deletableTo();
     Moment now = clocks.now();
-    loggedAt = now.wall().isBefore(loggedAt) ? loggedAt : now.wall();
-    OpenRow row =
-        new OpenRow(
-            new LogRow(
-                next++,
-                adopts ? List.of() : logged,
-                settledTo,
-                voided,
-                takeAfter(),
-                adopts ? logged : List.of(),
-                deletableTo,
-                loggedAt),
-            now,
-            taken);
+    OpenRow row = new OpenRow(next.make(logged, adopts, deletableTo(), now.wall()), now, taken);
     taken.forEach(one -> one.row = row);
-    voided.clear();
-    publishedTo = settledTo;
     open.add(row);
     return row;
   }
 
   /** The first position that a reader, or the next owner of a stream, may still need. */
   private long deletableTo() {
-    return issued.firstNeeded(open.isEmpty() ? next : open.element().row.position());
-  }
-
-  /** Takes as many positions as a row has room for. The rest goes into the next row. */
-  private Map<UUID, Long> takeAfter() {
-    Map<UUID, Long> taken = new TreeMap<>();
-    Iterator<Map.Entry<UUID, Long>> all = after.entrySet().iterator();
-    while (all.hasNext() && taken.size() < MAX_AFTER) {
-      Map.Entry<UUID, Long> next = all.next();
-      taken.put(next.getKey(), next.getValue());
-      all.remove();
-    }
-    return taken;
+    return issued.firstNeeded(open.isEmpty() ? next.position() : open.element().row.position());
   }
 
   private void insert(OpenRow row) {
@@ -442,19 +301,8 @@ public final class CommitLog {
             });
   }
 
-  /**
-   * Replaces a refused row by an empty one, if the refused row can never take effect. The batches
-   * in it fail, both if the row was too large and if Cassandra has too few replicas. Their events
-   * are stored, and the next claim of their streams adopts them.
-   */
   private synchronized boolean isReplaced(OpenRow row, Throwable failure) {
-    row.perhapsStored |= !StorageException.hasNoEffect(failure);
-    if (row.perhapsStored || (row.row.entries().isEmpty() && row.row.adopted().isEmpty())) {
-      return false;
-    }
-    row.row = row.row.withoutBatches();
-    row.voided.clear();
-    return true;
+    return row.replaceIfRefused(failure);
   }
 
   private void retry(OpenRow row, StorageException failure) {
@@ -479,8 +327,7 @@ public final class CommitLog {
     open.stream()
         .filter(other -> other.row.position() >= row.row.position())
         .forEach(other -> waiting.addAll(other.waiting));
-    waiting.addAll(entries);
-    waiting.addAll(adoptions);
+    waiting.addAll(backlog.all());
     return waiting;
   }
 
@@ -541,15 +388,14 @@ public final class CommitLog {
   }
 
   private synchronized long nextPosition() {
-    return next;
+    return next.position();
   }
 
   private void endIfQuiet() {
     CompletableFuture<Void> over;
     boolean lost;
     synchronized (this) {
-      boolean quiet =
-          entries.isEmpty() && adoptions.isEmpty() && open.isEmpty() && settledTo == publishedTo;
+      boolean quiet = backlog.isEmpty() && open.isEmpty() && !next.hasOutcomes();
       lost = abandoned;
       over = quiet || lost ? ending : null;
     }
@@ -573,19 +419,9 @@ public final class CommitLog {
     List<Pending> failed = new ArrayList<>();
     synchronized (this) {
       for (Pending batch : batches) {
-        if (!batch.decided) {
-          batch.decided = true;
-          batch.copy = null;
+        if (batch.fail()) {
           failed.add(batch);
-          entries.remove(batch);
-          adoptions.remove(batch);
-          OpenRow row = batch.row;
-          if (row != null) {
-            row.undecided--;
-            if (!row.row.entries().isEmpty()) {
-              row.voided.add(row.waiting.indexOf(batch));
-            }
-          }
+          backlog.remove(batch);
         }
       }
     }
@@ -604,7 +440,7 @@ public final class CommitLog {
         if (!row.stands) {
           row.stands = true;
           for (Pending batch : row.waiting) {
-            if (decide(batch)) {
+            if (batch.acknowledge()) {
               acknowledged.add(batch);
             }
           }
@@ -626,12 +462,7 @@ public final class CommitLog {
             copies.add(batch.copy);
           }
         }
-        if (!row.row.entries().isEmpty()) {
-          settledTo = row.row.position() + 1;
-        }
-        if (!row.voided.isEmpty()) {
-          voided.put(row.row.position(), Set.copyOf(row.voided));
-        }
+        next.settle(row);
       }
     }
     if (!copies.isEmpty()) {
@@ -644,10 +475,10 @@ public final class CommitLog {
 
   private void awaitMarker() {
     synchronized (this) {
-      if (settledTo == publishedTo || markerPosition > 0 || open.size() >= maxOpenRows) {
+      if (!next.hasOutcomes() || markerPosition > 0 || open.size() >= maxOpenRows) {
         return;
       }
-      markerPosition = next;
+      markerPosition = next.position();
     }
     clocks.pause(MARKER_DELAY).thenAccept(paused -> mark());
   }
@@ -655,7 +486,7 @@ public final class CommitLog {
   private void mark() {
     OpenRow marker = null;
     synchronized (this) {
-      if (next == markerPosition && settledTo > publishedTo) {
+      if (next.position() == markerPosition && next.hasOutcomes()) {
         marker = make(List.of(), true);
       }
       markerPosition = 0;
@@ -674,18 +505,7 @@ public final class CommitLog {
   @Override
   public synchronized String toString() {
     StringBuilder state = new StringBuilder();
-    state.append(next).append(' ').append(settledTo).append(' ').append(publishedTo);
-    state.append(voided).append(after).append(markerPosition);
-    open.forEach(
-        row -> {
-          LogRow sent = row.row;
-          state.append(sent.position()).append(sent.entries()).append(sent.settledTo());
-          state.append(sent.voided()).append(sent.after()).append(sent.adopted());
-          state.append(row.stored).append(row.perhapsStored).append(row.voided);
-          row.waiting.forEach(one -> state.append(one.fencePassed).append(one.decided));
-        });
-    entries.forEach(one -> state.append(one.entries).append(one.fencePassed));
-    adoptions.forEach(one -> state.append(one.entries));
+    state.append(next).append(markerPosition).append(open).append(backlog);
     state.append('#').append(issued);
     open.forEach(row -> state.append(row.row.deletableTo()));
     return state.toString();

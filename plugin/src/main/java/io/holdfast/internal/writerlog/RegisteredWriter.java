@@ -13,8 +13,23 @@ import java.util.UUID;
  *     if it never did
  * @param end set once the writer is retired: the first position of its log that has no row and
  *     never will
+ * @param idleAt the end of the log, if the writer has reported that the log rests there; else 0
  */
-public record RegisteredWriter(long number, UUID id, Instant lastHeartbeat, OptionalLong end) {
+public record RegisteredWriter(
+    long number, UUID id, Instant lastHeartbeat, OptionalLong end, long idleAt) {
   /** The number of the list's first entry. */
   public static final long FIRST_NUMBER = 1;
+
+  /** An entry as earlier builds make it. */
+  public RegisteredWriter(long number, UUID id, Instant lastHeartbeat, OptionalLong end) {
+    this(number, id, lastHeartbeat, end, 0);
+  }
+
+  /**
+   * Whether the log probably has no row at this position. Only latency may depend on it: the writer
+   * may have died between a row and its report.
+   */
+  public boolean isIdleAt(long position) {
+    return idleAt == position;
+  }
 }

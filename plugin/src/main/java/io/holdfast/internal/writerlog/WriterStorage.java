@@ -4,6 +4,7 @@ package io.holdfast.internal.writerlog;
 import io.holdfast.internal.StorageException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
@@ -41,6 +42,11 @@ public interface WriterStorage {
    * a part of them. It is empty only if the first one does not exist.
    */
   CompletionStage<List<RegisteredWriter>> readWriters(long from);
+
+  /** The entry with that number, if there is one. */
+  default CompletionStage<Optional<RegisteredWriter>> readWriter(long number) {
+    return readWriters(number).thenApply(found -> found.stream().findFirst());
+  }
 
   /** The first position of a log that has no row. The rows below it stay readable. */
   CompletionStage<Long> readLogEnd(UUID writer);

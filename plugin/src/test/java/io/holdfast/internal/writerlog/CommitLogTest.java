@@ -376,7 +376,7 @@ class CommitLogTest {
   void nothingIsLoggedBeforeAllThatIsToBeReadBeforeItIsNamed() {
     append("a");
     Map<UUID, Long> others = new TreeMap<>();
-    for (int i = 0; i <= 2 * CommitLog.MAX_AFTER; i++) {
+    for (int i = 0; i <= 2 * NextRow.MAX_AFTER; i++) {
       others.put(new UUID(1, i), 5L);
     }
     log.addDependencies(others);
@@ -389,7 +389,7 @@ class CommitLogTest {
     storage.sent.forEach(row -> named.putAll(row.after()));
     assertThat(named).isEqualTo(others);
     assertThat(storage.sent)
-        .allSatisfy(row -> assertThat(row.after()).hasSizeLessThanOrEqualTo(CommitLog.MAX_AFTER));
+        .allSatisfy(row -> assertThat(row.after()).hasSizeLessThanOrEqualTo(NextRow.MAX_AFTER));
     assertThat(appended.get(1)).isCompleted();
   }
 

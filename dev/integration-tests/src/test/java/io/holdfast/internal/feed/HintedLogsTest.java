@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.settings.Section;
+import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.it.fixtures.CqlGate;

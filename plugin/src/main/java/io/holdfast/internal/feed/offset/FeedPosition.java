@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import java.util.regex.Matcher;
@@ -38,132 +37,6 @@ public final class FeedPosition extends FeedOffset {
   private static final Pattern STORE = Pattern.compile("([0-9a-f]{16}):(.*)");
   private static final String PARTS_TEXT = "@p";
   private static final Pattern PARTS = Pattern.compile("(.*)" + PARTS_TEXT + "([1-9][0-9]*)");
-
-  /**
-   * How far all logs have been read. The log of a writer below {@code nextWriter} is finished if it
-   * is neither in {@code unread} nor in {@code positions}. The logs from {@code nextWriter} on have
-   * not been begun.
-   *
-   * @param nextWriter the number of the first writer that is not known
-   * @param unread the numbers of the writers of whose logs no row has been used
-   * @param positions for each other log, by its writer's number, the position of the first row that
-   *     is not completely used; never the first row of the log
-   * @param usedPart the part of one row that has been used; it is the first row of its log that is
-   *     not completely used
-   * @param streams how far the streams have been read, if they are to be read before the logs;
-   *     {@code null} if there are only logs to read
-   */
-  public record LogPositions(
-      long nextWriter,
-      NumberRanges unread,
-      SortedMap<Long, Long> positions,
-      @Nullable UsedPart usedPart,
-      @Nullable StreamPlace streams) {
-    public static final long FIRST_WRITER = 1;
-
-    public LogPositions(
-        long nextWriter,
-        NumberRanges unread,
-        SortedMap<Long, Long> positions,
-        @Nullable UsedPart usedPart) {
-      this(nextWriter, unread, positions, usedPart, null);
-    }
-
-    /**
-     * The positions in all logs.
-     *
-     * @param open the positions of all logs that are not finished
-     */
-    public static LogPositions of(long nextWriter, SortedMap<Long, Long> open) {
-      NumberRanges unread = NumberRanges.EMPTY;
-      SortedMap<Long, Long> positions = new TreeMap<>();
-      for (Map.Entry<Long, Long> log : open.entrySet()) {
-        if (log.getValue() == LogRow.FIRST_POSITION) {
-          unread = unread.with(log.getKey(), log.getKey());
-        } else {
-          positions.put(log.getKey(), log.getValue());
-        }
-      }
-      return new LogPositions(nextWriter, unread, positions, null);
-    }
-
-    /**
-     * The first position of a writer's log that a reader from here on needs; the highest number if
-     * it needs none.
-     */
-    public long firstNeeded(long writer) {
-      return writer >= nextWriter || unread.contains(writer)
-          ? LogRow.FIRST_POSITION
-          : positions.getOrDefault(writer, Long.MAX_VALUE);
-    }
-
-    public LogPositions at(UsedPart event) {
-      return new LogPositions(nextWriter, unread, positions, event);
-    }
-
-    /** Whether these positions say which event was used last. */
-    boolean namesEvent() {
-      return usedPart != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
-    }
-
-    /** Whether both name the same event, however far they have read other logs. */
-    boolean namesSameEvent(LogPositions other) {
-      return usedPart == null
-          ? Objects.equals(streams, other.streams)
-          : usedPart.equals(other.usedPart)
-              && firstNeeded(usedPart.writer()) == other.firstNeeded(usedPart.writer());
-    }
-
-    /** The positions from which the event that these name is read again. */
-    LogPositions beforeEvent() {
-      return usedPart == null
-          ? withStreams(requireNonNull(streams).beforeEvent())
-          : at(new UsedPart(usedPart.writer(), usedPart.entry(), usedPart.sequenceNr() - 1));
-    }
-
-    /** The same positions, with the streams to read before the logs. */
-    public LogPositions withStreams(StreamPlace place) {
-      return new LogPositions(nextWriter, unread, positions, null, place);
-    }
-
-    /** The same positions, with only the logs to read. */
-    public LogPositions withoutStreams() {
-      return new LogPositions(nextWriter, unread, positions, null);
-    }
-
-    /**
-     * The same positions, but with one log that is read from a certain row on, unless it is read
-     * from an earlier one on already.
-     *
-     * @param end the first position of the log without a row; the highest number if it may still
-     *     grow
-     */
-    public LogPositions withLogFrom(long writer, long position, long end) {
-      if (writer >= nextWriter
-          || unread.contains(writer)
-          || position >= positions.getOrDefault(writer, end)) {
-        return this;
-      }
-      boolean isWhole = position == LogRow.FIRST_POSITION;
-      SortedMap<Long, Long> earlier = new TreeMap<>(positions);
-      earlier.remove(writer);
-      if (!isWhole) {
-        earlier.put(writer, position);
-      }
-      return new LogPositions(
-          nextWriter, isWhole ? unread.with(writer, writer) : unread, earlier, usedPart, streams);
-    }
-  }
-
-  /**
-   * The used part of a row.
-   *
-   * @param writer the number of the row's writer
-   * @param entry the index of the last entry of which events have been used; all entries before it
-   *     are completely used
-   * @param sequenceNr the last event of that entry that has been used
-   */
-  public record UsedPart(long writer, int entry, long sequenceNr) {}
 
   /**
    * {@code null} if the offset names no store, such as the beginning, or if it was made by an
@@ -395,70 +268,13 @@ public final class FeedPosition extends FeedOffset {
   private static FeedPosition parseKnown(String text) {
     Matcher parts = PARTS.matcher(text);
     if (!parts.matches()) {
-      return of(parseLogPositions(text));
+      return of(LogPositionsText.parse(text));
     }
-    LogPositions event = parseLogPositions(parts.group(1));
+    LogPositions event = LogPositionsText.parse(parts.group(1));
     if (!event.namesEvent()) {
       throw new IllegalArgumentException(text);
     }
     return new FeedPosition(null, event, null, false, Integer.parseInt(parts.group(2)), null, null);
-  }
-
-  private static LogPositions parseLogPositions(String text) {
-    int at = text.indexOf('@');
-    String logs = at < 0 ? text : text.substring(0, at);
-    int colon = logs.indexOf(':');
-    long next = number(colon < 0 ? logs : logs.substring(0, colon));
-    NumberRanges unread = NumberRanges.EMPTY;
-    SortedMap<Long, Long> positions = new TreeMap<>();
-    long last = 0;
-    for (String log : colon < 0 ? new String[0] : logs.substring(colon + 1).split(",", -1)) {
-      boolean isRange = log.indexOf('-') >= 0;
-      String[] parts = log.split(isRange ? "-" : "\\.", -1);
-      long first = number(parts[0]);
-      long second = number(parts[1]);
-      if (parts.length != 2 || first <= last) {
-        throw new IllegalArgumentException(log);
-      }
-      last = isRange ? second : first;
-      if (last < first || last >= next) {
-        throw new IllegalArgumentException(log);
-      }
-      if (isRange || second == LogRow.FIRST_POSITION) {
-        unread = unread.with(first, last);
-      } else {
-        positions.put(first, second);
-      }
-    }
-    LogPositions logPositions = new LogPositions(next, unread, positions, null);
-    if (at < 0) {
-      return logPositions;
-    }
-    String used = text.substring(at + 1);
-    return StreamPlace.isText(used)
-        ? logPositions.withStreams(StreamPlace.parse(used))
-        : logPositions.at(usedPart(used, logPositions));
-  }
-
-  private static UsedPart usedPart(String text, LogPositions logPositions) {
-    String[] parts = text.split("\\.", -1);
-    UsedPart usedPart =
-        new UsedPart(number(parts[0]), Integer.parseInt(parts[1]), number(parts[2]));
-    boolean isOpen =
-        logPositions.positions().containsKey(usedPart.writer())
-            || logPositions.unread().contains(usedPart.writer());
-    if (parts.length != 3 || usedPart.entry() < 0 || !isOpen) {
-      throw new IllegalArgumentException(text);
-    }
-    return usedPart;
-  }
-
-  private static long number(String text) {
-    long number = Long.parseLong(text);
-    if (number < 1) {
-      throw new IllegalArgumentException(text);
-    }
-    return number;
   }
 
   /**
@@ -580,32 +396,8 @@ public final class FeedPosition extends FeedOffset {
     if (logPositions == null) {
       return isStreamsFirst ? STREAMS_FIRST_TEXT : NOW_TEXT;
     }
-    SortedMap<Long, String> logs = new TreeMap<>();
-    logPositions
-        .positions()
-        .forEach((writer, position) -> logs.put(writer, writer + "." + position));
-    logPositions
-        .unread()
-        .ranges()
-        .forEach(
-            (first, last) -> logs.put(first, first + (first.equals(last) ? ".1" : "-" + last)));
-    StringBuilder text = new StringBuilder(store == null ? "" : store + ":");
-    text.append(logPositions.nextWriter());
-    if (!logs.isEmpty()) {
-      text.append(':').append(String.join(",", logs.values()));
-    }
-    UsedPart usedPart = logPositions.usedPart();
-    if (usedPart != null) {
-      text.append('@').append(usedPart.writer()).append('.').append(usedPart.entry());
-      text.append('.').append(usedPart.sequenceNr());
-    }
-    StreamPlace streams = logPositions.streams();
-    if (streams != null) {
-      text.append('@').append(streams);
-    }
-    if (usedParts > 0) {
-      text.append(PARTS_TEXT).append(usedParts);
-    }
-    return text.toString();
+    return (store == null ? "" : store + ":")
+        + LogPositionsText.format(logPositions)
+        + (usedParts > 0 ? PARTS_TEXT + usedParts : "");
   }
 }

@@ -5,8 +5,6 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
-import io.holdfast.internal.feed.offset.FeedPosition.UsedPart;
 import java.util.stream.LongStream;
 
 /** Compares offsets as far as they have an order. */

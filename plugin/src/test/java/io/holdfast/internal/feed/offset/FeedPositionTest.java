@@ -9,8 +9,6 @@ import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.FeedOffsetSerializer;
 import io.holdfast.feed.ForeignOffsetException;
-import io.holdfast.internal.feed.offset.FeedPosition.LogPositions;
-import io.holdfast.internal.feed.offset.FeedPosition.UsedPart;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.internal.feed;
+package io.holdfast.internal.writerlog;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -16,30 +15,30 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * The list of all writers, as far as it has been read. It only grows; a writer in it stops being
  * living when its log ends. Apart from {@link #add}, no method iterates over it. Thread-safe.
  */
-final class KnownWriters {
+public final class KnownWriters {
   private final Map<Long, RegisteredWriter> byNumber = new ConcurrentHashMap<>();
   private final Map<UUID, Long> numbers = new ConcurrentHashMap<>();
   private final NavigableSet<Long> living = new ConcurrentSkipListSet<>();
   private volatile long last = RegisteredWriter.FIRST_NUMBER - 1;
 
   /** The highest number, or 0 if there is no writer. */
-  long last() {
+  public long last() {
     return last;
   }
 
   /**
    * @param number up to {@link #last}
    */
-  RegisteredWriter get(long number) {
+  public RegisteredWriter get(long number) {
     return requireNonNull(byNumber.get(number), () -> "writer " + number + " is not known");
   }
 
-  OptionalLong numberOf(UUID writer) {
+  public OptionalLong numberOf(UUID writer) {
     Long number = numbers.get(writer);
     return number == null ? OptionalLong.empty() : OptionalLong.of(number);
   }
 
-  boolean isLiving(UUID writer) {
+  public boolean isLiving(UUID writer) {
     Long number = numbers.get(writer);
     return number != null && living.contains(number);
   }
@@ -48,12 +47,12 @@ final class KnownWriters {
    * The writers from {@code first} up to {@code end}, {@code end} excluded, whose logs have not
    * ended.
    */
-  List<RegisteredWriter> living(long first, long end) {
+  public List<RegisteredWriter> living(long first, long end) {
     return living.subSet(first, end).stream().map(this::get).toList();
   }
 
   /** The writers whose logs have not ended. */
-  List<RegisteredWriter> living() {
+  public List<RegisteredWriter> living() {
     return living(RegisteredWriter.FIRST_NUMBER, Long.MAX_VALUE);
   }
 

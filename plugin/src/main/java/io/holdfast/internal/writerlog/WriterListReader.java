@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.internal.feed;
+package io.holdfast.internal.writerlog;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,14 +12,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the list of all writers, for all readers of an actor system. Thread-safe. */
-final class WriterListReader {
-  private static final Logger LOG = LoggerFactory.getLogger(WriterListReader.class);
+public final class WriterListReader {
 
-  private final CassandraStorage storage;
+  private final WriterStorage storage;
   private final Consumer<UUID> onEnded;
   private final Runnable onReplaced;
   private final Runnable onChanged;
@@ -33,8 +28,8 @@ final class WriterListReader {
    * @param onChanged is called after each change, also after one of these two. A caller that reads
    *     the list may fail at its next request, and then nobody would find the change again
    */
-  WriterListReader(
-      CassandraStorage storage, Consumer<UUID> onEnded, Runnable onReplaced, Runnable onChanged) {
+  public WriterListReader(
+      WriterStorage storage, Consumer<UUID> onEnded, Runnable onReplaced, Runnable onChanged) {
     this.storage = storage;
     this.onEnded = onEnded;
     this.onReplaced = onReplaced;
@@ -42,12 +37,17 @@ final class WriterListReader {
   }
 
   /** The writers that are known. It is another object if the stored list has been replaced. */
-  KnownWriters known() {
+  public KnownWriters known() {
     return requireNonNull(writers.get());
   }
 
+  /** Reads the entries of the living writers and of new ones, and notices a replaced list. */
+  public CompletionStage<Void> read() {
+    return readRetired().thenCompose(done -> readNew());
+  }
+
   /** Reads the entries after the known ones. */
-  CompletionStage<Void> readNew() {
+  public CompletionStage<Void> readNew() {
     return readNew(known());
   }
 
@@ -65,7 +65,7 @@ final class WriterListReader {
   }
 
   /** Finds out whether writers have retired or the list has been replaced. */
-  CompletionStage<Void> readRetired() {
+  public CompletionStage<Void> readRetired() {
     KnownWriters known = known();
     Set<Long> numbers = new TreeSet<>();
     known.living().forEach(writer -> numbers.add(writer.number()));
@@ -88,11 +88,7 @@ final class WriterListReader {
     if (found.filter(other -> other.id().equals(writer.id())).isPresent()) {
       add(known, List.of(found.get()));
     } else if (writers.compareAndSet(known, new KnownWriters())) {
-      LOG.warn(
-          "Entry {} of the table 'writers', of writer {}, is gone: rows were deleted. The list is"
-              + " read anew",
-          writer.number(),
-          writer.id());
+
       onReplaced.run();
       onChanged.run();
     }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.internal.feed;
+package io.holdfast.internal.writerlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;

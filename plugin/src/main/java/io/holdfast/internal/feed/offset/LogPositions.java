@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.offset;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.internal.writerlog.LogRow;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far all logs have been read. The log of a writer below {@code nextWriter} is finished if it
+ * is neither in {@code unread} nor in {@code positions}. The logs from {@code nextWriter} on have
+ * not been begun.
+ *
+ * @param nextWriter the number of the first writer that is not known
+ * @param unread the numbers of the writers of whose logs no row has been used
+ * @param positions for each other log, by its writer's number, the position of the first row that
+ *     is not completely used; never the first row of the log
+ * @param usedPart the part of one row that has been used; it is the first row of its log that is
+ *     not completely used
+ * @param streams how far the streams have been read, if they are to be read before the logs; {@code
+ *     null} if there are only logs to read
+ */
+public record LogPositions(
+    long nextWriter,
+    NumberRanges unread,
+    SortedMap<Long, Long> positions,
+    @Nullable UsedPart usedPart,
+    @Nullable StreamPlace streams) {
+  public static final long FIRST_WRITER = 1;
+
+  public LogPositions(
+      long nextWriter,
+      NumberRanges unread,
+      SortedMap<Long, Long> positions,
+      @Nullable UsedPart usedPart) {
+    this(nextWriter, unread, positions, usedPart, null);
+  }
+
+  /**
+   * The positions in all logs.
+   *
+   * @param open the positions of all logs that are not finished
+   */
+  public static LogPositions of(long nextWriter, SortedMap<Long, Long> open) {
+    NumberRanges unread = NumberRanges.EMPTY;
+    SortedMap<Long, Long> positions = new TreeMap<>();
+    for (Map.Entry<Long, Long> log : open.entrySet()) {
+      if (log.getValue() == LogRow.FIRST_POSITION) {
+        unread = unread.with(log.getKey(), log.getKey());
+      } else {
+        positions.put(log.getKey(), log.getValue());
+      }
+    }
+    return new LogPositions(nextWriter, unread, positions, null);
+  }
+
+  /**
+   * The first position of a writer's log that a reader from here on needs; the highest number if it
+   * needs none.
+   */
+  public long firstNeeded(long writer) {
+    return writer >= nextWriter || unread.contains(writer)
+        ? LogRow.FIRST_POSITION
+        : positions.getOrDefault(writer, Long.MAX_VALUE);
+  }
+
+  public LogPositions at(UsedPart event) {
+    return new LogPositions(nextWriter, unread, positions, event);
+  }
+
+  /** Whether these positions say which event was used last. */
+  boolean namesEvent() {
+    return usedPart != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
+  }
+
+  /** Whether both name the same event, however far they have read other logs. */
+  boolean namesSameEvent(LogPositions other) {
+    return usedPart == null
+        ? Objects.equals(streams, other.streams)
+        : usedPart.equals(other.usedPart)
+            && firstNeeded(usedPart.writer()) == other.firstNeeded(usedPart.writer());
+  }
+
+  /** The positions from which the event that these name is read again. */
+  LogPositions beforeEvent() {
+    return usedPart == null
+        ? withStreams(requireNonNull(streams).beforeEvent())
+        : at(new UsedPart(usedPart.writer(), usedPart.entry(), usedPart.sequenceNr() - 1));
+  }
+
+  /** The same positions, with the streams to read before the logs. */
+  public LogPositions withStreams(StreamPlace place) {
+    return new LogPositions(nextWriter, unread, positions, null, place);
+  }
+
+  /** The same positions, with only the logs to read. */
+  public LogPositions withoutStreams() {
+    return new LogPositions(nextWriter, unread, positions, null);
+  }
+
+  /**
+   * The same positions, but with one log that is read from a certain row on, unless it is read from
+   * an earlier one on already.
+   *
+   * @param end the first position of the log without a row; the highest number if it may still grow
+   */
+  public LogPositions withLogFrom(long writer, long position, long end) {
+    if (writer >= nextWriter
+        || unread.contains(writer)
+        || position >= positions.getOrDefault(writer, end)) {
+      return this;
+    }
+    boolean isWhole = position == LogRow.FIRST_POSITION;
+    SortedMap<Long, Long> earlier = new TreeMap<>(positions);
+    earlier.remove(writer);
+    if (!isWhole) {
+      earlier.put(writer, position);
+    }
+    return new LogPositions(
+        nextWriter, isWhole ? unread.with(writer, writer) : unread, earlier, usedPart, streams);
+  }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.offset;
+
+import io.holdfast.internal.writerlog.LogRow;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The string of {@link LogPositions} within an offset; see {@code docs/storage-format.md}. */
+final class LogPositionsText {
+
+  private LogPositionsText() {}
+
+  static String format(LogPositions logPositions) {
+    SortedMap<Long, String> logs = new TreeMap<>();
+    logPositions
+        .positions()
+        .forEach((writer, position) -> logs.put(writer, writer + "." + position));
+    logPositions
+        .unread()
+        .ranges()
+        .forEach(
+            (first, last) -> logs.put(first, first + (first.equals(last) ? ".1" : "-" + last)));
+    StringBuilder text = new StringBuilder();
+    text.append(logPositions.nextWriter());
+    if (!logs.isEmpty()) {
+      text.append(':').append(String.join(",", logs.values()));
+    }
+    UsedPart usedPart = logPositions.usedPart();
+    if (usedPart != null) {
+      text.append('@').append(usedPart.writer()).append('.').append(usedPart.entry());
+      text.append('.').append(usedPart.sequenceNr());
+    }
+    StreamPlace streams = logPositions.streams();
+    if (streams != null) {
+      text.append('@').append(streams);
+    }
+    return text.toString();
+  }
+
+  static LogPositions parse(String text) {
+    int at = text.indexOf('@');
+    String logs = at < 0 ? text : text.substring(0, at);
+    int colon = logs.indexOf(':');
+    long next = number(colon < 0 ? logs : logs.substring(0, colon));
+    NumberRanges unread = NumberRanges.EMPTY;
+    SortedMap<Long, Long> positions = new TreeMap<>();
+    long last = 0;
+    for (String log : colon < 0 ? new String[0] : logs.substring(colon + 1).split(",", -1)) {
+      boolean isRange = log.indexOf('-') >= 0;
+      String[] parts = log.split(isRange ? "-" : "\\.", -1);
+      long first = number(parts[0]);
+      long second = number(parts[1]);
+      if (parts.length != 2 || first <= last) {
+        throw new IllegalArgumentException(log);
+      }
+      last = isRange ? second : first;
+      if (last < first || last >= next) {
+        throw new IllegalArgumentException(log);
+      }
+      if (isRange || second == LogRow.FIRST_POSITION) {
+        unread = unread.with(first, last);
+      } else {
+        positions.put(first, second);
+      }
+    }
+    LogPositions logPositions = new LogPositions(next, unread, positions, null);
+    if (at < 0) {
+      return logPositions;
+    }
+    String used = text.substring(at + 1);
+    return StreamPlace.isText(used)
+        ? logPositions.withStreams(StreamPlace.parse(used))
+        : logPositions.at(usedPart(used, logPositions));
+  }
+
+  private static UsedPart usedPart(String text, LogPositions logPositions) {
+    String[] parts = text.split("\\.", -1);
+    UsedPart usedPart =
+        new UsedPart(number(parts[0]), Integer.parseInt(parts[1]), number(parts[2]));
+    boolean isOpen =
+        logPositions.positions().containsKey(usedPart.writer())
+            || logPositions.unread().contains(usedPart.writer());
+    if (parts.length != 3 || usedPart.entry() < 0 || !isOpen) {
+      throw new IllegalArgumentException(text);
+    }
+    return usedPart;
+  }
+
+  private static long number(String text) {
+    long number = Long.parseLong(text);
+    if (number < 1) {
+      throw new IllegalArgumentException(text);
+    }
+    return number;
+  }
+}

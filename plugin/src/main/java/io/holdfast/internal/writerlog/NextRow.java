@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The facts that a log's next row publishes beside its batches: the outcomes of earlier rows, and
+ * how far readers must have come in other logs. Not thread-safe.
+ */
+final class NextRow {
+
+  /** The most other logs that a row names in {@code after}. */
+  static final int MAX_AFTER = 1_000;
+
+  private final Map<UUID, Long> after = new TreeMap<>();
+  private final Map<Long, Set<Integer>> voided = new TreeMap<>();
+  private long position = LogRow.FIRST_POSITION;
+
+  /** The position after the last settled row that has entries. */
+  private long settledTo = LogRow.FIRST_POSITION;
+
+  /** The value of {@code settledTo} in the last row that was made. */
+  private long publishedTo = LogRow.FIRST_POSITION;
+
+  /** When the last row was made. This time never goes back. */
+  private Instant loggedAt = Instant.EPOCH;
+
+  long position() {
+    return position;
+  }
+
+  void dependOn(UUID log, long reached) {
+    after.merge(log, reached, Math::max);
+  }
+
+  /** Whether the row can name all dependencies. Otherwise it must have no batches. */
+  boolean namesAllDependencies() {
+    return after.size() <= MAX_AFTER;
+  }
+
+  /** Notes the outcome of the earliest open row. */
+  void settle(OpenRow open) {
+    if (!open.row.entries().isEmpty()) {
+      settledTo = open.row.position() + 1;
+    }
+    if (!open.voided.isEmpty()) {
+      voided.put(open.row.position(), Set.copyOf(open.voided));
+    }
+  }
+
+  /** Whether readers wait for an outcome that no row has published. */
+  boolean hasOutcomes() {
+    return settledTo > publishedTo;
+  }
+
+  /** Makes the row, and moves on to the next position. */
+  LogRow make(List<LogEntry> batches, boolean adopts, long deletableTo, Instant now) {
+    loggedAt = now.isBefore(loggedAt) ? loggedAt : now;
+    LogRow row =
+        new LogRow(
+            position++,
+            adopts ? List.of() : batches,
+            settledTo,
+            voided,
+            takeAfter(),
+            adopts ? batches : List.of(),
+            deletableTo,
+            loggedAt);
+    voided.clear();
+    publishedTo = settledTo;
+    return row;
+  }
+
+  /** Takes as many positions as a row has room for. The rest goes into the next row. */
+  private Map<UUID, Long> takeAfter() {
+    Map<UUID, Long> taken = new TreeMap<>();
+    Iterator<Map.Entry<UUID, Long>> all = after.entrySet().iterator();
+    while (all.hasNext() && taken.size() < MAX_AFTER) {
+      Map.Entry<UUID, Long> next = all.next();
+      taken.put(next.getKey(), next.getValue());
+      all.remove();
+    }
+    return taken;
+  }
+
+  /** All state but the time. */
+  @Override
+  public String toString() {
+    return position + " " + settledTo + " " + publishedTo + voided + after;
+  }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.StorageException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** A row that was made and is not settled yet. Guarded by its {@link CommitLog}. */
+final class OpenRow {
+  LogRow row;
+  final Moment made;
+  final List<Pending> waiting;
+  final Set<Integer> voided = new TreeSet<>();
+  boolean stored;
+
+  /** Whether all rows before this one are stored as well. */
+  boolean stands;
+
+  int undecided;
+
+  /** Whether an attempt to store the row may have taken effect, or may still do so. */
+  boolean perhapsStored;
+
+  /** Why the last attempt to store the row has failed. */
+  volatile @Nullable StorageException failure;
+
+  OpenRow(LogRow row, Moment made, List<Pending> waiting) {
+    this.row = row;
+    this.made = made;
+    this.waiting = waiting;
+    this.undecided = waiting.size();
+  }
+
+  boolean isDecided() {
+    return stored && undecided == 0;
+  }
+
+  /**
+   * Replaces a refused row by an empty one, if the refused row can never take effect. The batches
+   * in it fail, both if the row was too large and if Cassandra has too few replicas. Their events
+   * are stored, and the next claim of their streams adopts them.
+   */
+  boolean replaceIfRefused(Throwable failure) {
+    perhapsStored |= !StorageException.hasNoEffect(failure);
+    if (perhapsStored || (row.entries().isEmpty() && row.adopted().isEmpty())) {
+      return false;
+    }
+    row = row.withoutBatches();
+    voided.clear();
+    return true;
+  }
+
+  /** All state that can make a difference later, unless rows are deleted. */
+  @Override
+  public String toString() {
+    StringBuilder state = new StringBuilder();
+    state.append(row.position()).append(row.entries()).append(row.settledTo());
+    state.append(row.voided()).append(row.after()).append(row.adopted());
+    state.append(stored).append(perhapsStored).append(voided);
+    waiting.forEach(one -> state.append(one.fencePassed).append(one.decided));
+    return state.toString();
+  }
+}

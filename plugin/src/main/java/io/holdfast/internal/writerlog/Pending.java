@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.writerlog;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A batch that waits for its row, or for its outcome. Guarded by its {@link CommitLog}. */
+final class Pending {
+  final List<LogEntry> entries;
+  final int bytes;
+  final CompletableFuture<Void> answer = new CompletableFuture<>();
+  @Nullable BatchCopy copy;
+  @Nullable OpenRow row;
+  boolean fencePassed;
+  boolean decided;
+
+  Pending(List<LogEntry> entries) {
+    this.entries = entries;
+    this.bytes = entries.stream().mapToInt(LogEntry::sizeInBytes).sum();
+  }
+
+  /** Decides whether the batch is to be acknowledged now. The answer is true only once. */
+  boolean acknowledge() {
+    if (decided || !fencePassed || row == null || !row.stands) {
+      return false;
+    }
+    decided = true;
+    row.undecided--;
+    return true;
+  }
+
+  /** Makes the batch's entry void. Returns false if the batch is decided already. */
+  boolean fail() {
+    if (decided) {
+      return false;
+    }
+    decided = true;
+    copy = null;
+    if (row != null) {
+      row.undecided--;
+      if (!row.row.entries().isEmpty()) {
+        row.voided.add(row.waiting.indexOf(this));
+      }
+    }
+    return true;
+  }
+
+  boolean isRowDecided() {
+    return row != null && row.isDecided();
+  }
+}
