@@ -217,6 +217,7 @@ class ArchitectureTest {
               "java..",
               "scala..",
               "org.apache.pekko.actor..",
+              "org.apache.pekko.cluster",
               "org.jspecify..",
               "org.slf4j..",
               "io.micrometer..");

@@ -93,6 +93,14 @@ public interface EventStore {
   }
 
   /**
+   * The {@linkplain io.holdfast.serialization.EventSerializer#knownTypes known types} of the
+   * store's serializer. A store that wraps another one must return the types of that one.
+   */
+  default Map<String, Integer> knownTypes() {
+    return Map.of();
+  }
+
+  /**
    * The streams of one type of entities, such as all orders, with shorter calls and typed events.
    *
    * @param entityType the beginning of the stream ids, up to the {@code |}: {@code Order} for

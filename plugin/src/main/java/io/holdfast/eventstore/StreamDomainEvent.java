@@ -114,7 +114,7 @@ public record StreamDomainEvent<T>(
   public <P> P payloadAs(Class<P> payloadType) {
     if (!payloadType.isInstance(payload)) {
       throw new ClassCastException(
-          "event %s of stream '%s', of type '%s', is a %s, not a %s"
+          "event %s of stream '%s', of type '%s', is a %s, not a %s. If a newer build has added this type, use a node of that build, or register a class for the type with this store's serializer"
               .formatted(
                   version, streamId, type, payload.getClass().getName(), payloadType.getName()));
     }

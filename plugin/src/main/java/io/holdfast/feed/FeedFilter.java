@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +130,21 @@ public final class FeedFilter {
   /** The types that this filter asks for; empty for any type. */
   public Set<String> eventTypes() {
     return Set.copyOf(eventTypes);
+  }
+
+  /**
+   * The conditions other than slices, by the names of their methods, such as {@code
+   * {tag=[urgent]}}. Names and values are sorted.
+   */
+  public Map<String, Set<String>> conditions() {
+    Map<String, Set<String>> all = new TreeMap<>();
+    all.put("entityType", entityType == null ? Set.of() : Set.of(entityType));
+    all.put("category", new TreeSet<>(categories));
+    all.put("eventType", new TreeSet<>(eventTypes));
+    all.put("tag", new TreeSet<>(tags));
+    all.put("exceptStream", new TreeSet<>(excepted));
+    all.values().removeIf(Set::isEmpty);
+    return all;
   }
 
   /** This filter without its condition on types. */

@@ -40,7 +40,8 @@ public final class SharedThreads {
 
   private SharedThreads() {}
 
-  private static ThreadFactory named(String prefix) {
+  /** Makes daemon threads with numbered names. */
+  public static ThreadFactory named(String prefix) {
     AtomicInteger count = new AtomicInteger();
     return work -> {
       Thread thread = new Thread(null, work, prefix + count.incrementAndGet(), 0, false);
@@ -52,9 +53,14 @@ public final class SharedThreads {
 
   /** The workers. Tasks get the context class loader of the thread that calls this method. */
   public static Executor workers() {
+    return withLoaderOfCaller(WORKERS);
+  }
+
+  /** Gives the tasks of a pool the context class loader of the thread that calls this method. */
+  public static Executor withLoaderOfCaller(Executor pool) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     return task ->
-        WORKERS.execute(
+        pool.execute(
             () -> {
               Thread worker = Thread.currentThread();
               worker.setContextClassLoader(loader);

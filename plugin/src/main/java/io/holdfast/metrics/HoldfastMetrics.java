@@ -3,13 +3,18 @@ package io.holdfast.metrics;
 
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.MicrometerRecorder;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.MemberStatus;
 
 /**
- * The meters of an actor system's journal, snapshot store and event store. They are off until the
- * application binds a registry:
+ * The meters of an actor system's journal, snapshot store, event store, subscriptions and cluster.
+ * They are off until the application binds a registry:
  *
  * <pre>{@code
  * HoldfastMetrics.get(system).bindTo(registry);
@@ -20,15 +25,15 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
  * registry, they share its meters. Thread-safe.
  */
 public final class HoldfastMetrics implements MeterBinder {
-  private final Measurements measurements;
+  private final ActorSystem system;
 
-  private HoldfastMetrics(Measurements measurements) {
-    this.measurements = measurements;
+  private HoldfastMetrics(ActorSystem system) {
+    this.system = system;
   }
 
   /** The metrics of an actor system, classic or typed. */
   public static HoldfastMetrics get(ClassicActorSystemProvider system) {
-    return new HoldfastMetrics(Measurements.get(system));
+    return new HoldfastMetrics(system.classicSystem());
   }
 
   /**
@@ -37,6 +42,29 @@ public final class HoldfastMetrics implements MeterBinder {
    */
   @Override
   public void bindTo(MeterRegistry registry) {
-    measurements.bind(registry, () -> new MicrometerRecorder(registry));
+    Measurements.get(system)
+        .bind(
+            registry,
+            () -> {
+              if (system.hasExtension(Cluster.lookup())) {
+                watch(Cluster.get(system), registry);
+              }
+              return new MicrometerRecorder(registry);
+            });
+  }
+
+  private static void watch(Cluster cluster, MeterRegistry registry) {
+    Gauge.builder(
+            "pekko.cluster.members.up",
+            () ->
+                StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+                    .filter(member -> member.status().equals(MemberStatus.up()))
+                    .count())
+        .description("Members of the cluster that are up, as this node sees it")
+        .register(registry);
+    Gauge.builder(
+            "pekko.cluster.members.unreachable", () -> cluster.state().getUnreachable().size())
+        .description("Members of the cluster that do not answer, as this node sees it")
+        .register(registry);
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -56,6 +57,11 @@ public final class BinaryEventSerializer implements EventSerializer {
    */
   public static Builder builder(String contentType) {
     return new Builder(contentType);
+  }
+
+  @Override
+  public Map<String, Integer> knownTypes() {
+    return formats.keySet().stream().collect(Collectors.toUnmodifiableMap(type -> type, type -> 1));
   }
 
   @Override

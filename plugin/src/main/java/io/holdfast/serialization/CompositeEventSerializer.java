@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,6 +67,13 @@ public final class CompositeEventSerializer implements EventSerializer {
     return Stream.concat(Stream.of(otherwise), byMediaType.values().stream())
         .flatMap(serializer -> serializer.typeChanges().stream())
         .toList();
+  }
+
+  @Override
+  public Map<String, Integer> knownTypes() {
+    return Stream.concat(Stream.of(otherwise), byMediaType.values().stream())
+        .flatMap(serializer -> serializer.knownTypes().entrySet().stream())
+        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue, Math::max));
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -77,6 +78,11 @@ public final class CompressingEventSerializer implements EventSerializer {
   @Override
   public List<TypeChange> typeChanges() {
     return inner.typeChanges();
+  }
+
+  @Override
+  public Map<String, Integer> knownTypes() {
+    return inner.knownTypes();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.holdfast.internal.serialization.Tink;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.crypto.SecretKey;
 import org.apache.pekko.util.ByteString;
@@ -78,6 +79,11 @@ public final class EncryptingEventSerializer implements EventSerializer {
   @Override
   public List<TypeChange> typeChanges() {
     return inner.typeChanges();
+  }
+
+  @Override
+  public Map<String, Integer> knownTypes() {
+    return inner.knownTypes();
   }
 
   @Override

@@ -2,6 +2,7 @@
 package io.holdfast.serialization;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -55,6 +56,15 @@ public interface EventSerializer {
    */
   default List<TypeChange> typeChanges() {
     return List.of();
+  }
+
+  /**
+   * The event types that this serializer has classes for, each with its highest schema version,
+   * from 1. While nodes differ in them, durable subscriptions run on the nodes that know more. A
+   * serializer that wraps another one must return the types of that one.
+   */
+  default Map<String, Integer> knownTypes() {
+    return Map.of();
   }
 
   /**

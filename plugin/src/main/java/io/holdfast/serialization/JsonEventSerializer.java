@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -115,6 +116,14 @@ public final class JsonEventSerializer implements EventSerializer {
   @Override
   public List<TypeChange> typeChanges() {
     return upcasters.typeChanges();
+  }
+
+  @Override
+  public Map<String, Integer> knownTypes() {
+    return classes.keySet().stream()
+        .collect(
+            Collectors.toUnmodifiableMap(
+                type -> type, type -> schemaVersions.getOrDefault(type, 1)));
   }
 
   @Override

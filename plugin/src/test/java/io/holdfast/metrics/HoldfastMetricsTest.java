@@ -144,8 +144,12 @@ class HoldfastMetricsTest {
   void everyMeterIsExplained() throws Exception {
     String page = Files.readString(Path.of("..", "docs", "operations.md"));
     HoldfastMetrics.get(system).bindTo(registry);
+    measurements.subscription("holdfast", "orders");
     assertThat(registry.getMeters()).isNotEmpty();
     for (Meter meter : registry.getMeters()) {
+      if (meter.getId().syntheticAssociation() != null) {
+        continue; // A bucket of a timer.
+      }
       assertThat(page).contains("`" + meter.getId().getName() + "`");
       assertThat(meter.getId().getDescription()).isNotBlank();
     }

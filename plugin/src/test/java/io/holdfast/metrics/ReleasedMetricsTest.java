@@ -2,6 +2,7 @@
 package io.holdfast.metrics;
 
 import io.holdfast.internal.metrics.MicrometerRecorder;
+import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.test.Released;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -12,7 +13,7 @@ class ReleasedMetricsTest {
   @Test
   void noMeterIsGoneOrChanged() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    var unused = new MicrometerRecorder(registry);
+    new MicrometerRecorder(registry).watch(new SubscriptionMeters("holdfast", "orders"));
     Released.named("metrics")
         .check(registry.getMeters().stream().map(meter -> line(meter.getId())).toList());
   }

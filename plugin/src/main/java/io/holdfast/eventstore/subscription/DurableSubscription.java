@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionStage;
  * <p>Every event that matches the filter is handled at least once, or parked. After a crash or a
  * move to another node, an instance may handle its most recent events again, with the handler of
  * the same node or of another one. The first deliveries of a stream's events are in version order;
- * only parked events may be handled later. With a {@link TransactionalFeedHandler}, each event
- * takes effect exactly once.
+ * only with {@link FailurePolicy#parkEvent} may parked events be handled later. With a {@link
+ * TransactionalFeedHandler}, each event takes effect exactly once.
  *
  * <p>All methods act on the whole subscription, can be called on any node, and have effects that
  * survive restarts. Instances notice a change within {@code holdfast.subscription.poll-interval},
@@ -59,13 +59,14 @@ public final class DurableSubscription {
   }
 
   /**
-   * Completes when this node takes part in the subscription: the subscription is stored, and its
-   * instances are started if they do not run yet.
+   * Completes when this node takes part in the subscription: no instance skips an event that is
+   * appended from now on and matches this node's filter, until a deployment replaces the filter.
    *
-   * @return this subscription. Fails with {@link RejectedException} if the subscription was started
-   *     earlier with another number of instances and never {@linkplain #rescale rescaled}, if it
-   *     should begin at an offset of another store's feed, or if {@code holdfast.journal.feed} is
-   *     off. If Cassandra does not answer, the start is tried again without a timeout
+   * @return this subscription. Fails with {@link RejectedException} if another service uses the
+   *     name, if the subscription was started earlier with another number of instances and never
+   *     {@linkplain #rescale rescaled}, if it should begin at an offset of another store's feed, or
+   *     if {@code holdfast.journal.feed} is off. If Cassandra does not answer, the start is tried
+   *     again without a timeout
    */
   public CompletionStage<DurableSubscription> started() {
     return control.started(this);
@@ -149,6 +150,15 @@ public final class DurableSubscription {
   }
 
   /**
+   * Frees instances and replays from calls of the handler that hang, on all nodes. Within two times
+   * {@code holdfast.subscription.poll-interval}, these calls fail as after a {@linkplain
+   * DurableSubscriptionBuilder#handlerTimeout timeout}.
+   */
+  public CompletionStage<Void> interrupt() {
+    return control.interrupt();
+  }
+
+  /**
    * Lets all instances begin again at another place, for example at the beginning to rebuild a read
    * model. The handler must be prepared for this. A paused subscription stays paused. A parked
    * event stays parked until its instance comes to it again. Fails with {@link RejectedException}
@@ -184,9 +194,11 @@ public final class DurableSubscription {
   /**
    * Passes all parked events to this node's handler again, one after the other. Events that it
    * handles are removed, and so are events that are no longer in their streams. The instances
-   * continue with other events in the meantime. So the handler must accept an event although it has
-   * handled later ones of the same stream. If this method fails, some of the events may have been
-   * handled: call it again.
+   * continue with other events in the meantime. With {@link FailurePolicy#parkEvent}, the handler
+   * must accept an event although it has handled later ones of the same stream. With the other
+   * policies, each stream is replayed in order: an event stays parked, and counts as failed, while
+   * an earlier one does. If this method fails, some of the events may have been handled: call it
+   * again.
    *
    * <p>One replay runs at a time in the cluster; others wait for up to a minute. An event that its
    * instance will get again, after a reset or a rebuild, is left to the instance and is not
@@ -207,7 +219,10 @@ public final class DurableSubscription {
     return control.replayParked(List.copyOf(requireNonNull(events, "events")));
   }
 
-  /** Removes a parked event that should not be handled any more. */
+  /**
+   * Removes a parked event that should not be handled any more. Events that wait behind it are then
+   * handled.
+   */
   public CompletionStage<Void> discardParked(ParkedEvent event) {
     return control.discardParked(requireNonNull(event, "event"));
   }

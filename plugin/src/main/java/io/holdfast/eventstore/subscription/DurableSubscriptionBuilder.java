@@ -12,8 +12,11 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.serialization.Utf8;
 import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.EventHandling;
+import io.holdfast.internal.subscription.HandlerCalls;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -23,11 +26,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class DurableSubscriptionBuilder {
   private static final int MAX_NAME_LENGTH = 200;
   private static final int MAX_BATCH = 10_000;
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
   private final String name;
   private FeedFilter filter = FeedFilter.all();
   private FeedOffset from = FeedOffset.beginning();
   private int instances = 1;
+  private FailurePolicy policy = FailurePolicy.parkEvent();
+  private Optional<Duration> handlerTimeout = Optional.empty();
 
   DurableSubscriptionBuilder(String name) {
     requireNonNull(name, "name");
@@ -71,6 +77,34 @@ public final class DurableSubscriptionBuilder {
     return this;
   }
 
+  /**
+   * Sets what happens to an event at which the handler keeps failing. The default is {@link
+   * FailurePolicy#parkEvent}, which lets later events of the stream overtake it. Most handlers need
+   * one of the other policies.
+   */
+  public DurableSubscriptionBuilder onFailure(FailurePolicy policy) {
+    this.policy = requireNonNull(policy, "policy");
+    return this;
+  }
+
+  /**
+   * Limits the time for each call of the handler, until its stage has completed. By default there
+   * is no limit. A call that takes longer counts as failed, and its thread is interrupted. Work
+   * that goes on nevertheless may take effect after later calls.
+   *
+   * @param timeout up to a day
+   */
+  public DurableSubscriptionBuilder handlerTimeout(Duration timeout) {
+    if (requireNonNull(timeout, "timeout").compareTo(Duration.ZERO) <= 0
+        || timeout.compareTo(MAX_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "subscription '%s' with a handler timeout of %s: must be positive, and at most %s"
+              .formatted(name, timeout, MAX_TIMEOUT));
+    }
+    this.handlerTimeout = Optional.of(timeout);
+    return this;
+  }
+
   static int checkedInstances(String name, int instances) {
     if (instances < 1 || FeedFilter.NUMBER_OF_SLICES % instances != 0) {
       throw new IllegalArgumentException(
@@ -81,10 +115,12 @@ public final class DurableSubscriptionBuilder {
   }
 
   /**
-   * Starts the subscription on this node. Start it on every node of the cluster, with the same
-   * filter and handler: each instance runs on one of the nodes. This method does not wait for
-   * Cassandra or the cluster, and tries again while they are not available. {@link
-   * DurableSubscription#started} completes when the start has succeeded or was refused.
+   * Starts the subscription on this node. Each instance runs on one of the nodes that have started
+   * it. While they differ in filter or event types, as in a rollout, the latest start decides which
+   * of them run instances, unless running nodes cover it with a wider filter or more types. This
+   * method does not wait for Cassandra or the cluster, and tries again while they are not
+   * available. {@link DurableSubscription#started} completes when the start has succeeded or was
+   * refused.
    *
    * @param system the actor system in which the store was started
    * @param store the store whose events are handled, and whose keyspace stores the subscription. If
@@ -169,6 +205,13 @@ public final class DurableSubscriptionBuilder {
     requireNonNull(store, "store");
     return new DurableSubscription(
         SubscriptionControl.start(
-            system, new EventConsumer(name, instances, filter, handling, store), from));
+            system,
+            new EventConsumer(
+                name,
+                instances,
+                filter,
+                handling.with(policy, new HandlerCalls(HandlerCalls.threads(), handlerTimeout)),
+                store),
+            from));
   }
 }

@@ -12,14 +12,15 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface FeedEventHandler {
   /**
-   * Handles one event. This method is called on a thread of the actor system and must not block. An
-   * instance calls it for the next event only after the stage has completed, unless the handler is
-   * {@linkplain FeedBatchHandler#parallel parallel}. Different instances on a node call it at the
-   * same time.
+   * Handles one event. This method has a thread of its own, and may block. An instance calls it for
+   * the next event only after the stage has completed, unless the handler is {@linkplain
+   * FeedBatchHandler#parallel parallel}. Different instances on a node call it at the same time.
    *
    * @return completes with any value when the event is handled; fails if the event should be tried
    *     again, or with a {@link ParkEventException} if it should be parked immediately. A stage
-   *     that never completes blocks its instance
+   *     that never completes holds its instance until a {@linkplain
+   *     DurableSubscriptionBuilder#handlerTimeout timeout} or an {@linkplain
+   *     DurableSubscription#interrupt interrupt}
    * @throws Exception has the same effect as a failed stage
    */
   CompletionStage<?> handle(FeedEvent event) throws Exception;

@@ -3,8 +3,8 @@ package io.holdfast.eventstore.subscription;
 
 /**
  * The failure of a {@link FeedEventHandler} that can never handle an event, for example because the
- * event has no valid data. The event is parked immediately; it is not tried again. Use other
- * exceptions for failures that may pass, such as that of a database.
+ * event has no valid data. The event is parked immediately, if the {@link FailurePolicy} allows it.
+ * Use other exceptions for failures that may pass, such as that of a database.
  */
 public final class ParkEventException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -146,6 +146,11 @@ public final class TracingEventStore implements EventStore {
   }
 
   @Override
+  public Map<String, Integer> knownTypes() {
+    return store.knownTypes();
+  }
+
+  @Override
   public CompletionStage<Void> ready() {
     return store.ready();
   }

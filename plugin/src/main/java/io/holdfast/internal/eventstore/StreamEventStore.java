@@ -157,6 +157,11 @@ final class StreamEventStore implements EventStore {
   }
 
   @Override
+  public Map<String, Integer> knownTypes() {
+    return codec.serializer().knownTypes();
+  }
+
+  @Override
   public EventStore withTimeout(Duration timeout) {
     if (requireNonNull(timeout, "timeout").isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("timeout %s: must be above zero".formatted(timeout));

@@ -4,6 +4,7 @@ package io.holdfast.internal.metrics;
 import io.holdfast.metrics.HoldfastMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ public final class Measurements implements Extension {
 
   private final AtomicBoolean told = new AtomicBoolean();
   private final Set<Object> bound = new HashSet<>();
+  private final Map<List<String>, SubscriptionMeters> subscriptions = new HashMap<>();
   private final RecentProblems problems = new RecentProblems(System::nanoTime);
   private volatile List<Recorder> recorders = List.of();
 
@@ -94,6 +96,25 @@ public final class Measurements implements Extension {
     return problems.texts();
   }
 
+  /** The meters of a durable subscription, which the first call registers. */
+  public synchronized SubscriptionMeters subscription(String store, String name) {
+    return subscriptions.computeIfAbsent(
+        List.of(store, name),
+        key -> {
+          SubscriptionMeters meters = new SubscriptionMeters(store, name);
+          recorders.forEach(recorder -> watch(recorder, meters));
+          return meters;
+        });
+  }
+
+  private void watch(Recorder recorder, SubscriptionMeters meters) {
+    try {
+      recorder.watch(meters);
+    } catch (RuntimeException e) {
+      tellOnce(e);
+    }
+  }
+
   private void tellOnce(RuntimeException failure) {
     if (told.compareAndSet(false, true)) {
       LOG.warn("A meter registry fails, and misses measurements. This is logged once", failure);
@@ -104,7 +125,9 @@ public final class Measurements implements Extension {
   public synchronized void bind(Object target, Supplier<Recorder> recorder) {
     if (bound.add(target)) {
       List<Recorder> all = new ArrayList<>(recorders);
-      all.add(recorder.get());
+      Recorder added = recorder.get();
+      subscriptions.values().forEach(meters -> watch(added, meters));
+      all.add(added);
       recorders = List.copyOf(all);
     }
   }
@@ -165,5 +188,8 @@ public final class Measurements implements Extension {
     void add(Quantity quantity, long amount);
 
     void reported(Problem problem);
+
+    /** Registers the meters of a subscription. */
+    default void watch(SubscriptionMeters meters) {}
   }
 }

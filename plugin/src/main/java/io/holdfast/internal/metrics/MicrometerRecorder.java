@@ -4,8 +4,12 @@ package io.holdfast.internal.metrics;
 import io.holdfast.internal.metrics.Measurements.Recorder;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +21,11 @@ import java.util.function.LongConsumer;
  */
 public final class MicrometerRecorder implements Recorder {
   private record Kind(TimedOperation operation, OperationOutcome outcome) {}
+
+  /** The alert for slow appends needs buckets around one second. */
+  private static final Duration[] APPEND_BUCKETS = {
+    Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(10)
+  };
 
   private final MeterRegistry registry;
   private final Map<Kind, Timer> timers = new ConcurrentHashMap<>();
@@ -41,7 +50,11 @@ public final class MicrometerRecorder implements Recorder {
   }
 
   private Timer register(Kind kind) {
-    return Timer.builder(kind.operation().meter)
+    Timer.Builder timer = Timer.builder(kind.operation().meter);
+    if (kind.operation() == TimedOperation.APPEND) {
+      timer.serviceLevelObjectives(APPEND_BUCKETS);
+    }
+    return timer
         .description(kind.operation().description)
         .tag("outcome", kind.outcome().tag())
         .register(registry);
@@ -92,5 +105,30 @@ public final class MicrometerRecorder implements Recorder {
   @Override
   public void reported(Problem problem) {
     reports(problem).increment();
+  }
+
+  @Override
+  public void watch(SubscriptionMeters meters) {
+    Tags tags = Tags.of("store", meters.store, "subscription", meters.name);
+    Gauge.builder("holdfast.subscription.lag", meters::lagSeconds)
+        .description("How far the slowest instance on this node is behind")
+        .baseUnit("seconds")
+        .tags(tags)
+        .register(registry);
+    Gauge.builder("holdfast.subscription.parked", meters::parked)
+        .description("Parked events of the instances on this node")
+        .baseUnit("events")
+        .tags(tags)
+        .register(registry);
+    for (String state : SubscriptionMeters.STATES) {
+      Gauge.builder("holdfast.subscription.instances", () -> meters.instances(state))
+          .description("Instances on this node")
+          .tags(tags.and("state", state))
+          .register(registry);
+    }
+    FunctionCounter.builder("holdfast.subscription.failures", meters, SubscriptionMeters::failures)
+        .description("Failed attempts to read or handle events")
+        .tags(tags)
+        .register(registry);
   }
 }

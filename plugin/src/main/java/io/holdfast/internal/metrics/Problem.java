@@ -23,7 +23,11 @@ public enum Problem {
   /** A row of the writer log cannot be stored, so no append is acknowledged. */
   LOG_STUCK,
   /** An instance of a durable subscription does not get on. */
-  SUBSCRIPTION_STUCK;
+  SUBSCRIPTION_STUCK,
+  /** An instance of a durable subscription has failed several times in a row. */
+  SUBSCRIPTION_FAILING,
+  /** An instance of a durable subscription has parked events. */
+  SUBSCRIPTION_PARKED;
 
   /** The name in metrics and health checks. */
   String id() {

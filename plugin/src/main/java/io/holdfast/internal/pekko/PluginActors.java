@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.pekko;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.typesafe.config.ConfigFactory;
+import java.net.URLEncoder;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.Persistence;
@@ -15,8 +18,9 @@ public final class PluginActors {
     return Persistence.get(system).journalFor(pluginId, ConfigFactory.empty());
   }
 
-  /** The entity type under which Sharding runs a Sharded Daemon Process. */
-  public static String entityTypeOfDaemons(String process) {
-    return "sharded-daemon-process-" + process;
+  /** The path of an instance of a Sharded Daemon Process, below {@code /system}. */
+  public static String pathOfDaemon(String process, int instance) {
+    return "sharding/sharded-daemon-process-%s/%s/%s"
+        .formatted(URLEncoder.encode(process, UTF_8), instance, instance);
   }
 }

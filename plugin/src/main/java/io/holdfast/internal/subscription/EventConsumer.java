@@ -81,7 +81,9 @@ public record EventConsumer(
     return handling
         .transactional()
         .<InstanceHandler>map(
-            handler -> new TransactionalInstance(instance, instances, handler, this::events))
+            handler ->
+                new TransactionalInstance(
+                    instance, instances, handling.calls().around(handler), this::events))
         .orElse(deliveries -> events(deliveries).thenCompose(handling::handle));
   }
 

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatchHandler;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
@@ -14,6 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 
 /**
@@ -25,11 +31,30 @@ import org.apache.pekko.Done;
  * @param transactional the same handler, if it stores the offset
  */
 public record EventHandling(
-    int maxEvents, FeedBatchHandler handler, Optional<TransactionalFeedHandler> transactional) {
+    int maxEvents,
+    FeedBatchHandler handler,
+    Optional<TransactionalFeedHandler> transactional,
+    FailurePolicy policy,
+    HandlerCalls calls) {
   public static final int ONE_BY_ONE = 0;
 
   /** The most instances whose offsets a handler must store in one string. */
   private static final int MAX_MERGED = 32;
+
+  private EventHandling(
+      int maxEvents, FeedBatchHandler handler, Optional<TransactionalFeedHandler> transactional) {
+    this(
+        maxEvents,
+        handler,
+        transactional,
+        FailurePolicy.parkEvent(),
+        new HandlerCalls(Runnable::run, Optional.empty()));
+  }
+
+  /** The same handler with a policy, and with other threads than those of its callers. */
+  public EventHandling with(FailurePolicy onFailure, HandlerCalls through) {
+    return new EventHandling(maxEvents, handler, transactional, onFailure, through);
+  }
 
   public static EventHandling oneByOne(FeedEventHandler handler) {
     return new EventHandling(ONE_BY_ONE, events -> handler.handle(events.get(0)), Optional.empty());
@@ -77,7 +102,8 @@ public record EventHandling(
   }
 
   private CompletionStage<Done> handleTogether(List<FeedEvent> events) {
-    return call(events, () -> handler.handle(events)).thenApply(value -> Done.getInstance());
+    return call(events, () -> calls.<Object>call(() -> handler.handle(events)))
+        .thenApply(value -> Done.getInstance());
   }
 
   /**
@@ -86,15 +112,30 @@ public record EventHandling(
    */
   public static CompletionStage<?> inParallel(List<FeedEvent> events, FeedEventHandler handler) {
     Map<String, CompletableFuture<Object>> streams = new HashMap<>();
+    // Any thread may complete a stage, and the next call may block.
+    Executor threads = oneAtATime(HandlerCalls.threads());
     for (FeedEvent event : events) {
       streams.compute(
           event.event().streamId(),
           (stream, earlier) ->
               earlier == null
                   ? call(() -> handler.handle(event))
-                  : earlier.thenCompose(done -> call(() -> handler.handle(event))));
+                  : earlier.thenComposeAsync(
+                      done -> call(() -> handler.handle(event)),
+                      earlier.isDone() ? Runnable::run : threads));
     }
     return CompletableFuture.allOf(streams.values().toArray(CompletableFuture[]::new));
+  }
+
+  /** Keeps a large batch from starting a thread for each stream. */
+  private static Executor oneAtATime(Executor threads) {
+    AtomicReference<CompletionStage<Void>> last = new AtomicReference<>(completedFuture(null));
+    return task -> {
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      requireNonNull(last.getAndSet(done))
+          .thenRunAsync(task, threads)
+          .handle((ran, failure) -> done.complete(null));
+    };
   }
 
   /** Calls the application about events. A failure quotes no payload of a subject. */

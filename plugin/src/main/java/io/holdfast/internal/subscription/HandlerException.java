@@ -43,12 +43,17 @@ public final class HandlerException extends RuntimeException {
   /** A failure at events. If one of them has a subject, it has neither message nor cause. */
   static HandlerException at(List<FeedEvent> events, Throwable failure) {
     HandlerException whole = of(failure);
-    if (events.stream().allMatch(event -> event.event().subject() == null)) {
+    if (isGivenUp(whole) || events.stream().allMatch(event -> event.event().subject() == null)) {
       return whole;
     }
     Throwable thrown = whole.getCause();
     return new HandlerException(
         WithheldFailures.describe(thrown == null ? whole : thrown), null, whole.demandsParking);
+  }
+
+  /** Whether the call has timed out or was interrupted. */
+  public static boolean isGivenUp(Throwable failure) {
+    return failure.getCause() instanceof HandlerCalls.GivenUpException;
   }
 
   /** Whether the handler has said that another attempt would fail, too. */

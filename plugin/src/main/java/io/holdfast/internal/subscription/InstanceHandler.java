@@ -34,6 +34,11 @@ public interface InstanceHandler {
     return completedStage(Done.getInstance());
   }
 
+  /** Moves on past an event whose parts were parked. */
+  default CompletionStage<Done> parked(List<Delivery> parked) {
+    return moveTo(parked.get(parked.size() - 1).offset());
+  }
+
   /**
    * If the handler stores the offset, makes it final: no transaction of this number of instances
    * can change it any more. May be retried.

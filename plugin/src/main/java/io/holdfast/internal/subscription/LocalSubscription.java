@@ -4,11 +4,14 @@ package io.holdfast.internal.subscription;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,6 +30,8 @@ public final class LocalSubscription {
   private final ActorSystem<?> system;
   private final EventConsumer consumer;
   private final SubscriptionRegistry registry;
+  private final Build build;
+  private final SharedRead<Subscription> reads = new SharedRead<>(this::readNow);
   private volatile Subscription definition;
 
   /** For each piece of work, the action that asks it to stop. */
@@ -44,6 +49,13 @@ public final class LocalSubscription {
     this.consumer = consumer;
     this.registry = registry;
     this.definition = definition;
+    String service = registry.settings().service();
+    this.build =
+        Build.of(
+            service.isEmpty() ? system.name() : service,
+            consumer.filter(),
+            consumer.store().knownTypes(),
+            consumer.handling().policy().keepsOrder());
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), processName(), this::stop);
   }
@@ -76,8 +88,46 @@ public final class LocalSubscription {
     definition = read;
   }
 
+  public Build build() {
+    return build;
+  }
+
+  public EventHandling handling() {
+    return consumer.handling();
+  }
+
+  public SubscriptionMeters meters() {
+    return Measurements.get(system).subscription(registry.scope(), name());
+  }
+
+  /** The definition at this node's next poll; empty if that fails. */
+  public CompletionStage<Optional<Subscription>> nextPoll() {
+    return registry.polls().next(name());
+  }
+
+  /**
+   * Completes with something that was read from the feed, if this node's build still counts. An
+   * instance uses nothing without this check. So it passes no event that was appended after another
+   * build had started, however late it learns of that build.
+   */
+  public <T> CompletionStage<T> confirmed(T fromFeed) {
+    return read()
+        .thenApply(
+            now -> {
+              if (!build.countsIn(now)) {
+                throw new IllegalStateException(
+                    "nodes of another build take the subscription over");
+              }
+              return fromFeed;
+            });
+  }
+
   /** Reads the definition. */
   public CompletionStage<Subscription> read() {
+    return reads.get();
+  }
+
+  private CompletionStage<Subscription> readNow() {
     return registry
         .store()
         .read(name())

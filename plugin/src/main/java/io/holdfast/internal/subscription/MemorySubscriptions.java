@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,8 @@ public final class MemorySubscriptions implements SubscriptionStore {
   private final EventStore store;
   private final Map<String, Subscription> subscriptions = new HashMap<>();
   private final Map<String, UUID> leases = new HashMap<>();
+  private final Map<String, String> builds = new HashMap<>();
+  private final Map<String, UUID> interruptions = new HashMap<>();
   private final Map<InstanceKey, UUID> owners = new HashMap<>();
   private final Map<InstanceKey, Progress> progress = new HashMap<>();
 
@@ -83,12 +86,39 @@ public final class MemorySubscriptions implements SubscriptionStore {
   }
 
   private synchronized Subscription get(String name) {
-    return requireNonNull(subscriptions.get(name), name);
+    Subscription row = requireNonNull(subscriptions.get(name), name);
+    return new Subscription(
+        row.instances(),
+        row.generation(),
+        row.beginning(),
+        row.paused(),
+        row.firstInstances(),
+        row.nextInstances(),
+        builds.get(name),
+        interruptions.get(name));
   }
 
   @Override
   public CompletionStage<Subscription> read(String name) {
     return completedFuture(get(name));
+  }
+
+  @Override
+  public CompletionStage<Map<String, Subscription>> readEach(List<String> names) {
+    return completedFuture(names.stream().collect(Collectors.toMap(name -> name, this::get)));
+  }
+
+  @Override
+  public synchronized CompletionStage<Boolean> setBuild(
+      String name, @Nullable String before, String next) {
+    return completedFuture(
+        next.equals(builds.compute(name, (key, now) -> Objects.equals(now, before) ? next : now)));
+  }
+
+  @Override
+  public synchronized CompletionStage<Void> interrupt(String name) {
+    interruptions.put(name, SubscriptionStore.newOwner());
+    return completedFuture(null);
   }
 
   @Override

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import io.holdfast.eventstore.DamagedDataException;
 import io.holdfast.eventstore.EventStoreException;
+import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.FailureKind;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 
 /** Converts failures of operations on a subscription to the exceptions of the event store. */
@@ -14,7 +18,7 @@ public final class SubscriptionFailures {
 
   private SubscriptionFailures() {}
 
-  static RejectedException rejected(String subscription, IllegalArgumentException wrong) {
+  private static RejectedException rejected(String subscription, Throwable wrong) {
     return new RejectedException(
         ALL_STREAMS, "subscription '%s': %s".formatted(subscription, wrong.getMessage()), wrong);
   }
@@ -36,12 +40,20 @@ public final class SubscriptionFailures {
     if (cause instanceof EventStoreException known) {
       return known;
     }
-    if (cause instanceof IllegalArgumentException wrong) {
-      return rejected(subscription, wrong);
-    }
+
     String message = "subscription '%s': %s".formatted(subscription, cause);
-    return isChange && SubscriptionStore.mayHaveTakenEffect(cause)
-        ? new UnknownOutcomeException(ALL_STREAMS, message, cause)
-        : new UnavailableException(ALL_STREAMS, message, cause);
+    return switch (FailureKind.of(cause)) {
+      case INVALID_INPUT -> rejected(subscription, cause);
+      case DAMAGE ->
+          new DamagedDataException(
+              DamageException.in(cause).flatMap(DamageException::persistenceId).orElse(ALL_STREAMS),
+              message,
+              cause);
+      case OVERLOAD -> new OverloadedException(ALL_STREAMS, message);
+      case OUTAGE, SETUP, INVALID_STATE ->
+          isChange && SubscriptionStore.mayHaveTakenEffect(cause)
+              ? new UnknownOutcomeException(ALL_STREAMS, message, cause)
+              : new UnavailableException(ALL_STREAMS, message, cause);
+    };
   }
 }

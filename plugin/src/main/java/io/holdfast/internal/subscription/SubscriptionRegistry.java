@@ -28,6 +28,7 @@ public final class SubscriptionRegistry {
   private final String scope;
   private final SubscriptionStore store;
   private final SubscriptionSettings settings;
+  private final DefinitionPolls polls;
   private final Set<String> started = ConcurrentHashMap.newKeySet();
 
   /**
@@ -41,6 +42,7 @@ public final class SubscriptionRegistry {
     this.settings =
         SubscriptionSettings.of(
             Section.ofStore(system.settings().config(), config).section("subscription"));
+    this.polls = new DefinitionPolls(store, settings.pollInterval());
   }
 
   /** The subscriptions to one store. */
@@ -62,6 +64,14 @@ public final class SubscriptionRegistry {
         "memory-" + MEMORY_STORES.incrementAndGet(),
         new MemorySubscriptions(store),
         Section.DEFAULT_STORE);
+  }
+
+  String scope() {
+    return scope;
+  }
+
+  DefinitionPolls polls() {
+    return polls;
   }
 
   public SubscriptionStore store() {

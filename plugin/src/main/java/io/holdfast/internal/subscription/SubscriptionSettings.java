@@ -16,7 +16,8 @@ public record SubscriptionSettings(
     Duration heartbeatInterval,
     int maxAttempts,
     Duration minBackoff,
-    Duration maxBackoff) {
+    Duration maxBackoff,
+    String service) {
   /** With the default interval, an hour. */
   private static final int IDLE_HEARTBEATS = 720;
 
@@ -39,7 +40,8 @@ public record SubscriptionSettings(
         heartbeat,
         section.integer("max-attempts", 1, 1_000),
         min,
-        max);
+        max,
+        section.text("service"));
   }
 
   /** The time without events after which an instance moves its offset on. */

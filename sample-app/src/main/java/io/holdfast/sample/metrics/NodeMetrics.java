@@ -2,7 +2,6 @@
 package io.holdfast.sample.metrics;
 
 import io.holdfast.metrics.HoldfastMetrics;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -20,9 +19,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * The meters of one node: those of Holdfast, the cluster as this node sees it, the JVM and the log.
@@ -60,7 +56,7 @@ public final class NodeMetrics {
     NodeMetrics metrics = new NodeMetrics();
     metrics.registry.config().meterFilter(new Buckets());
     HoldfastMetrics.get(system).bindTo(metrics.registry);
-    metrics.bindCluster(system);
+
     new JvmMemoryMetrics().bindTo(metrics.registry);
     new JvmThreadMetrics().bindTo(metrics.registry);
     new ProcessorMetrics().bindTo(metrics.registry);
@@ -70,27 +66,6 @@ public final class NodeMetrics {
     metrics.log.bindTo(metrics.registry);
     system.getWhenTerminated().whenComplete((done, failure) -> metrics.close());
     return metrics;
-  }
-
-  private void bindCluster(ActorSystem<?> system) {
-    Cluster cluster = Cluster.get(system);
-    Gauge.builder("pekko.cluster.members.up", cluster, all -> membersUp(all.state()))
-        .description("Members of the cluster that are up, as this node sees it")
-        .register(registry);
-    Gauge.builder(
-            "pekko.cluster.members.unreachable", cluster, all -> all.state().unreachable().size())
-        .description("Members of the cluster that do not answer, as this node sees it")
-        .register(registry);
-  }
-
-  private static long membersUp(CurrentClusterState state) {
-    long up = 0;
-    for (var member : state.getMembers()) {
-      if (member.status().equals(MemberStatus.up())) {
-        up++;
-      }
-    }
-    return up;
   }
 
   /** The registry for the application's own meters. */

@@ -31,7 +31,6 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.FeedPosition;
-import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.subscription.store.CassandraSubscriptions;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
@@ -69,7 +68,6 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -82,7 +80,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Durable subscriptions on two nodes, and the example of {@code docs/feed.md}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract {
+class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, FailureContract {
   interface View {
     CompletionStage<Void> update(StreamDomainEvent<?> event);
 
@@ -193,10 +191,6 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract {
           .classicSystem()
           .actorSelection("/system/*:instances")
           .tell(PoisonPill.getInstance(), ActorRef.noSender());
-      ClusterSharding sharding = ClusterSharding.get(system);
-      sharding.getShardTypeNames().stream()
-          .filter(type -> type.startsWith(PluginActors.entityTypeOfDaemons("")))
-          .forEach(type -> system.classicSystem().stop(sharding.shardRegion(type)));
     }
   }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
     name = "drop",
     description =
         "Forgets parked events, which are then never handled. The events themselves stay in their"
-            + " streams.")
+            + " streams. Events that only wait behind a dropped one are then handled.")
 final class ParkedDropCommand extends SubscriptionCommand {
   /** The result, for other programs. */
   record Dropped(String subscription, int dropped) {}
@@ -71,7 +71,10 @@ final class ParkedDropCommand extends SubscriptionCommand {
             first.streamId()),
         this::tell);
     ParkedRows rows = Answers.get(ParkedRows.of(store, name()));
-    chosen.forEach(event -> Answers.get(rows.remove(event)));
+    // Backwards, because nodes replay the events that wait behind a dropped one.
+    for (int i = chosen.size() - 1; i >= 0; i--) {
+      Answers.get(rows.remove(chosen.get(i)));
+    }
     print(
         new Dropped(name(), chosen.size()),
         out -> out.printf(Locale.ROOT, "Parked events dropped: %,d%n", chosen.size()));

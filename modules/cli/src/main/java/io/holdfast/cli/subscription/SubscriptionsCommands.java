@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
       ListCommand.class,
       PauseCommand.class,
       ResumeCommand.class,
+      InterruptCommand.class,
       ResetCommand.class,
       RescaleCommand.class
     })

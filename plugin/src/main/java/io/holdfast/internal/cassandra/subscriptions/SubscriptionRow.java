@@ -2,6 +2,7 @@
 package io.holdfast.internal.cassandra.subscriptions;
 
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of a durable subscription.
@@ -12,6 +13,8 @@ import java.util.UUID;
  * @param paused whether the subscription's instances are paused
  * @param firstInstances the number at the first start; 0 if the number has never changed
  * @param nextInstances the number that the instances are to change to; 0 if there is none
+ * @param build the build whose nodes may pass events; null if none was stored
+ * @param interruption changes with each request to give up calls of the handler
  */
 public record SubscriptionRow(
     int instances,
@@ -19,4 +22,6 @@ public record SubscriptionRow(
     String beginsAt,
     boolean paused,
     int firstInstances,
-    int nextInstances) {}
+    int nextInstances,
+    @Nullable String build,
+    @Nullable UUID interruption) {}

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.cassandra.session.Requests;
@@ -13,6 +14,7 @@ import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,23 +41,26 @@ public final class SubscriptionsTable {
             begins_at text,
             paused boolean,
             first_instances int,
-            next_instances int)
+            next_instances int,
+            build text,
+            interruption timeuuid)
           WITH read_repair = 'BLOCKING'""",
           "first_instances int",
-          "next_instances int");
+          "next_instances int",
+          "build text",
+          "interruption timeuuid");
+
+  private static final String ALL_ROWS =
+      "SELECT name, instances, generation, begins_at, paused, first_instances, next_instances, build, interruption FROM %s.subscriptions";
 
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.subscriptions (name, instances, generation, begins_at, paused)"
               + " VALUES (?, ?, ?, ?, false) IF NOT EXISTS");
-  private static final TableStatement SELECT =
-      DEFINITION.statement(
-          "SELECT instances, generation, begins_at, paused, first_instances, next_instances"
-              + " FROM %s.subscriptions WHERE name = ?");
-  private static final TableStatement SELECT_ALL =
-      DEFINITION.statement(
-          "SELECT name, instances, generation, begins_at, paused, first_instances, next_instances"
-              + " FROM %s.subscriptions");
+  private static final TableStatement SELECT = DEFINITION.statement(ALL_ROWS + " WHERE name = ?");
+  private static final TableStatement SELECT_SOME =
+      DEFINITION.statement(ALL_ROWS + " WHERE name IN ?");
+  private static final TableStatement SELECT_ALL = DEFINITION.statement(ALL_ROWS);
   private static final TableStatement RESET =
       DEFINITION.statement(
           "UPDATE %s.subscriptions SET generation = ?, begins_at = ? WHERE name = ?"
@@ -71,6 +76,12 @@ public final class SubscriptionsTable {
   private static final TableStatement PAUSE =
       DEFINITION.statement(
           "UPDATE %s.subscriptions SET paused = ? WHERE name = ? IF generation != null");
+  private static final TableStatement INTERRUPT =
+      DEFINITION.statement(
+          "UPDATE %s.subscriptions SET interruption = ? WHERE name = ? IF generation != null");
+  private static final TableStatement SET_BUILD =
+      DEFINITION.statement(
+          "UPDATE %s.subscriptions SET build = ? WHERE name = ? IF generation != null AND build = ?");
 
   private final Requests requests;
   private final Statements statements;
@@ -97,13 +108,22 @@ public final class SubscriptionsTable {
             result -> Optional.ofNullable(result.one()).map(SubscriptionsTable::subscription));
   }
 
+  /** Some subscriptions, by name. */
+  public CompletionStage<SortedMap<String, SubscriptionRow>> read(List<String> names) {
+    return byName(statements.get(SELECT_SOME).bind(names));
+  }
+
   /** All subscriptions, by name. */
   public CompletionStage<SortedMap<String, SubscriptionRow>> readAll() {
+    return byName(statements.get(SELECT_ALL).bind());
+  }
+
+  private CompletionStage<SortedMap<String, SubscriptionRow>> byName(BoundStatement select) {
     SortedMap<String, SubscriptionRow> subscriptions = new TreeMap<>();
     return new TableScan<>(
             requests,
             new FirstPage(),
-            statements.get(SELECT_ALL).bind(),
+            select,
             "read the subscriptions",
             row -> subscriptions.put(String.valueOf(row.getString("name")), subscription(row)))
         .all()
@@ -117,7 +137,9 @@ public final class SubscriptionsTable {
         requireNonNull(row.getString("begins_at"), "begins_at"),
         row.getBoolean("paused"),
         row.getInt("first_instances"),
-        row.getInt("next_instances"));
+        row.getInt("next_instances"),
+        row.getString("build"),
+        row.getUuid("interruption"));
   }
 
   /**
@@ -189,6 +211,16 @@ public final class SubscriptionsTable {
     return confirmed(
         () -> applied(send(paused ? "pause" : "resume", name, PAUSE, paused, name)),
         () -> read(name).thenApply(now -> now.filter(row -> row.paused() == paused).isPresent()));
+  }
+
+  /** Stores a new interruption. Returns false if there is no such subscription. */
+  public CompletionStage<Boolean> interrupt(String name) {
+    return applied(send("interrupt", name, INTERRUPT, Uuids.timeBased(), name));
+  }
+
+  /** Replaces the build. Returns false if another one is stored. */
+  public CompletionStage<Boolean> setBuild(String name, @Nullable String before, String next) {
+    return applied(send("store the build of", name, SET_BUILD, next, name, before));
   }
 
   private static CompletionStage<Boolean> applied(CompletionStage<AsyncResultSet> answer) {

@@ -7,6 +7,7 @@ import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypeChange;
 import io.holdfast.serialization.TypedPayload;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -73,6 +74,11 @@ public record WithholdingSerializer(
   @Override
   public List<TypeChange> typeChanges() {
     return plain.typeChanges();
+  }
+
+  @Override
+  public Map<String, Integer> knownTypes() {
+    return plain.knownTypes();
   }
 
   private boolean mayHaveSubject(String type, Object payload) {

@@ -8,8 +8,11 @@ import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
+import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Polling;
+import io.holdfast.internal.Retrying;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventConsumer;
@@ -24,13 +27,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -55,6 +59,9 @@ final class CatchUp {
   private final Duration timeout;
   private final Clocks clocks;
   private final Moment began;
+
+  /** The answer for each instance that was far behind, in case the time ends during a look. */
+  private final Map<Integer, NotHandledException> behind = new ConcurrentHashMap<>();
 
   private CatchUp(String subscription, HandledCalls calls, Duration timeout, Clocks clocks) {
     this.subscription = subscription;
@@ -85,33 +92,48 @@ final class CatchUp {
   /** Begins again if the number of instances changes meanwhile. */
   private CompletionStage<List<Done>> catchUp(StatusReader status) {
     LocalSubscription local = status.local();
-    return local
-        .read()
-        .thenApply(local::consumer)
-        .thenCompose(
-            consumer -> consumer.forEachInstance(instance -> catchUp(status, consumer, instance)))
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof RescaledException
-                    ? again(
-                        local.registry().settings().pollInterval(),
-                        () -> catchUp(status),
-                        () -> late(State.STOPPED, null, "its number of instances is changing"))
-                    : failedStage(failure));
+    Duration pause = local.registry().settings().pollInterval();
+    return new Retrying(clocks, new Backoff(pause, pause))
+        .run(
+            () ->
+                local
+                    .read()
+                    .thenApply(local::consumer)
+                    .thenCompose(
+                        consumer ->
+                            consumer.forEachInstance(
+                                instance -> catchUp(status, consumer, instance))),
+            (failures, failure) -> {
+              if (failure instanceof RescaledException
+                  && clocks.remaining(timeout, began).isZero()) {
+                throw late(State.STOPPED, null, "its number of instances is changing");
+              }
+              return failure instanceof RescaledException;
+            });
   }
 
   private CompletionStage<Done> catchUp(StatusReader status, EventConsumer consumer, int instance) {
-    return status
-        .local()
-        .read()
-        .thenCompose(definition -> look(status, consumer, instance, definition))
+    Duration pause = status.local().registry().settings().heartbeatInterval();
+    return new Polling(clocks, new Backoff(pause, pause), timeout, Runnable::run)
+        .<Look>until(
+            began,
+            () ->
+                status
+                    .local()
+                    .read()
+                    .thenCompose(definition -> look(status, consumer, instance, definition)),
+            look -> {
+              if (look.ahead().lag().atLeast()) {
+                behind.put(instance, late(status, instance, look));
+                return false;
+              }
+              behind.remove(instance);
+              return true;
+            })
         .thenCompose(
             look ->
                 look.ahead().lag().atLeast()
-                    ? again(
-                        status.local().registry().settings().heartbeatInterval(),
-                        () -> catchUp(status, consumer, instance),
-                        () -> late(status, instance, look))
+                    ? failedStage(late(status, instance, look))
                     : awaitEvents(status, consumer, look));
   }
 
@@ -134,16 +156,6 @@ final class CatchUp {
                             EventsAhead.read(
                                 local.system(), consumer, instance, offset, status.clock()))
                     .thenApply(ahead -> new Look(definition.generation(), reported, ahead)));
-  }
-
-  private <T> CompletionStage<T> again(
-      Duration interval, Supplier<CompletionStage<T>> look, Supplier<NotHandledException> late) {
-    Duration left = clocks.remaining(timeout, began);
-    return clocks
-        .pause(left.compareTo(interval) < 0 ? left : interval)
-        .thenCompose(
-            passed ->
-                clocks.remaining(timeout, began).isZero() ? failedStage(late.get()) : look.get());
   }
 
   private NotHandledException late(StatusReader status, int instance, Look look) {
@@ -194,8 +206,14 @@ final class CatchUp {
     if (cause instanceof NotHandledException) {
       return cause;
     } else if (cause instanceof TimeoutException) {
-      return late(
-          State.UNKNOWN, null, "the subscription is not started yet, or Cassandra does not answer");
+      return behind.values().stream()
+          .findFirst()
+          .orElseGet(
+              () ->
+                  late(
+                      State.UNKNOWN,
+                      null,
+                      "the subscription is not started yet, or Cassandra does not answer"));
     }
     return new NotHandledException(
         Reason.UNAVAILABLE,
@@ -203,6 +221,6 @@ final class CatchUp {
         0,
         "cannot wait until subscription '%s' has caught up: %s"
             .formatted(subscription, cause.getMessage()),
-        cause);
+        SubscriptionFailures.of(subscription, cause, false));
   }
 }

@@ -1,188 +1,240 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.instance.InstanceActor;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.UniqueAddress;
-import org.apache.pekko.cluster.sharding.ClusterSharding;
-import org.apache.pekko.cluster.sharding.ShardRegion;
-import org.apache.pekko.cluster.sharding.typed.ShardedDaemonProcessSettings;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ShardedDaemonProcess;
-import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor on each node that notices the number of a subscription's instances, and starts those
- * that do not run. The instances are spread over the cluster; those of a store in memory are its
- * children.
+ * The actor on each node that runs the node's share of a subscription's instances, as its children.
+ * The instances are spread over the members that have the stored build.
+ *
+ * <p>Nodes may disagree for a moment. So a new child begins only when all reachable members have
+ * answered that they have none with its number. This avoids repeated events; the owner in the
+ * instance's row keeps the offset safe without it.
  */
 final class InstanceKeeper extends LoopActor {
-  private static final String KEEP_ALIVE =
-      "pekko.cluster.sharded-daemon-process.keep-alive-interval";
+  /** The end of the name of an actor that each node with the subscription has, in all releases. */
+  static final String CALLS = ":calls";
 
-  /** An actor may be stopping when the first request to start it comes. */
-  private static final int STARTS_AFTER_CHANGE = 2;
+  private enum Begin implements Message, NoSerializationVerificationNeeded {
+    BEGIN
+  }
+
+  private record Found(Receptionist.Listing listing) implements Message {}
 
   private final LocalSubscription local;
+  private final Members members;
+  private final Succession succession;
   private final ActorRef<Message> caller;
+  private final ServiceKey<Message> key;
+  private final Map<Integer, ActorRef<Message>> children = new HashMap<>();
 
-  /** Starts an instance unless it runs. */
-  private final IntConsumer starter;
+  /**
+   * The instances that have begun lately. One that another cluster has taken is not taken back at
+   * once.
+   */
+  private final Set<Integer> begun = new HashSet<>();
 
-  private final Duration keepAlive;
-  private final boolean isInCluster;
-  private int instances;
-  private Set<UniqueAddress> members = Set.of();
-  private int startsLeft;
+  /** The addresses of the nodes with this build. */
+  private Set<String> peers = Set.of();
+
+  private Subscription definition;
 
   private InstanceKeeper(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
       LocalSubscription local,
-      ActorRef<Message> caller,
-      Optional<IntConsumer> inCluster) {
+      Members members,
+      Succession succession,
+      ActorRef<Message> caller) {
     super(context, timers);
     this.local = local;
+    this.members = members;
+    this.succession = succession;
     this.caller = caller;
-    this.starter = inCluster.orElse(this::startHere);
-    this.isInCluster = inCluster.isPresent();
-    this.instances = local.definition().instances();
-    this.keepAlive =
-        inCluster.isPresent()
-            ? context.getSystem().settings().config().getDuration(KEEP_ALIVE)
-            : local.registry().settings().pollInterval();
-    startAll();
-    after(keepAlive, this::keepAlive);
+    this.key = keyOf(local);
+    this.definition = local.definition();
+    context
+        .getSystem()
+        .receptionist()
+        .tell(
+            Receptionist.subscribe(
+                key, context.messageAdapter(Receptionist.Listing.class, Found::new)));
+    caller.tell(new CallerActor.Rescaled(definition.instances()));
+    keepAlive();
     pollLater();
   }
 
-  /**
-   * Starts the instances, and the actors of this node. Blocks while Sharding starts.
-   *
-   * @return the actor for calls of {@code awaitHandled}
-   */
-  static ActorRef<Message> start(LocalSubscription local, boolean isInMemory) {
-    Optional<IntConsumer> inCluster =
-        isInMemory ? Optional.empty() : Optional.of(startSharding(local));
+  /** The key under which the nodes of a build find each other. */
+  static ServiceKey<Message> keyOf(LocalSubscription local) {
+    return ServiceKey.create(Message.class, Succession.markerOf(local, local.build()));
+  }
+
+  /** Starts the actors of this node, and returns the one for calls of {@code awaitHandled}. */
+  static ActorRef<Message> start(LocalSubscription local, Members members, Succession succession) {
+    ActorSystem<?> system = local.system();
     ActorRef<Message> caller =
-        local
-            .system()
-            .systemActorOf(
-                CallerActor.create(local), local.processName() + ":calls", Props.empty());
-    local
-        .system()
-        .systemActorOf(
-            Behaviors.<Message>withTimers(
-                timers ->
-                    Behaviors.setup(
-                        context -> new InstanceKeeper(context, timers, local, caller, inCluster))),
-            local.processName() + ":instances",
-            Props.empty());
+        system.systemActorOf(CallerActor.create(local), local.processName() + CALLS, Props.empty());
+    system.systemActorOf(
+        Behaviors.<Message>withTimers(
+            timers ->
+                Behaviors.setup(
+                    context ->
+                        new InstanceKeeper(context, timers, local, members, succession, caller))),
+        Members.actorName(local, "instances"),
+        Props.empty());
     return caller;
   }
 
-  /** A Sharded Daemon Process cannot change its number. So it keeps only instance 0 alive. */
-  private static IntConsumer startSharding(LocalSubscription local) {
-    ActorSystem<?> system = local.system();
-    ShardedDaemonProcess.get(system)
-        .init(
-            Message.class,
-            local.processName(),
-            1,
-            instance -> InstanceActor.create(local, instance),
-            ShardedDaemonProcessSettings.create(system),
-            Optional.of(InstanceActor.Stop.STOP));
-    ClusterSharding sharding = ClusterSharding.get(system);
-    String type = PluginActors.entityTypeOfDaemons(local.processName());
-    if (!sharding.getShardTypeNames().contains(type)) {
-      return instance -> {}; // This node lacks the role.
-    }
-    var region = sharding.shardRegion(type);
-    return instance ->
-        region.tell(
-            new ShardRegion.StartEntity(Integer.toString(instance)),
-            org.apache.pekko.actor.ActorRef.noSender());
-  }
-
-  private void startHere(int instance) {
-    String name = Integer.toString(instance);
-    if (getContext().getChild(name).isEmpty()) {
-      getContext().spawn(InstanceActor.create(local, instance), name);
-    }
-  }
-
-  private void startAll() {
-    if (!local.isClosed()) {
-      IntStream.range(0, instances).forEach(starter);
-    }
-  }
-
   private void keepAlive() {
-    // Outside a cluster, Sharding would collect the requests.
-    if (!isInCluster
-        || Cluster.get(local.system()).selfMember().status().equals(MemberStatus.up())) {
-      startAll();
-    }
-    after(keepAlive, this::keepAlive);
+    begun.clear();
+    after(members.keepAlive().orElse(local.registry().settings().pollInterval()), this::keepAlive);
   }
 
   private void pollLater() {
-    after(
-        local.registry().settings().pollInterval(),
-        () -> whenComplete(local.read(), (definition, failure) -> polled(definition)));
-  }
-
-  /**
-   * @param definition null if it could not be read
-   */
-  private void polled(@Nullable Subscription definition) {
-    if (definition != null && definition.instances() != instances) {
-      instances = definition.instances();
-      startsLeft = STARTS_AFTER_CHANGE;
-      caller.tell(new CallerActor.Rescaled(instances));
-    }
-    if (isInCluster && hasLostMember()) {
-      // Sharding keeps the requests until the instances of that member may start elsewhere.
-      startsLeft = STARTS_AFTER_CHANGE;
-    }
-    if (startsLeft > 0) {
-      startsLeft--;
-      startAll();
-    }
     if (!local.isClosed()) {
-      pollLater();
+      whenComplete(
+          local
+              .nextPoll()
+              .thenCompose(
+                  polled -> polled.isPresent() ? completedFuture(polled.get()) : local.read()),
+          (read, failure) -> polled(read));
     }
   }
 
-  private boolean hasLostMember() {
-    Set<UniqueAddress> before = members;
-    members = new HashSet<>();
-    Cluster.get(local.system())
-        .state()
-        .getMembers()
-        .forEach(one -> members.add(one.uniqueAddress()));
-    return !members.containsAll(before);
+  private void polled(@Nullable Subscription read) {
+    if (read == null) {
+      succession.missedPoll();
+      pollLater();
+      return;
+    }
+    if (read.instances() != definition.instances()) {
+      begun.clear();
+      caller.tell(new CallerActor.Rescaled(read.instances()));
+    }
+    if (!Objects.equals(read.interruption(), definition.interruption())) {
+      after(
+          local.registry().settings().pollInterval(),
+          local.handling().calls().interruption("an operator has interrupted the handler"));
+    }
+    definition = read;
+    local.follow(read);
+    local.meters().unattended(succession.unattended());
+    place();
+    whenComplete(
+        completedStage(read).thenCompose(succession::follow), (isStored, failure) -> pollLater());
+  }
+
+  private void found(Receptionist.Listing listing) {
+    peers =
+        listing.getAllServiceInstances(key).stream()
+            .map(marker -> marker.path().address().toString())
+            .collect(Collectors.toSet());
+    place();
+  }
+
+  private void place() {
+    Set<Integer> share = share();
+    begun.retainAll(share);
+    children.forEach(
+        (number, child) -> {
+          if (!share.contains(number)) {
+            child.tell(InstanceActor.Stop.STOP);
+          }
+        });
+    for (int number : share) {
+      if (!children.containsKey(number) && !begun.contains(number)) {
+        spawn(number);
+      }
+    }
+  }
+
+  private Set<Integer> share() {
+    if (local.isClosed()
+        || !members.isHost()
+        || !members.isUp()
+        || !local.build().countsIn(definition)) {
+      return Set.of();
+    }
+    String self = members.self();
+    List<String> nodes =
+        Placement.of(
+            local.name(),
+            definition.instances(),
+            Stream.concat(Stream.of(self), members.othersUp().filter(peers::contains))
+                .collect(Collectors.toSet()));
+    return IntStream.range(0, nodes.size())
+        .filter(number -> nodes.get(number).equals(self))
+        .boxed()
+        .collect(Collectors.toSet());
+  }
+
+  private void spawn(int number) {
+    ActorRef<Message> child =
+        getContext()
+            .spawn(
+                Behaviors.receive(Message.class)
+                    .onMessageEquals(
+                        Begin.BEGIN,
+                        () ->
+                            InstanceActor.create(
+                                local, number, events -> new ParkedEvents(local).replay(events)))
+                    .onMessageEquals(InstanceActor.Stop.STOP, Behaviors::stopped)
+                    .build(),
+                Integer.toString(number));
+    children.put(number, child);
+    getContext().watch(child);
+    // Nodes of earlier releases run instances as a Sharded Daemon Process.
+    List<String> paths =
+        List.of(
+            getContext().getSelf().path().name() + "/" + number,
+            PluginActors.pathOfDaemon(local.processName(), number));
+    whenComplete(
+        members.anyReachableHas(paths),
+        (isTaken, failure) -> {
+          if (Boolean.FALSE.equals(isTaken)) {
+            begun.add(number);
+            child.tell(Begin.BEGIN);
+          } else {
+            child.tell(InstanceActor.Stop.STOP);
+          }
+        });
   }
 
   @Override
   public Receive<Message> createReceive() {
-    return receiveCallbacks().build();
+    return receiveCallbacks()
+        .onMessage(Found.class, found -> run(() -> found(found.listing())))
+        .onSignal(
+            Terminated.class,
+            ended -> run(() -> children.remove(Integer.valueOf(ended.getRef().path().name()))))
+        .build();
   }
 }

@@ -2,14 +2,16 @@
 package io.holdfast.internal.subscription.control;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Polling;
+import io.holdfast.internal.Retrying;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.PassedOffsets;
 import io.holdfast.internal.subscription.EventConsumer;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.stream.javadsl.Sink;
 
@@ -33,7 +36,7 @@ import org.apache.pekko.stream.javadsl.Sink;
  * reset or a rebuild, the instances get the others again by themselves.
  */
 final class PassedEvents {
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Backoff PAUSES = Backoff.ofMillis(100, 100);
 
   private final LocalSubscription local;
   private final Clocks clocks;
@@ -51,36 +54,26 @@ final class PassedEvents {
 
   /** Those of some events that are passed, in the same order. */
   CompletionStage<List<ParkedEvent>> among(List<ParkedEvent> events) {
-    return local
-        .read()
-        .thenCompose(
-            definition ->
-                ahead(definition, events)
-                    .thenCompose(
-                        ahead -> {
-                          Instant recently = Instant.now().minus(storing);
-                          boolean isStoring =
-                              !definition.paused()
-                                  && ahead.stream()
-                                      .anyMatch(event -> event.parkedAt().isAfter(recently));
-                          return isStoring && hasTime()
-                              ? again(events)
-                              : completedFuture(
-                                  events.stream().filter(event -> !ahead.contains(event)).toList());
-                        }))
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof RescaledException && hasTime()
-                    ? again(events)
-                    : failedFuture(failure));
+    Polling polling = new Polling(clocks, PAUSES, storing, Runnable::run);
+    Supplier<CompletionStage<Set<ParkedEvent>>> look =
+        () -> local.read().thenCompose(definition -> ahead(definition, events));
+    return new Retrying(clocks, PAUSES)
+        .run(
+            () -> polling.until(began, look, this::isSettled),
+            (failures, failure) -> failure instanceof RescaledException && hasTime())
+        .thenApply(ahead -> events.stream().filter(event -> !ahead.contains(event)).toList());
+  }
+
+  /** Whether no instance is about to store an offset after one of these events. */
+  private boolean isSettled(Set<ParkedEvent> ahead) {
+    Instant recently = Instant.now().minus(storing);
+    return local.isClosed()
+        || local.definition().paused()
+        || ahead.stream().noneMatch(event -> event.parkedAt().isAfter(recently));
   }
 
   private boolean hasTime() {
     return !local.isClosed() && !clocks.remaining(storing, began).isZero();
-  }
-
-  private CompletionStage<List<ParkedEvent>> again(List<ParkedEvent> events) {
-    return clocks.pause(PAUSE).thenCompose(passed -> among(events));
   }
 
   private CompletionStage<Set<ParkedEvent>> ahead(

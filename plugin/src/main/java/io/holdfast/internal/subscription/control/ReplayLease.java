@@ -5,8 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Polling;
+import io.holdfast.internal.Retrying;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.SubscriptionFailures;
@@ -27,7 +30,7 @@ final class ReplayLease {
   private static final Duration TIME = Duration.ofSeconds(30);
   private static final Duration RENEWAL = Duration.ofSeconds(5);
   private static final Duration MAX_WAIT = TIME.multipliedBy(2);
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Backoff PAUSES = Backoff.ofMillis(100, 100);
 
   /** Conditional writes of several calls may fail because of each other. */
   private static final int MAX_FAILURES = 3;
@@ -58,7 +61,7 @@ final class ReplayLease {
       return failedFuture(lease.ended());
     }
     return lease
-        .acquire(0)
+        .acquire()
         .thenCompose(held -> lease.hold(replay))
         .whenComplete((result, failure) -> local.end(stop));
   }
@@ -78,28 +81,29 @@ final class ReplayLease {
             });
   }
 
-  private CompletionStage<Void> acquire(int failures) {
-    return take(null)
-        .<CompletionStage<Void>>handle(
-            (isHeld, failure) -> {
-              if (failure == null && isHeld) {
-                return completedFuture(null);
-              } else if (failure != null && failures == MAX_FAILURES) {
-                return failedFuture(
-                    SubscriptionFailures.of(local.name(), Stages.unwrap(failure), false));
-              } else if (isOver) {
-                return failedFuture(ended());
-              } else if (clocks.remaining(MAX_WAIT, began).isZero()) {
-                return failedFuture(
-                    unavailable(
-                        "another replay has been running for more than %s s; try again later"
-                            .formatted(MAX_WAIT.toSeconds())));
-              }
-              return clocks
-                  .pause(PAUSE)
-                  .thenCompose(passed -> acquire(failure == null ? 0 : failures + 1));
+  private CompletionStage<Void> acquire() {
+    Retrying retrying = new Retrying(clocks, PAUSES);
+    return new Polling(clocks, PAUSES, MAX_WAIT, Runnable::run)
+        .<Boolean>until(
+            began,
+            () ->
+                retrying.run(
+                    () -> take(null), (failures, failure) -> failures <= MAX_FAILURES && !isOver),
+            isHeld -> isHeld || isOver)
+        .exceptionally(
+            failure -> {
+              throw SubscriptionFailures.of(local.name(), Stages.unwrap(failure), false);
             })
-        .thenCompose(next -> next);
+        .thenAccept(
+            isHeld -> {
+              if (!isHeld) {
+                throw isOver
+                    ? ended()
+                    : unavailable(
+                        "another replay has been running for more than %s s; try again later"
+                            .formatted(MAX_WAIT.toSeconds()));
+              }
+            });
   }
 
   private <T> CompletionStage<T> hold(Function<ReplayLease, CompletionStage<T>> replay) {
@@ -142,7 +146,7 @@ final class ReplayLease {
     return unavailable("this node is stopping; replay the remaining events on another one");
   }
 
-  private UnavailableException unavailable(String reason) {
+  UnavailableException unavailable(String reason) {
     return new UnavailableException(
         SubscriptionFailures.ALL_STREAMS, "subscription '%s': %s".formatted(local.name(), reason));
   }

@@ -150,6 +150,10 @@ public final class SubscriptionControl {
     return afterStart(local -> local.registry().store().setPaused(name, paused), true);
   }
 
+  public CompletionStage<Void> interrupt() {
+    return afterStart(local -> local.registry().store().interrupt(name), true);
+  }
+
   public CompletionStage<Void> reset(FeedOffset to) {
     return afterStart(
         local -> storesOffset ? failedFuture(isNotOurs()) : reset(local.registry().store(), to),

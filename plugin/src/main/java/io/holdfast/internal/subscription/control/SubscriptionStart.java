@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Backoff;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.FailureKind;
+import io.holdfast.internal.Retrying;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.EventConsumer;
@@ -14,17 +19,24 @@ import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.SubscriptionFailures;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
+import io.holdfast.internal.subscription.SubscriptionSettings;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.jspecify.annotations.Nullable;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.pattern.Patterns;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +56,9 @@ final class SubscriptionStart {
 
   private static final int MAX_CAUSES = 10;
 
+  /** The shutdown waits this long for {@link Succession#leave}, which only saves time. */
+  private static final Duration LEAVING_TIME = Duration.ofSeconds(3);
+
   private final ActorSystem<?> system;
   private final EventConsumer consumer;
   private final SubscriptionRegistry registry;
@@ -54,9 +69,6 @@ final class SubscriptionStart {
    * The kinds of failures that were logged. One attempt follows the other, so this needs no lock.
    */
   private final Set<List<Class<?>>> logged = new HashSet<>();
-
-  /** All attempts share it, because Sharding keeps the first one. */
-  private @Nullable LocalSubscription local;
 
   private SubscriptionStart(
       ActorSystem<?> system,
@@ -81,12 +93,13 @@ final class SubscriptionStart {
     SubscriptionStart start = new SubscriptionStart(system, consumer, registry, from);
     system
         .getWhenTerminated()
-        .whenCompleteAsync((done, failure) -> start.refuseAfterEnd(), SharedThreads.workers());
-    start.register(1);
+        .whenCompleteAsync((done, failure) -> start.systemEnded(), SharedThreads.workers());
+    start.run();
     return start.started;
   }
 
-  private void refuseAfterEnd() {
+  private void systemEnded() {
+    consumer.handling().calls().interruption("the actor system has ended").run();
     started.completeExceptionally(afterEnd(consumer.name()));
   }
 
@@ -96,31 +109,36 @@ final class SubscriptionStart {
         "subscription '%s' is not started: its actor system has ended".formatted(subscription));
   }
 
-  private void register(int attempt) {
-    if (!started.isDone()) {
-      completedStage(from)
-          .thenCompose(
-              offset -> registry.store().register(consumer.name(), consumer.instances(), offset))
-          // On another thread, because Sharding blocks while it starts.
-          .whenCompleteAsync(
-              (stored, failure) -> registered(attempt, stored, failure),
-              system.dispatchers().lookup(DispatcherSelector.blocking()));
-    }
+  private void run() {
+    retried(() -> registry.store().register(consumer.name(), consumer.instances(), from))
+        .thenCompose(this::start)
+        .whenComplete(
+            (running, failure) -> {
+              if (failure != null) {
+                refuse(Stages.unwrap(failure));
+                return;
+              }
+              if (!logged.isEmpty()) {
+                LOG.info("Subscription '{}' is started", consumer.name());
+              }
+              started.complete(running);
+            });
   }
 
-  private void registered(int attempt, Subscription stored, @Nullable Throwable failure) {
-    if (failure == null) {
-      start(attempt, stored);
-    } else if (Stages.unwrap(failure) instanceof IllegalArgumentException wrong) {
-      refuse(wrong);
-    } else {
-      tryAgain(attempt, Stages.unwrap(failure));
-    }
-  }
-
-  private void tryAgain(int attempt, Throwable failure) {
-    warn(failure);
-    Stages.after(registry.settings().backoff(attempt)).thenRun(() -> register(attempt + 1));
+  private <T> CompletionStage<T> retried(Supplier<CompletionStage<T>> step) {
+    SubscriptionSettings settings = registry.settings();
+    return new Retrying(Clocks.system(), new Backoff(settings.minBackoff(), settings.maxBackoff()))
+        .run(
+            step,
+            (failures, failure) -> {
+              if (started.isDone()
+                  || failure instanceof RejectedException
+                  || FailureKind.of(failure) == FailureKind.INVALID_INPUT) {
+                return false;
+              }
+              warn(failure);
+              return true;
+            });
   }
 
   /** Logs each kind of failure once. The classes of a failure and its causes are its kind. */
@@ -139,28 +157,63 @@ final class SubscriptionStart {
     }
   }
 
-  private void start(int attempt, Subscription stored) {
-    try {
-      requireSameInstances(stored);
-      if (local == null) {
-        local = new LocalSubscription(system, consumer, registry, stored);
-      }
-      Started running =
-          new Started(local, InstanceKeeper.start(local, consumer.store().config().isEmpty()));
-      if (!logged.isEmpty()) {
-        LOG.info("Subscription '{}' is started", consumer.name());
-      }
-      started.complete(running);
-    } catch (Exception e) { // Sharding also throws a checked exception that it does not declare.
-      if (e instanceof TimeoutException) {
-        tryAgain(attempt, e); // Sharding was too busy to answer.
-      } else {
-        refuse(e);
-      }
+  private CompletionStage<Started> start(Subscription stored) {
+    requireSameInstances(stored);
+    LocalSubscription local = new LocalSubscription(system, consumer, registry, stored);
+    Members members = new Members(system, consumer.store().config().isEmpty());
+    Succession succession = new Succession(local, members);
+    Optional<ActorRef<LoopActor.Message>> marker =
+        members.isHost()
+            ? Optional.of(
+                system.systemActorOf(
+                    Behaviors.<LoopActor.Message>empty(),
+                    Succession.markerOf(local, local.build()),
+                    Props.empty()))
+            : Optional.empty();
+    return retried(succession::start)
+        .thenApply(
+            done -> {
+              local.meters(); // They show zeros on a node without instances.
+              marker.ifPresent(actor -> offer(local, succession, actor));
+              return new Started(local, InstanceKeeper.start(local, members, succession));
+            })
+        .exceptionallyCompose(
+            failure ->
+                marker
+                    .map(this::stop)
+                    .orElse(completedFuture(true))
+                    .thenCompose(stopped -> failedFuture(failure)));
+  }
+
+  /** Offers this node for instances, until it stops. */
+  private void offer(
+      LocalSubscription local, Succession succession, ActorRef<LoopActor.Message> marker) {
+    Runnable leave =
+        new Runnable() {
+          @Override
+          public void run() {
+            CompletionStage<Boolean> left =
+                Stages.limited(
+                    LEAVING_TIME,
+                    stop(marker).thenCompose(stopped -> succession.leave()).toCompletableFuture(),
+                    SharedThreads.workers());
+            left.whenComplete((done, failure) -> local.end(this));
+          }
+        };
+    if (local.begin(leave)) {
+      system.receptionist().tell(Receptionist.register(InstanceKeeper.keyOf(local), marker));
     }
   }
 
-  private void refuse(Exception cause) {
+  private CompletionStage<Boolean> stop(ActorRef<LoopActor.Message> marker) {
+    return Patterns.gracefulStop(Adapter.toClassic(marker), LEAVING_TIME)
+        .handleAsync((stopped, failure) -> failure == null, SharedThreads.workers());
+  }
+
+  private void refuse(Throwable cause) {
+    if (started.isDone()) {
+      return;
+    }
     EventStoreException failure = SubscriptionFailures.of(consumer.name(), cause, false);
     LOG.error("Subscription '{}' is not started: {}", consumer.name(), failure.getMessage());
     registry.remove(consumer.name()); // After the failure it may be started again.

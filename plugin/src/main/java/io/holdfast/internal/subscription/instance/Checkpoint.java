@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Progress is stored when the status changes, after {@code checkpoint-events} events, and after
  * {@code checkpoint-interval} if there was any event, otherwise after {@code heartbeat-interval}.
- * There is one write at a time.
+ * An instance that stays idle reports after one and a half intervals. There is one write at a time.
  */
 final class Checkpoint implements Retry.Operation<Checkpoint.Written> {
   interface Listener {
@@ -36,6 +36,7 @@ final class Checkpoint implements Retry.Operation<Checkpoint.Written> {
   private final Listener listener;
   private InstanceProgress current;
   private InstanceProgress stored;
+  private int idleReports;
   private @Nullable Retry<Written> writing;
   private EventLoop.@Nullable Timer next;
 
@@ -86,6 +87,11 @@ final class Checkpoint implements Retry.Operation<Checkpoint.Written> {
     next = environment.loop().after(pause, this::store);
   }
 
+  private Duration heartbeat() {
+    Duration interval = environment.settings().heartbeatInterval();
+    return idleReports > 1 ? interval.plus(interval.dividedBy(2)) : interval;
+  }
+
   private void cancelNext() {
     if (next != null) {
       next.cancel();
@@ -120,6 +126,7 @@ final class Checkpoint implements Retry.Operation<Checkpoint.Written> {
     Instant now = environment.loop().now();
     boolean isIdle =
         progress.equals(stored) && progress.state() == State.RUNNING && listener.isWaiting();
+    idleReports = isIdle ? idleReports + 1 : 0;
     return environment
         .store()
         .checkpoint(isIdle ? progress.toIdle(now) : progress.toStored(now))
@@ -143,8 +150,7 @@ final class Checkpoint implements Retry.Operation<Checkpoint.Written> {
       store();
     } else {
       SubscriptionSettings settings = environment.settings();
-      storeAfter(
-          eventsToStore() > 0 ? settings.checkpointInterval() : settings.heartbeatInterval());
+      storeAfter(eventsToStore() > 0 ? settings.checkpointInterval() : heartbeat());
     }
     listener.stored();
   }

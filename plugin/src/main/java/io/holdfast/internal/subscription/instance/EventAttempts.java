@@ -10,6 +10,7 @@ import io.holdfast.internal.subscription.TransactionalInstance.OffsetMovedExcept
 import io.holdfast.internal.subscription.TransactionalInstance.OffsetUnknownException;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The attempts to handle one event, or several events together. There is only one attempt for
  * several events. After {@code max-attempts} failures of the handler, or earlier if the handler
- * demands it, a single event is parked. Parking is retried until it succeeds.
+ * demands it, a single event is parked, if the policy has room for it. So is an event behind a
+ * parked one; see {@link ParkedStreams}. Parking is retried until it succeeds.
  */
 final class EventAttempts {
   interface Listener {
@@ -43,7 +45,7 @@ final class EventAttempts {
   private final UUID generation;
   private final Listener listener;
 
-  /** Handling, then perhaps parking; null before the start. */
+  /** Perhaps waiting, then handling, then perhaps parking; null before the start. */
   private @Nullable Retry<?> step;
 
   private boolean isParked;
@@ -83,8 +85,15 @@ final class EventAttempts {
   /** Passes the events to the handler, unless this was done before. */
   void start() {
     if (step == null) {
-      step = environment.retry(new Handling());
+      step =
+          isSingle() && environment.parked().mayHold(last())
+              ? environment.retry(new Waiting())
+              : environment.retry(new Handling());
     }
+  }
+
+  private boolean isSingle() {
+    return deliveries.get(0).isPartOf(last());
   }
 
   /**
@@ -94,6 +103,62 @@ final class EventAttempts {
    */
   boolean stop() {
     return step != null && step.stop();
+  }
+
+  /** Waits until the event can be handled, or can be parked behind the event that is the result. */
+  private final class Waiting implements Retry.Operation<Optional<ParkedEvent>> {
+    @Override
+    public CompletionStage<Optional<ParkedEvent>> attempt() {
+      return environment
+          .parked()
+          .ahead(last())
+          .thenApply(
+              ahead -> {
+                ahead
+                    .filter(first -> !last().isParkedAs(first))
+                    .ifPresent(this::requirePlaceBehind);
+                return ahead;
+              });
+    }
+
+    private void requirePlaceBehind(ParkedEvent first) {
+      ParkedStreams parked = environment.parked();
+      if (first.attempts() == 0) {
+        parked.free(first);
+        throw new IllegalStateException(
+            "the parked events of stream '%s' are replayed first".formatted(first.streamId()));
+      } else if (!parked.hasRoom()) {
+        throw new IllegalStateException(
+            "event %s of stream '%s' is parked, and the policy %s has no room for later ones; replay or discard it"
+                .formatted(first.version(), first.streamId(), parked.policy()));
+      }
+    }
+
+    @Override
+    public void succeeded(Optional<ParkedEvent> ahead) {
+      if (step != null && step.isStopped()) {
+        listener.dropped();
+      } else if (ahead.isEmpty()) {
+        step = environment.retry(new Handling());
+      } else if (last().isParkedAs(ahead.get())) {
+        // The feed repeats the event. Storing the same row again changes nothing.
+        step = environment.retry(new Parking(ahead.get()));
+      } else {
+        park(0, "waits behind event %s of its stream".formatted(ahead.get().version()));
+      }
+    }
+
+    @Override
+    public boolean failed(int attempts, Throwable failure) {
+      environment.warnOfRetry("go on", failure);
+      listener.attemptFailed(attempts, FailureText.of(failure));
+      return true;
+    }
+
+    @Override
+    public void stopped(Throwable failure) {
+      listener.dropped();
+    }
   }
 
   private final class Handling implements Retry.Operation<Done> {
@@ -117,13 +182,14 @@ final class EventAttempts {
         return false;
       }
       String error = FailureText.of(failure);
-      if (failure instanceof OffsetUnknownException) {
+      if (failure instanceof OffsetUnknownException
+          || (environment.handler().storesOffset() && HandlerException.isGivenUp(failure))) {
         unknown++;
         environment.warnOfRetry("find out whether events are handled", failure);
         listener.attemptFailed(attempts, error);
         return true;
       }
-      if (!deliveries.get(0).isPartOf(last())) {
+      if (!isSingle()) {
         listener.mustSplit(EventAttempts.this);
         return false;
       }
@@ -132,9 +198,15 @@ final class EventAttempts {
           && !HandlerException.demandsParking(failure)) {
         return true;
       }
-      if (environment.isNodeStopping().getAsBoolean()) {
+      if (environment.host().isStopping()) {
         return true; // The handler may lack something that has stopped already.
       }
+      String event = "event %s of stream '%s'".formatted(last().version(), last().streamId());
+      if (!environment.parked().hasRoom()) {
+        environment.warnOfRetry("handle " + event, failure);
+        return true;
+      }
+      environment.warn("parks %s after %s attempts: %s".formatted(event, attempts, error));
       park(attempts, error);
       return false;
     }
@@ -147,9 +219,7 @@ final class EventAttempts {
 
   private void park(int attempts, String error) {
     Delivery event = last();
-    environment.warn(
-        "parks event %s of stream '%s' after %s attempts: %s"
-            .formatted(event.version(), event.streamId(), attempts, error));
+
     step =
         environment.retry(
             new Parking(
@@ -174,10 +244,12 @@ final class EventAttempts {
 
     @Override
     public CompletionStage<Done> attempt() {
+      // A node of a later build may be able to handle the event.
       return environment
-          .store()
-          .park(event)
-          .thenCompose(parked -> environment.handler().moveTo(last().offset()));
+          .host()
+          .confirm()
+          .thenCompose(confirmed -> environment.parked().add(event))
+          .thenCompose(parked -> environment.handler().parked(deliveries));
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.Retry;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -57,6 +59,13 @@ final class EventProcessor
   private final EventQueue queue = new EventQueue();
 
   /**
+   * The time of the event at hand or of the last one, or when the instance last had nothing to do.
+   */
+  private Instant reached;
+
+  private boolean hasNewEvents;
+
+  /**
    * Starts to process events, or pauses.
    *
    * @param questions learns which events are passed
@@ -72,6 +81,7 @@ final class EventProcessor
     this.environment = environment;
     this.questions = questions;
     this.onEnd = onEnd;
+    this.reached = environment.loop().now();
     this.feed = new FeedSession(environment, this);
     this.checkpoint =
         new Checkpoint(
@@ -113,6 +123,18 @@ final class EventProcessor
     boolean isIdle =
         target != State.RUNNING || (current == null && asking == null && feed.isSteady());
     standstill.look(progress(), isIdle, this::obstacle);
+  }
+
+  /**
+   * How far the instance is behind, without a read of the feed. Must be called every few seconds.
+   */
+  Duration lag() {
+    Instant now = environment.loop().now();
+    if (!hasNewEvents && isWaiting() && !feed.isFailing()) {
+      reached = now;
+    }
+    hasNewEvents = false;
+    return reached.isAfter(now) ? Duration.ZERO : Duration.between(reached, now);
   }
 
   private String obstacle() {
@@ -302,7 +324,12 @@ final class EventProcessor
   }
 
   private void handleNext() {
-    current = new EventAttempts(environment, queue.takeNext(), progress().generation(), this);
+    List<Delivery> next = queue.takeNext(environment.parked()::mayHold);
+    hasNewEvents = true;
+    if (next.get(0) instanceof Delivery.Given given) {
+      reached = Instant.ofEpochMilli(given.event().event().timestamp());
+    }
+    current = new EventAttempts(environment, next, progress().generation(), this);
     startEvents();
   }
 
@@ -345,6 +372,7 @@ final class EventProcessor
 
   @Override
   public void attemptFailed(int attempts, String error) {
+    environment.host().failed();
     checkpoint.update(progress().retrying(attempts, error));
   }
 
@@ -367,7 +395,7 @@ final class EventProcessor
   public void feedFailed(int failures, Throwable failure) {
     environment.warnOfRetry("read the feed", failure);
     stopEvents();
-    checkpoint.update(progress().retrying(failures, FailureText.of(failure)));
+    attemptFailed(failures, FailureText.of(failure));
   }
 
   @Override

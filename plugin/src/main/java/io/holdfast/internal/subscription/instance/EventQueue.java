@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The deliveries that an instance has read and not handled yet. Those that were read together are
@@ -32,16 +33,20 @@ final class EventQueue {
 
   /**
    * Takes the events that are handled together next: all, or a single event with all its parts. An
-   * unreadable event is always single.
+   * unreadable event is always single, and so is one that may have to wait behind a parked event.
    */
-  List<Delivery> takeNext() {
+  List<Delivery> takeNext(Predicate<Delivery> mayWait) {
     List<Delivery> taken = new ArrayList<>();
     boolean isSplit = split > 0;
     Delivery last;
     do {
       last = deliveries.remove();
       taken.add(last);
-    } while (!deliveries.isEmpty() && areTogether(last, deliveries.element(), isSplit));
+    } while (!deliveries.isEmpty()
+        && areTogether(
+            last,
+            deliveries.element(),
+            isSplit || mayWait.test(last) || mayWait.test(deliveries.element())));
     split = Math.max(0, split - taken.size());
     return taken;
   }

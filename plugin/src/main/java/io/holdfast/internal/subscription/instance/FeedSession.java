@@ -69,6 +69,11 @@ final class FeedSession {
     return state == State.READING && !environment.loop().now().isBefore(openedAt.plus(CERTAIN));
   }
 
+  /** Whether the feed has failed, and has not been steady or delivered anything since. */
+  boolean isFailing() {
+    return failures > 0 && !isSteady();
+  }
+
   void open(FeedOffset from) {
     int number = reading;
     state = State.READING;

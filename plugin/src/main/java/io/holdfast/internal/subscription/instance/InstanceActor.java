@@ -2,8 +2,7 @@
 package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.metrics.Problem;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.EventsAhead;
@@ -16,6 +15,9 @@ import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -68,6 +70,8 @@ public final class InstanceActor extends LoopActor {
   private final LocalSubscription local;
   private final int number;
   private final Runnable stop;
+  private final InstanceWatch watch;
+  private final Function<List<ParkedEvent>, CompletionStage<?>> replay;
   private SubscriptionInstance instance;
 
   private InstanceActor(
@@ -76,11 +80,14 @@ public final class InstanceActor extends LoopActor {
       LocalSubscription local,
       Subscription definition,
       int number,
-      Runnable stop) {
+      Runnable stop,
+      Function<List<ParkedEvent>, CompletionStage<?>> replay) {
     super(context, timers);
     this.local = local;
     this.number = number;
     this.stop = stop;
+    this.replay = replay;
+    this.watch = new InstanceWatch(local, number);
     this.instance = start(definition);
     context
         .getSystem()
@@ -91,7 +98,8 @@ public final class InstanceActor extends LoopActor {
   }
 
   /** The actor stops at once if the subscription has no such instance, or if the node stops. */
-  public static Behavior<Message> create(LocalSubscription local, int number) {
+  public static Behavior<Message> create(
+      LocalSubscription local, int number, Function<List<ParkedEvent>, CompletionStage<?>> replay) {
     return Behaviors.withTimers(
         timers ->
             Behaviors.setup(
@@ -100,7 +108,7 @@ public final class InstanceActor extends LoopActor {
                   Runnable stop = () -> self.tell(Stop.STOP);
                   Subscription definition = local.definition();
                   return number < definition.instances() && local.begin(stop)
-                      ? new InstanceActor(context, timers, local, definition, number, stop)
+                      ? new InstanceActor(context, timers, local, definition, number, stop, replay)
                       : Behaviors.stopped();
                 }));
   }
@@ -112,6 +120,8 @@ public final class InstanceActor extends LoopActor {
         new InstanceStore(
             local.parked(definition), consumer.handling(), number, SubscriptionStore.newOwner());
     InstanceLoop loop = new InstanceLoop();
+    ParkedStreams parked = new ParkedStreams(store, replay);
+    watchLater(loop, parked);
     return new SubscriptionInstance(
         new InstanceEnvironment(
             consumer.name(),
@@ -120,17 +130,30 @@ public final class InstanceActor extends LoopActor {
             local.registry().settings(),
             loop,
             store,
-            new StreamedFeed(system, consumer, store),
+            new StreamedFeed(local, consumer, store, parked),
             consumer.handler(number),
-            offset -> EventsAhead.read(system, consumer, number, offset, InstantSource.system()),
+            offset ->
+                EventsAhead.read(system, consumer, number, offset, InstantSource.system())
+                    .thenCompose(local::confirmed),
             () -> consumer.store().findOffset(FeedOffset.now()),
             new RetryWarnings(),
-            problem -> Measurements.get(system).report(Problem.SUBSCRIPTION_STUCK, problem),
-            local::isNodeStopping),
+            parked,
+            watch),
         this::end,
         next -> {
           loop.isReplaced = true;
           rescaled(next);
+        });
+  }
+
+  private void watchLater(EventLoop loop, ParkedStreams parked) {
+    loop.after(
+        local.registry().settings().pollInterval(),
+        () -> {
+          instance
+              .processor()
+              .ifPresentOrElse(processor -> watch.look(processor, parked), watch::starting);
+          watchLater(loop, parked);
         });
   }
 
@@ -154,6 +177,7 @@ public final class InstanceActor extends LoopActor {
 
   private void close() {
     instance.close();
+    watch.close();
     local.end(stop);
   }
 

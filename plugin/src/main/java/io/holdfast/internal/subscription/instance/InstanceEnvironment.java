@@ -10,8 +10,6 @@ import io.holdfast.internal.subscription.RetryWarnings;
 import io.holdfast.internal.subscription.SubscriptionSettings;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -25,7 +23,6 @@ import org.slf4j.LoggerFactory;
  * @param instances the number of instances, which decides the slices of the feed
  * @param ahead reads the events after an offset that are stored now
  * @param end the present end of the feed
- * @param stuck gets a text while the instance makes no progress although it should
  */
 record InstanceEnvironment(
     String subscription,
@@ -39,8 +36,8 @@ record InstanceEnvironment(
     Function<FeedOffset, CompletionStage<EventsAhead>> ahead,
     Supplier<CompletionStage<FeedOffset>> end,
     RetryWarnings retryWarnings,
-    Consumer<String> stuck,
-    BooleanSupplier isNodeStopping) {
+    ParkedStreams parked,
+    InstanceHost host) {
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionInstance.class);
 
   /** Begins an operation that is retried with the configured backoff. */
@@ -68,7 +65,7 @@ record InstanceEnvironment(
 
   /** Reports that the instance makes no progress. */
   void reportStuck(String problem) {
-    stuck.accept(ofInstance(problem));
+    host.stuck(ofInstance(problem));
   }
 
   private String ofInstance(String event) {

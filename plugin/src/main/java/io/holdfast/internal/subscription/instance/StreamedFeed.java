@@ -6,6 +6,7 @@ import io.holdfast.internal.query.MapConcat;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.EventHandling;
+import io.holdfast.internal.subscription.LocalSubscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -13,17 +14,26 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import scala.util.Failure;
+import scala.util.Success;
+import scala.util.Try;
 
 /** Reads the feed of an event store with a Pekko stream, for one instance. */
-record StreamedFeed(ActorSystem<?> system, EventConsumer consumer, InstanceStore store)
+record StreamedFeed(
+    LocalSubscription local, EventConsumer consumer, InstanceStore store, ParkedStreams parked)
     implements InstanceFeed {
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
   private static final long MAX_BATCH_BYTES = 8 << 20;
+
+  /** The most bytes that wait for a confirmation, and the least that an event counts. */
+  private static final long MAX_UNCONFIRMED_BYTES = 512 << 10;
+
+  private static final long MIN_EVENT_BYTES = 256;
 
   @Override
   public Runnable open(
@@ -31,7 +41,8 @@ record StreamedFeed(ActorSystem<?> system, EventConsumer consumer, InstanceStore
       Function<List<Delivery>, CompletionStage<Done>> onDelivery,
       Consumer<Throwable> onEnd) {
     Source<Delivery, NotUsed> deliveries =
-        Unparking.of(consumer.reads(store.instance()).subscribe(from), store, from);
+        Unparking.of(
+            confirmed(consumer.reads(store.instance()).subscribe(from)), store, parked, from);
     int maxEvents = consumer.handling().maxEvents();
     Source<List<Delivery>, NotUsed> batches =
         maxEvents == EventHandling.ONE_BY_ONE
@@ -47,8 +58,30 @@ record StreamedFeed(ActorSystem<?> system, EventConsumer consumer, InstanceStore
                             end.isFailure()
                                 ? end.failed().get()
                                 : new IllegalStateException("the feed ended"))))
-            .run(system)
+            .run(local.system())
         ::shutdown;
+  }
+
+  /**
+   * Holds deliveries back until they are {@linkplain LocalSubscription#confirmed confirmed}, many
+   * at a time.
+   */
+  private Source<Delivery, NotUsed> confirmed(Source<Delivery, NotUsed> deliveries) {
+    return deliveries
+        .<Try<Delivery>>map(Success::new)
+        // As an element, a failure stays behind the events before it.
+        .recover(new PFBuilder<Throwable, Try<Delivery>>().matchAny(Failure::new).build())
+        .<List<Try<Delivery>>>batchWeighted(
+            MAX_UNCONFIRMED_BYTES,
+            read -> Math.max(MIN_EVENT_BYTES, read.isSuccess() ? storedBytes(read.get()) : 0),
+            read -> new ArrayList<>(List.of(read)),
+            (all, read) -> {
+              all.add(read);
+              return all;
+            })
+        .mapAsync(1, local::confirmed)
+        .via(new MapConcat<List<Try<Delivery>>, Try<Delivery>>(all -> all))
+        .map(Try::get);
   }
 
   /** Collects the deliveries that arrive while the instance is busy. */

@@ -42,6 +42,9 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
 
   private boolean isStopping;
 
+  /** The definition that the processor follows. */
+  private @Nullable Subscription known;
+
   /** How often the definition of the subscription was read. */
   private int reads;
 
@@ -85,6 +88,7 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
       processor =
           new EventProcessor(
               environment, questions, taken.subscription(), offset, this::processorEnded);
+      known = taken.subscription();
       pollLater(processor);
     }
   }
@@ -141,17 +145,30 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
   }
 
   private void pollLater(EventProcessor running) {
-    environment.loop().after(environment.settings().pollInterval(), () -> poll(running));
+    environment
+        .loop()
+        .whenComplete(
+            environment.host().nextPoll(),
+            (polled, failure) -> poll(running, Optional.ofNullable(known).equals(polled)));
   }
 
-  private void poll(EventProcessor running) {
+  /**
+   * The result of the poll may be older than a read of this instance, so it only tells when to
+   * read.
+   */
+  private void poll(EventProcessor running, boolean isUnchanged) {
     if (handover == null) {
       running.lookWhetherStuck();
-      follow(running, () -> pollLater(running), () -> pollLater(running));
+      if (isUnchanged) {
+        pollLater(running);
+      } else {
+        follow(running, () -> pollLater(running), () -> pollLater(running));
+      }
     }
   }
 
   private void follow(EventProcessor running, Subscription definition) {
+    known = definition;
     if (!endsSlices(definition)) {
       running.follow(definition);
     } else if (rescaling == null) {
@@ -198,6 +215,11 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
     } else if (!taking.stop()) {
       onEnd.run();
     }
+  }
+
+  /** Empty until the instance is taken over. */
+  Optional<EventProcessor> processor() {
+    return Optional.ofNullable(processor);
   }
 
   /** Stops reading immediately. */

@@ -45,11 +45,13 @@ final class Unparking {
    * @param from where the deliveries begin
    */
   static Source<Delivery, NotUsed> of(
-      Source<Delivery, NotUsed> deliveries, InstanceStore store, FeedOffset from) {
+      Source<Delivery, NotUsed> deliveries,
+      InstanceStore store,
+      ParkedStreams streams,
+      FeedOffset from) {
     CompletionStage<Source<Delivery, NotUsed>> unparked =
-        store
-            .rows()
-            .ofInstance(store.instance())
+        streams
+            .list()
             .thenApply(
                 parked ->
                     parked.filter(List::isEmpty).isPresent()
@@ -71,10 +73,13 @@ final class Unparking {
   }
 
   private CompletionStage<List<Delivery>> pass(Delivery delivery, List<ParkedEvent> events) {
-    // The source ends with an unreadable event, so the instance must get it to move on.
-    if (delivery instanceof Delivery.Given
-        && events.stream().anyMatch(event -> PassedOffsets.hasPassed(from, event))) {
-      return completedFuture(List.of());
+    if (events.stream().anyMatch(event -> PassedOffsets.hasPassed(from, event))) {
+      // The source ends with an unreadable event, so the instance must get it to move on.
+      if (delivery instanceof Delivery.Given) {
+        return completedFuture(List.of());
+      } else if (store.handling().policy().keepsOrder()) {
+        return completedFuture(List.of(delivery)); // Its row holds later events back.
+      }
     }
     CompletionStage<Void> removed = completedFuture(null);
     for (ParkedEvent event : events) {

@@ -16,10 +16,12 @@ import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
 import io.holdfast.internal.feed.Feed;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +71,26 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   public CompletionStage<Subscription> read(String name) {
     return definitions(table -> table.read(name))
         .thenApply(found -> subscription(found.orElseThrow()));
+  }
+
+  @Override
+  public CompletionStage<Map<String, Subscription>> readEach(List<String> names) {
+    return definitions(table -> table.read(names))
+        .thenApply(
+            rows ->
+                rows.entrySet().stream()
+                    .collect(
+                        Collectors.toMap(Map.Entry::getKey, row -> subscription(row.getValue()))));
+  }
+
+  @Override
+  public CompletionStage<Boolean> setBuild(String name, @Nullable String before, String next) {
+    return definitions(table -> table.setBuild(name, before, next));
+  }
+
+  @Override
+  public CompletionStage<Void> interrupt(String name) {
+    return definitions(table -> table.interrupt(name)).thenAccept(done -> requireRow(name, done));
   }
 
   @Override
@@ -228,7 +250,9 @@ public final class CassandraSubscriptions implements SubscriptionStore {
         FeedOffset.parse(row.beginsAt()),
         row.paused(),
         row.firstInstances(),
-        row.nextInstances());
+        row.nextInstances(),
+        row.build(),
+        row.interruption());
   }
 
   static Optional<Progress> reported(InstanceRow row) {

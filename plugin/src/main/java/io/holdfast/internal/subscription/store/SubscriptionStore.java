@@ -13,6 +13,7 @@ import io.holdfast.internal.feed.offset.InstanceSlices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +36,8 @@ public interface SubscriptionStore {
    * @param paused whether its instances are to pause
    * @param firstInstances the number at the first start; 0 if the number has never changed
    * @param nextInstances the number that the instances are to change to; 0 if there is none
+   * @param build the build whose nodes may pass events; null if none was stored
+   * @param interruption changes with each request to give up calls of the handler
    */
   record Subscription(
       int instances,
@@ -42,7 +45,19 @@ public interface SubscriptionStore {
       FeedOffset beginning,
       boolean paused,
       int firstInstances,
-      int nextInstances) {
+      int nextInstances,
+      @Nullable String build,
+      @Nullable UUID interruption) {
+    public Subscription(
+        int instances,
+        UUID generation,
+        FeedOffset beginning,
+        boolean paused,
+        int firstInstances,
+        int nextInstances) {
+      this(instances, generation, beginning, paused, firstInstances, nextInstances, null, null);
+    }
+
     public boolean isRescaling() {
       return nextInstances != 0;
     }
@@ -127,6 +142,15 @@ public interface SubscriptionStore {
 
   /** The definition of a registered subscription. */
   CompletionStage<Subscription> read(String name);
+
+  /** The definitions of some subscriptions, with one request. */
+  CompletionStage<Map<String, Subscription>> readEach(List<String> names);
+
+  /** Replaces the build. Returns false if another one than {@code before} is stored. */
+  CompletionStage<Boolean> setBuild(String name, @Nullable String before, String next);
+
+  /** Asks all nodes to give up the calls of the handler that hang. */
+  CompletionStage<Void> interrupt(String name);
 
   /**
    * Restarts a subscription from an offset, which is resolved now. Fails with {@link

@@ -60,7 +60,8 @@ final class HandoverHistory implements TransactionalFeedHandler {
           Duration.ofSeconds(5),
           1_000,
           Duration.ofMillis(100),
-          Duration.ofSeconds(1));
+          Duration.ofSeconds(1),
+          "");
 
   private final Random random;
   private final Bug bug;
@@ -265,6 +266,9 @@ final class HandoverHistory implements TransactionalFeedHandler {
       this.number = number;
       this.consumer =
           new EventConsumer(NAME, definition.instances(), FeedFilter.all(), handling, null);
+      InstanceStore owned =
+          new InstanceStore(
+              new ParkedRows(remote, NAME, definition), handling, number, UUID.randomUUID());
       this.instance =
           new SubscriptionInstance(
               new InstanceEnvironment(
@@ -273,18 +277,14 @@ final class HandoverHistory implements TransactionalFeedHandler {
                   consumer.instances(),
                   SETTINGS,
                   loop,
-                  new InstanceStore(
-                      new ParkedRows(remote, NAME, definition),
-                      handling,
-                      number,
-                      UUID.randomUUID()),
+                  owned,
                   this,
                   planted(consumer.handler(number)),
                   offset -> new CompletableFuture<>(),
                   CompletableFuture::new,
                   new RetryWarnings(),
-                  problem -> {},
-                  () -> false),
+                  TestHost.withoutReplays(owned),
+                  new TestHost(loop, SETTINGS.pollInterval(), problem -> {})),
               loop::end,
               next -> loop.end());
     }

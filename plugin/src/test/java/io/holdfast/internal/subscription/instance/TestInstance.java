@@ -28,7 +28,8 @@ final class TestInstance {
           Duration.ofSeconds(5),
           3,
           Duration.ofMillis(100),
-          Duration.ofSeconds(10));
+          Duration.ofSeconds(10),
+          "");
 
   /** How long a question waits. */
   static final Duration WAIT_TIME = Duration.ofSeconds(5);
@@ -54,6 +55,7 @@ final class TestInstance {
   }
 
   private SubscriptionInstance create(MemoryStore store, MemoryFeed feed, InstanceHandler handler) {
+    InstanceStore owned = store.forOwner();
     return new SubscriptionInstance(
         new InstanceEnvironment(
             "test",
@@ -61,14 +63,14 @@ final class TestInstance {
             1,
             SETTINGS,
             loop,
-            store.forOwner(),
+            owned,
             feed,
             handler,
             feed::ahead,
             feed::end,
             new RetryWarnings(),
-            stuck::add,
-            () -> false),
+            TestHost.withoutReplays(owned),
+            new TestHost(loop, SETTINGS.pollInterval(), stuck::add)),
         this::end,
         rescaled -> end());
   }

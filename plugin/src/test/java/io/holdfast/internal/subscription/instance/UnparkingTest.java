@@ -62,7 +62,11 @@ class UnparkingTest {
     try {
       LongFunction<CompletionStage<List<Delivery>>> readAfter =
           version ->
-              Unparking.of(Source.single(MemoryFeed.event(2)), owned, MemoryFeed.after(version))
+              Unparking.of(
+                      Source.single(MemoryFeed.event(2)),
+                      owned,
+                      TestHost.withoutReplays(owned),
+                      MemoryFeed.after(version))
                   .runWith(Sink.<Delivery>seq(), system);
 
       assertThatThrownBy(() -> Patience.get(readAfter.apply(1)))

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.subscription;
+
+import static io.holdfast.it.fixtures.Stages.failure;
+import static io.holdfast.it.fixtures.Stages.get;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.eventstore.AppendEventInput;
+import io.holdfast.eventstore.AppendResult;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.test.Patience;
+import io.holdfast.testkit.CassandraExtension;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Nodes whose builds differ, and services that share a keyspace. */
+@Tag("slow")
+class RolloutTest {
+  interface Trip {}
+
+  record Booked(int seat) implements Trip {}
+
+  record Upgraded(int seat) implements Trip {}
+
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+  @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
+
+  private static final String SETTINGS =
+      """
+      holdfast.journal.feed = on
+      holdfast.subscription {
+        poll-interval = 300 ms
+        heartbeat-interval = 1 s
+        max-attempts = 1
+        max-backoff = 300 ms
+      }
+      pekko.cluster.sharded-daemon-process.keep-alive-interval = 1 s
+      """;
+
+  private final String keyspace = KEYSPACES.empty();
+  private final Handled handled = new Handled();
+
+  private TestCluster cluster(int nodes, String settings) {
+    return TestCluster.start(CASSANDRA, keyspace, nodes, SETTINGS + settings);
+  }
+
+  private static DurableSubscriptionBuilder of(String name, String... types) {
+    return DurableSubscription.named(name).filter(FeedFilter.all().eventType(types));
+  }
+
+  private CompletionStage<DurableSubscription> start(TestCluster.Node node, String... types) {
+    return of("projection", types)
+        .start(node.system(), node.store(), event -> handled.update(event.event()))
+        .started();
+  }
+
+  private static AppendResult<?> append(TestCluster.Node node, String type) {
+    return get(node.store().append(AppendEventInput.of("Trip|1", type, Map.of("seat", 1))));
+  }
+
+  private static List<String> upTo(int version) {
+    return IntStream.rangeClosed(1, version).mapToObj(i -> Handled.name("Trip|1", i)).toList();
+  }
+
+  @Test
+  void skipsNoEventInARolloutAndARollback() {
+    Ledger ledger = new Ledger();
+    BiFunction<TestCluster.Node, String, List<DurableSubscription>> build =
+        (node, type) ->
+            List.of(
+                get(start(node, "Booked", type)),
+                get(
+                    of("ledger", "Booked", type)
+                        .startInTransactions(node.system(), node.store(), 5, ledger)
+                        .started()));
+    try (TestCluster cluster = cluster(2, "")) {
+      TestCluster.Node old = cluster.node(0);
+      TestCluster.Node next = cluster.node(1);
+      awaitHandled(build.apply(old, "Booked"), append(old, "Booked"));
+
+      List<DurableSubscription> wider = build.apply(next, "Upgraded");
+      for (int i = 0; i < 5; i++) {
+        append(next, "Upgraded");
+      }
+      awaitHandled(wider, append(next, "Booked"));
+      assertThat(handled.all()).isEqualTo(upTo(7));
+      cluster.leave(old);
+
+      TestCluster.Node back = cluster.addNode();
+      List<DurableSubscription> narrower = build.apply(back, "Booked");
+      append(next, "Upgraded");
+      awaitHandled(narrower, append(back, "Booked"));
+      cluster.leave(next);
+      awaitHandled(narrower, append(back, "Booked"));
+      assertThat(handled.ofStream("Trip|1")).isEqualTo(upTo(10));
+      assertThat(ledger.events.all()).isEqualTo(upTo(10));
+    }
+  }
+
+  private static void awaitHandled(List<DurableSubscription> all, AppendResult<?> appended) {
+    all.forEach(subscription -> get(subscription.awaitHandled(appended, Patience.LIMIT)));
+  }
+
+  @Test
+  void runsOnTheNodesThatHaveStartedIt() {
+    try (TestCluster cluster = cluster(2, "")) {
+      DurableSubscription subscription = get(start(cluster.node(1), "Booked"));
+      get(subscription.awaitHandled(append(cluster.node(0), "Booked"), Patience.LIMIT));
+      assertThat(handled.all()).isEqualTo(upTo(1));
+    }
+  }
+
+  private static TypedStreams<Trip> trips(TestCluster.Node node, Class<?>... types) {
+    return EventStore.builder(node.system())
+        .serializer(JsonEventSerializer.create(types))
+        .start()
+        .streams("Trip", Trip.class);
+  }
+
+  @Test
+  void bringsANewTypeToANodeThatKnowsIt() {
+    try (TestCluster cluster = cluster(2, "")) {
+      TypedStreams<Trip> old = trips(cluster.node(0), Booked.class);
+      TypedStreams<Trip> next = trips(cluster.node(1), Booked.class, Upgraded.class);
+      DurableSubscription first =
+          DurableSubscription.named("trips").start(cluster.node(0).system(), old, handled::update);
+      get(first.awaitHandled(get(old.append("1", new Booked(1))), Patience.LIMIT));
+
+      DurableSubscription second =
+          get(
+              DurableSubscription.named("trips")
+                  .start(cluster.node(1).system(), next, handled::update)
+                  .started());
+      get(next.append("1", new Upgraded(2)));
+      get(second.awaitHandled(get(next.append("1", new Booked(3))), Patience.LIMIT));
+      assertThat(handled.all()).isEqualTo(upTo(3));
+      assertThat(get(second.parked())).isEmpty();
+    }
+  }
+
+  @Test
+  void refusesASecondServiceButNotAReplacement() {
+    try (TestCluster second = cluster(1, "")) {
+      try (TestCluster first = cluster(1, "")) {
+        get(
+            get(start(first.node(0), "Booked"))
+                .awaitHandled(append(first.node(0), "Booked"), Patience.LIMIT));
+
+        assertThat(failure(start(second.node(0), "Paid"), RejectedException.class))
+            .hasMessageContainingAll(
+                "projection",
+                "Booked",
+                first.node(0).system().address().toString(),
+                "another name");
+
+        DurableSubscription replacing = get(start(second.node(0), "Booked", "Upgraded"));
+        get(replacing.awaitHandled(append(first.node(0), "Upgraded"), Patience.LIMIT));
+      }
+    }
+    try (TestCluster other = cluster(1, "holdfast.subscription.service = billing")) {
+      assertThat(failure(start(other.node(0), "Paid"), RejectedException.class))
+          .hasMessageContainingAll("service 'test'", "'billing'");
+    }
+    try (TestCluster restarted = cluster(1, "")) {
+      get(
+          get(start(restarted.node(0), "Paid"))
+              .awaitHandled(append(restarted.node(0), "Paid"), Patience.LIMIT));
+    }
+    assertThat(handled.ofStream("Trip|1")).isEqualTo(upTo(3));
+  }
+
+  @Test
+  void appendsWhileMoreHandlersBlockThanTheDispatcherHasThreads() {
+    CompletableFuture<Void> lock = new CompletableFuture<>();
+    AtomicInteger blocked = new AtomicInteger();
+    try (TestCluster cluster =
+        cluster(
+            1,
+            "pekko.actor.default-dispatcher { executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 4 }")) {
+      TestCluster.Node node = cluster.node(0);
+      append(node, "Booked");
+      try {
+        for (int i = 0; i < 8; i++) {
+          of("blocking-" + i, "Booked")
+              .start(
+                  node.system(),
+                  node.store(),
+                  event -> {
+                    blocked.incrementAndGet();
+                    return completedFuture(lock.get());
+                  });
+        }
+        await().until(() -> blocked.get() >= 4);
+        assertThat(append(node, "Paid").event().version()).isEqualTo(2);
+        await().until(() -> blocked.get() == 8);
+      } finally {
+        lock.complete(null);
+      }
+    }
+  }
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.subscription.ReplayedEvents;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.Build;
+import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.FailureText;
+import io.holdfast.internal.subscription.HandlerException;
+import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One replay of parked events, one after the other. */
+final class Replay {
+  static final ReplayedEvents NONE = new ReplayedEvents(0, 0, 0);
+
+  private static final ReplayedEvents FAILED = new ReplayedEvents(0, 0, 1);
+  private static final Logger LOG = LoggerFactory.getLogger(ParkedEvents.class);
+  private static final Comparator<ParkedEvent> IN_STREAM =
+      Comparator.comparing(ParkedEvent::version).thenComparing(event -> event.part().orElse(-1));
+
+  private final LocalSubscription local;
+  private final Subscription definition;
+  private final ReplayLease lease;
+  private final ParkedRows rows;
+  private final boolean keepsOrder;
+
+  /** For each stream, a version below which nothing is parked. It spares reads of tombstones. */
+  private final Map<String, Long> cleared = new HashMap<>();
+
+  /** The streams whose further events must stay parked. */
+  private final Set<String> held = new HashSet<>();
+
+  Replay(LocalSubscription local, Subscription definition, ReplayLease lease) {
+    this.local = local;
+    this.definition = definition;
+    this.lease = lease;
+    this.rows = local.parked(definition);
+    this.keepsOrder = local.build().keepsOrder();
+  }
+
+  CompletionStage<ReplayedEvents> of(List<ParkedEvent> events) {
+    check(definition);
+    return new PassedEvents(local)
+        .among(
+            keepsOrder
+                ? events.stream()
+                    .sorted(Comparator.comparing(ParkedEvent::streamId).thenComparing(IN_STREAM))
+                    .toList()
+                : events)
+        .thenCompose(
+            passed -> {
+              CompletionStage<ReplayedEvents> all = completedFuture(NONE);
+              for (ParkedEvent event : passed) {
+                all = all.thenCompose(before -> replay(event).thenApply(next -> sum(before, next)));
+              }
+              return all;
+            });
+  }
+
+  private static ReplayedEvents sum(ReplayedEvents one, ReplayedEvents other) {
+    return new ReplayedEvents(
+        one.handled() + other.handled(), one.gone() + other.gone(), one.failed() + other.failed());
+  }
+
+  /**
+   * A node with a narrower filter would take events for deleted. After a reset, earlier events come
+   * again.
+   */
+  private void check(Subscription now) {
+    lease.check();
+    if (!local.build().countsIn(now)) {
+      Build.Stored stored = Build.Stored.parse(requireNonNull(now.build()));
+      if (!local.build().covers(stored.build()) || (stored.build().keepsOrder() && !keepsOrder)) {
+        throw lease.unavailable(
+            "nodes of another build run it, such as %s; replay there, or after the deployment"
+                .formatted(stored.node()));
+      }
+    }
+    if (keepsOrder && !now.generation().equals(definition.generation())) {
+      throw lease.unavailable("it was reset or rescaled during the replay; try again");
+    }
+  }
+
+  private CompletionStage<ReplayedEvents> replay(ParkedEvent listed) {
+    lease.check();
+    return rows.rowsOf(listed)
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? completedFuture(NONE)
+                    : isNext(listed)
+                        .thenCompose(
+                            isNext -> isNext ? replay(listed, found) : completedFuture(FAILED)));
+  }
+
+  private CompletionStage<ReplayedEvents> replay(ParkedEvent parked, List<ParkedEvent> found) {
+    return local
+        .consumer(definition)
+        .stored(parked.streamId(), parked.version(), parked.offset())
+        .thenCombine(
+            local.read(),
+            (whole, now) -> {
+              check(now);
+              return whole.stream()
+                  .filter(event -> new Delivery.Given(event).isParkedAs(parked))
+                  .toList();
+            })
+        .thenCompose(
+            events ->
+                local
+                    .handling()
+                    .handle(events)
+                    .thenCompose(done -> rows.removeRows(found))
+                    .thenApply(
+                        done ->
+                            events.isEmpty()
+                                ? new ReplayedEvents(0, 1, 0)
+                                : new ReplayedEvents(1, 0, 0)))
+        .exceptionallyCompose(
+            failure -> {
+              Throwable cause = Stages.unwrap(failure);
+              return cause instanceof HandlerException || cause instanceof RejectedException
+                  ? stays(parked, found, cause)
+                  : failedFuture(cause);
+            });
+  }
+
+  private CompletionStage<Boolean> isNext(ParkedEvent event) {
+    String stream = event.streamId();
+    if (!keepsOrder || held.contains(stream)) {
+      return completedFuture(!keepsOrder);
+    }
+    return rows.ofStream(stream, cleared.getOrDefault(stream, 1L), event.version())
+        .thenApply(
+            parked -> {
+              if (parked.stream().anyMatch(other -> IN_STREAM.compare(other, event) < 0)) {
+                held.add(stream);
+                return false;
+              }
+              cleared.put(stream, event.version());
+              return true;
+            });
+  }
+
+  /** An event that has only waited so far gets a row with its own failure. */
+  private CompletionStage<ReplayedEvents> stays(
+      ParkedEvent parked, List<ParkedEvent> found, Throwable failure) {
+    LOG.warn(
+        "Subscription '{}' failed again at event {} of stream '{}', which stays parked",
+        local.name(),
+        parked.version(),
+        parked.streamId(),
+        failure);
+    if (found.stream().allMatch(row -> row.attempts() > 0) || local.isNodeStopping()) {
+      return completedFuture(FAILED);
+    }
+    return rows.park(
+            new ParkedEvent(
+                parked.instance(),
+                parked.streamId(),
+                parked.version(),
+                parked.offset(),
+                1,
+                FailureText.of(failure),
+                parked.parkedAt(),
+                SubscriptionStore.newOwner()))
+        .thenCompose(done -> rows.removeRows(found))
+        .thenApply(done -> FAILED);
+  }
+}
