@@ -25,6 +25,10 @@ tests:
       - { series: 'holdfast_journal_writes_seconds_count{job="holdfast",instance="a",outcome="unknown"}', values: 0x30 }
       - { series: 'holdfast_fence_streams_lost_streams_total{job="holdfast",instance="a"}', values: 0 3 3x28 }
       - { series: 'holdfast_feed_delay_milliseconds_max{job="holdfast",instance="a"}', values: 40x30 }
+      - { series: 'holdfast_subscription_lag_seconds{job="holdfast",store="holdfast",subscription="s"}', values: 0+60x30 }
+      - { series: 'holdfast_subscription_instances{job="holdfast",store="holdfast",subscription="s",state="paused"}', values: 2x30 }
+      - { series: 'holdfast_subscription_failures_total{job="holdfast",store="holdfast",subscription="s"}', values: 0 1 1x28 }
+      - { series: 'holdfast_subscription_parked_events{job="holdfast",store="holdfast",subscription="s"}', values: 0x30 }
       - { series: 'jvm_memory_used_bytes{job="holdfast",instance="a",area="heap",id="old"}', values: 50x30 }
       - { series: 'jvm_memory_max_bytes{job="holdfast",instance="a",area="heap",id="old"}', values: 100x30 }
       - { series: 'jvm_memory_max_bytes{job="holdfast",instance="a",area="heap",id="survivor"}', values: -1x30 }
@@ -63,6 +67,10 @@ tests:
       - { series: 'holdfast_fence_streams_lost_streams_total{job="holdfast",instance="a"}', values: 0+1x30 }
       - { series: 'holdfast_fence_claims_repeated_claims_total{job="holdfast",instance="a"}', values: 0+1x30 }
       - { series: 'holdfast_feed_delay_milliseconds_max{job="holdfast",instance="a"}', values: 90000x30 }
+      - { series: 'holdfast_subscription_lag_seconds{job="holdfast",store="holdfast",subscription="s"}', values: 0+60x30 }
+      - { series: 'holdfast_subscription_instances{job="holdfast",store="holdfast",subscription="s",state="paused"}', values: 0x30 }
+      - { series: 'holdfast_subscription_failures_total{job="holdfast",store="holdfast",subscription="s"}', values: 0+6x30 }
+      - { series: 'holdfast_subscription_parked_events{job="holdfast",store="holdfast",subscription="s"}', values: 3x30 }
       - { series: 'jvm_memory_used_bytes{job="holdfast",instance="a",area="heap",id="old"}', values: 95x30 }
       - { series: 'jvm_memory_max_bytes{job="holdfast",instance="a",area="heap",id="old"}', values: 100x30 }
       - { series: 'logback_events_total{job="holdfast",instance="a",level="error"}', values: 0+1x30 }
@@ -91,6 +99,10 @@ tests:
           - { labels: '{alertname="HoldfastStreamsLost"}', value: 1 }
           - { labels: '{alertname="HoldfastClaimsRepeated"}', value: 1 }
           - { labels: '{alertname="HoldfastFeedBehind"}', value: 1 }
+          - { labels: '{alertname="HoldfastSubscriptionBehind"}', value: 1 }
+          - { labels: '{alertname="HoldfastSubscriptionFailing"}', value: 1 }
+          - { labels: '{alertname="HoldfastSubscriptionParked"}', value: 1 }
+          - { labels: '{alertname="HoldfastSubscriptionNotRunning"}', value: 1 }
           - { labels: '{alertname="HoldfastHeapFull"}', value: 1 }
           - { labels: '{alertname="HoldfastErrorsLogged"}', value: 1 }
 

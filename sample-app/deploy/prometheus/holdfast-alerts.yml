@@ -155,6 +155,35 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }}: readers of the feed are more than a minute behind"
 
+  - name: holdfast-subscriptions
+    rules:
+      - alert: HoldfastSubscriptionBehind
+        expr: |
+          max by (store, subscription) (holdfast_subscription_lag_seconds{job="holdfast"}) > 60
+            unless sum by (store, subscription) (holdfast_subscription_instances{job="holdfast",state="paused"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Subscription {{ $labels.subscription }} is more than a minute behind"
+      - alert: HoldfastSubscriptionFailing
+        expr: sum by (store, subscription) (increase(holdfast_subscription_failures_total{job="holdfast"}[2m])) > 0
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "Subscription {{ $labels.subscription }} keeps failing"
+      - alert: HoldfastSubscriptionParked
+        expr: sum by (store, subscription) (holdfast_subscription_parked_events{job="holdfast"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Subscription {{ $labels.subscription }} has parked events"
+      - alert: HoldfastSubscriptionNotRunning
+        expr: sum by (store, subscription) (holdfast_subscription_instances{job="holdfast"}) == 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Subscription {{ $labels.subscription }} runs on no node"
+
   - name: holdfast-process
     rules:
       - alert: HoldfastHeapFull

@@ -102,9 +102,14 @@ public record Build(
     return stored == null || stored.startsWith(id);
   }
 
-  /** Whether this build gets and knows all events that the other one does. */
+  /**
+   * Whether this build gets and knows all events that the other one does, and keeps their order if
+   * that one does.
+   */
   public boolean covers(Build other) {
-    return selectsAllOf(other) && types.containsAll(other.types);
+    return selectsAllOf(other)
+        && types.containsAll(other.types)
+        && (keepsOrder || !other.keepsOrder);
   }
 
   /** Whether this build covers the other one, and more. */

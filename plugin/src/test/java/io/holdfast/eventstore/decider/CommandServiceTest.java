@@ -248,6 +248,7 @@ class CommandServiceTest {
     assertThat(failure(service.handle("stream", new Add(1))))
         .isInstanceOf(ClassCastException.class)
         .hasMessageContaining("event 2 of stream 'stream'")
+        .hasMessageContainingAll("of type", "newer build", "register a class")
         .hasMessageContaining("String");
   }
 

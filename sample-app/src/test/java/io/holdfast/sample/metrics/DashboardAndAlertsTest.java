@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.internal.metrics.Measurements;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ class DashboardAndAlertsTest {
   @SuppressWarnings("CallToSystemGC") // the pauses' meters come with the first pause
   static void scrape() {
     NodeMetrics metrics = NodeMetrics.start(SYSTEM);
+    Measurements.get(SYSTEM).subscription("holdfast", "orders");
     System.gc();
     await().until(() -> metrics.scrape().contains("jvm_gc_pause_seconds"));
     scraped = metrics.scrape().lines().filter(line -> !line.startsWith("#")).toList();

@@ -21,6 +21,7 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
+import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
@@ -93,6 +94,7 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, 
           .filter(FeedFilter.all().entityType("Order"))
           .from(FeedOffset.beginning())
           .instances(4)
+          .onFailure(FailurePolicy.retryForever())
           .start(system, store, event -> view.update(event.event()));
     }
   }

@@ -4,6 +4,7 @@ package io.holdfast.it.subscription;
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +14,7 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.NotHandledException;
+import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
@@ -24,6 +26,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -192,6 +195,44 @@ interface FailureContract extends ParkedContract {
     get(subscription.discardParked(get(subscription.parked()).get(0)));
     await().until(() -> get(subscription.parked()).isEmpty());
     assertThat(handled.all()).containsExactly(stream + "@1", stream + "@2", stream + "@4");
+  }
+
+  @Test
+  default void keepsOrderWhileBatchesFailAndReplaysRun() {
+    String name = ParkedContract.newName();
+    Ledger ledger = new Ledger();
+    Random random = new Random(1);
+    ledger.delay =
+        batch ->
+            random.nextInt(6) == 0
+                ? failedFuture(new ParkEventException("not now"))
+                : completedFuture(null);
+    DurableSubscription subscription =
+        startEverywhere(
+                (system, store) ->
+                    named(name, FailurePolicy.parkStream(8))
+                        .instances(2)
+                        .startInTransactions(system, store, 5, ledger))
+            .get(0);
+    CompletionStage<?> replays = completedFuture(null);
+    for (int i = 0; i < 40; i++) {
+      pay(name + "-" + (i % 4), 2);
+      if (replays.toCompletableFuture().isDone()) {
+        replays = subscription.replayParked();
+      }
+    }
+    await()
+        .until(
+            () ->
+                get(subscription.replayParked()).failed() == 0
+                    && ledger.events.once().size() == 80);
+
+    for (int i = 0; i < 4; i++) {
+      String stream = name + "-" + i;
+      assertThat(ledger.events.all())
+          .filteredOn(event -> event.startsWith(stream))
+          .isEqualTo(upTo(stream, 20));
+    }
   }
 
   @Test

@@ -88,7 +88,7 @@ final class Replay {
     lease.check();
     if (!local.build().countsIn(now)) {
       Build.Stored stored = Build.Stored.parse(requireNonNull(now.build()));
-      if (!local.build().covers(stored.build()) || (stored.build().keepsOrder() && !keepsOrder)) {
+      if (!local.build().covers(stored.build())) {
         throw lease.unavailable(
             "nodes of another build run it, such as %s; replay there, or after the deployment"
                 .formatted(stored.node()));

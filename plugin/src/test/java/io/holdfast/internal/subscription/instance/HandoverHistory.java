@@ -48,6 +48,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
 
 /** One history of {@link HandoverSearchTest}, with real instances. */
 final class HandoverHistory implements TransactionalFeedHandler {
@@ -203,6 +204,8 @@ final class HandoverHistory implements TransactionalFeedHandler {
       inFlight.remove(random.nextInt(inFlight.size())).run();
     } else if (random.nextBoolean()) {
       node.deliver.run();
+    } else if (node.frozenIn != null) {
+      node.mayWake();
     } else {
       node.loop.pass(Duration.ofMillis(random.nextInt(1_500)));
     }
@@ -255,6 +258,13 @@ final class HandoverHistory implements TransactionalFeedHandler {
     /** The cluster takes it for dead, and starts another one. */
     boolean isGivenUp;
 
+    /**
+     * The generation in which the node froze, just before it asked for its offset; null if it runs.
+     */
+    @Nullable UUID frozenIn;
+
+    final CompletableFuture<Void> woken = new CompletableFuture<>();
+
     @SuppressWarnings("NullAway") // The store is not used.
     Node(int number, Subscription definition) {
       EventHandling handling =
@@ -289,6 +299,22 @@ final class HandoverHistory implements TransactionalFeedHandler {
               next -> loop.end());
     }
 
+    void mayWake() {
+      if (isSettling || !definition().generation().equals(frozenIn)) {
+        frozenIn = null;
+        woken.complete(null);
+      }
+    }
+
+    private CompletionStage<Void> mayFreeze() {
+      if (isSettling || isGivenUp || random.nextInt(4) > 0) {
+        return completedFuture(null);
+      }
+      isGivenUp = true;
+      frozenIn = definition().generation();
+      return woken;
+    }
+
     private InstanceHandler planted(InstanceHandler real) {
       return proxy(
           InstanceHandler.class,
@@ -296,8 +322,16 @@ final class HandoverHistory implements TransactionalFeedHandler {
             String name = method.getName();
             if (bug == Bug.NO_SEAL && name.equals("seal")) {
               return real.offset();
-            } else if (bug == Bug.NO_NUMBER && name.equals("offset")) {
-              offsets.computeIfPresent(number, (key, text) -> text.replaceFirst("^[1-9]/", ""));
+            } else if (name.equals("offset")) {
+              return mayFreeze()
+                  .thenCompose(
+                      awake -> {
+                        if (bug == Bug.NO_NUMBER) {
+                          offsets.computeIfPresent(
+                              number, (key, text) -> text.replaceFirst("^[1-9]/", ""));
+                        }
+                        return real.offset();
+                      });
             } else if (bug == Bug.NO_DIVIDING && name.equals("assign")) {
               values[2] = InstanceSlices.within((FeedOffset) values[2], new SliceRange(0, 0));
             }
