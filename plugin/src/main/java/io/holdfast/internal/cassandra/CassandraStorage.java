@@ -12,7 +12,10 @@ import io.holdfast.internal.cassandra.events.EventRanges;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.log.CopyFormat;
 import io.holdfast.internal.cassandra.log.LogPage;
+import io.holdfast.internal.cassandra.session.ReadAhead;
 import io.holdfast.internal.cassandra.session.ReadBudget;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
+import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.FenceStorage;
@@ -137,61 +140,37 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   /** Reads a range of one stream's rows. The caller must close the result. */
-  public CompletionStage<EventPages> readEvents(
-      String persistenceId, EventPages.Range range, EventPages.Use use) {
+  public CompletionStage<ReadAhead<EventRow>> readEvents(
+      String persistenceId, EventPages.Range range, Use use) {
+    return eventPages(persistenceId, range)
+        .thenApply(pages -> new ReadAhead<>(readBudget(), use, pages, System::nanoTime));
+  }
+
+  /** A cursor at the beginning of a range of one stream's rows. */
+  public CompletionStage<EventPages> eventPages(String persistenceId, EventPages.Range range) {
+    return connect()
+        .thenApply(
+            tables ->
+                tables.events().read(persistenceId, range, () -> readDeletedTo(persistenceId)));
+  }
+
+  /** Reads ranges of several streams, see {@link EventRanges}. */
+  public CompletionStage<EventRanges.Found> readRanges(
+      List<EventRanges.StreamRange> ranges, int parallelism, long room) {
     return with(
         tables ->
-            completedFuture(
-                tables
-                    .events()
-                    .read(persistenceId, range, use, () -> readDeletedTo(persistenceId))));
+            new EventRanges(tables.events(), ranges, this::readDeletedTo, parallelism, room)
+                .read());
   }
 
-  /**
-   * Reads ranges of several streams. The caller must close {@link EventRanges#held()}.
-   *
-   * @param ranges at least one
-   * @param parallelism how many are read at a time
-   * @param eventBytes the assumed size of an event; 0 if nothing is known
-   */
-  public CompletionStage<EventRanges> readEvents(
-      List<EventRanges.StreamRange> ranges, EventPages.Use use, int parallelism, long eventBytes) {
-    return with(
-        tables ->
-            completedFuture(
-                new EventRanges(
-                    ranges,
-                    range ->
-                        tables
-                            .events()
-                            .read(
-                                range.persistenceId(),
-                                EventPages.Range.of(range),
-                                use,
-                                () -> readDeletedTo(range.persistenceId())),
-                    this::readDeletedTo,
-                    parallelism,
-                    eventBytes)));
+  /** The size of a page for a reader whose largest recent row is given; 0 if it has met none. */
+  public PageSize eventPageSize(long seen) {
+    return PageSize.of(connection.settings().largestEventBytes(), 0, seen, Long.MAX_VALUE);
   }
 
-  /**
-   * Counts rows that another reader has read, for a consumer that uses them as well.
-   *
-   * @return to be run when the rows are no longer used; empty if there is no room now
-   */
-  public Optional<Runnable> tryHold(List<EventRow> rows) {
-    return tryHold(EventPages.heldBytes(rows));
-  }
-
-  /** Like {@link #tryHold(List)}, for a number of bytes. */
-  public Optional<Runnable> tryHold(long bytes) {
-    ReadBudget.Share share =
-        connection.reads().open(ReadBudget.Holder.CONSUMER, null, "use events that were read");
-    if (!share.tryKeep(bytes)) {
-      share.close();
-      return Optional.empty();
-    }
-    return Optional.of(share::close);
+  /** The memory for all reads of this actor system. */
+  public ReadBudget readBudget() {
+    return connection.reads();
   }
 
   /** The most bytes that reads of this actor system hold. */
@@ -423,10 +402,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return with(
         tables ->
             batch.isState()
-                ? tables
-                    .durableStates()
-                    .settle(batch, EventPages.Use.byNode())
-                    .thenApply(settled -> null)
+                ? tables.durableStates().settle(batch, Use.byNode()).thenApply(settled -> null)
                 : tables.unloggedBatches().insert(batch));
   }
 

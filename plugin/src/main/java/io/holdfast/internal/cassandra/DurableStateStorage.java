@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.cassandra.events.EventPages;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.states.DurableStateRow;
 import io.holdfast.internal.cassandra.states.DurableStateWrite;
 import io.holdfast.internal.cassandra.states.DurableStateWrite.WriteLog;
@@ -39,17 +39,17 @@ public final class DurableStateStorage {
   }
 
   /** The latest revision, for an actor that goes on from it. */
-  public CompletionStage<DurableStateRow> recover(String persistenceId, EventPages.Use use) {
+  public CompletionStage<DurableStateRow> recover(String persistenceId, Use use) {
     return states(table -> table.recover(persistenceId, use));
   }
 
   /** The latest revision, and which writes will not store another one. */
-  public CompletionStage<StoredState> read(String persistenceId, EventPages.Use use) {
+  public CompletionStage<StoredState> read(String persistenceId, Use use) {
     return states(table -> table.read(persistenceId, use));
   }
 
   /** See {@link DurableStatesTable#settle}. */
-  public CompletionStage<DurableStateRow> settle(LogEntry write, EventPages.Use use) {
+  public CompletionStage<DurableStateRow> settle(LogEntry write, Use use) {
     return states(table -> table.settle(write, use));
   }
 

@@ -86,8 +86,8 @@ public interface Streams {
   /**
    * Completes when appends from this node can succeed.
    *
-   * @return fails if they cannot succeed now; with an {@link IllegalStateException} if waiting will
-   *     not change that
+   * @return fails if they cannot succeed now. The {@link io.holdfast.internal.FailureKind} says
+   *     whether waiting can help
    */
   CompletionStage<Void> ready();
 

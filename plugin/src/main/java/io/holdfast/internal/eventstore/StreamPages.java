@@ -6,22 +6,14 @@ import io.holdfast.internal.entity.StreamEntitySettings.ReadBytes;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.query.StreamReader.Page;
 import io.holdfast.internal.query.StreamReader.Range;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads the stored events for one result of {@code readStream}. Thread-safe.
- *
- * <p>A read reserves its whole limit of bytes in the node's budget, so it begins with a small
- * limit. If the events do not fit, it starts again with a larger one. It drops the events that it
- * has: a read that waits for room must hold nothing.
- */
+/** Reads the stored events for one result of {@code readStream}. Thread-safe. */
 public final class StreamPages {
   private static final Logger LOG = LoggerFactory.getLogger(StreamPages.class);
-  private static final int GROWTH = 4;
 
   /** The size of a page for Holdfast's own readers, which continue at {@code continueFrom}. */
   public static final long PAGE_BYTES = ReadBytes.AUTO_PAGE;
@@ -48,32 +40,26 @@ public final class StreamPages {
       long pageBytes,
       TypeSelection types,
       EventCodec codec) {
-    long first = Math.min(pageBytes, bytes.page());
+    long maxBytes = Math.min(pageBytes, bytes.result());
     BiFunction<Range, Integer, CompletionStage<Page>> pages =
-        (rest, count) -> readGrowing(streamId, rest, count, first, pageBytes);
+        (rest, count) -> readStored(streamId, rest, count, maxBytes, pageBytes);
     return types.isWider()
-        ? new SelectedPage(
-                streamId, types, codec, limit, Math.min(pageBytes, bytes.result()), pages)
-            .read(range)
+        ? new SelectedPage(streamId, types, codec, limit, maxBytes, pages).read(range)
         : pages.apply(range, limit);
   }
 
-  private CompletionStage<Page> readGrowing(
+  private CompletionStage<Page> readStored(
       String streamId, Range range, int limit, long maxBytes, long pageBytes) {
     return streams
         .stored()
         .readPage(streamId, range, limit, maxBytes)
-        .thenCompose(
+        .thenApply(
             page -> {
-              if (page.continueFrom().isPresent() && page.events().size() < limit) {
-                long larger = Math.min(GROWTH * maxBytes, Math.min(pageBytes, bytes.result()));
-                if (larger > maxBytes) {
-                  return readGrowing(streamId, range, limit, larger, pageBytes);
-                } else if (bytes.isAuto() && maxBytes < pageBytes) {
-                  warn(streamId, page);
-                }
+              boolean isCut = page.continueFrom().isPresent() && page.events().size() < limit;
+              if (isCut && bytes.isAuto() && maxBytes < pageBytes) {
+                warn(streamId, page);
               }
-              return CompletableFuture.completedFuture(page);
+              return page;
             });
   }
 

@@ -10,6 +10,8 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.log.CopyFormat;
 import io.holdfast.internal.cassandra.log.StoredCopies;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.feed.SharedPages.Page;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
@@ -22,7 +24,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,9 +38,6 @@ import org.jspecify.annotations.Nullable;
 final class CopyReads {
   /** A read of a stream costs about as much as a read of this many copies. */
   private static final int COPIES_PER_STREAM_READ = 20;
-
-  /** The approximate size of the copies that a reader asks for at a time. */
-  private static final int READ_BYTES = 2 << 20;
 
   /** Bounds a read whose copies are much larger than the previous ones. */
   private static final int MAX_COPIES = 2_500;
@@ -72,7 +70,15 @@ final class CopyReads {
 
   /** The most copies that the rows of one {@link #read} should have together. */
   long copiesAtOnce() {
-    return Math.min(MAX_COPIES, READ_BYTES / copyBytes);
+    return Math.min(MAX_COPIES, Math.min(PageSize.BYTES, storage.maxReadBytes() / 16) / copyBytes);
+  }
+
+  /** The room for a read that brings in this many copies, of which some are decoded. */
+  Need need(long copies, int decoded) {
+    return Need.of(
+        Math.min(
+            storage.maxReadBytes() / 4,
+            Math.max(copies * copyBytes, PageSize.held(decoded, decoded * copyBytes))));
   }
 
   /**
@@ -89,19 +95,19 @@ final class CopyReads {
   /**
    * The batches that were found.
    *
-   * @param batches for each part of the rows, in order, the events of its batch; null if none
+   * @param batches for each wanted batch, in order, its events; null if none
    * @param events the number of all events
    * @param bytes the size of their copies
    */
   record Copied(List<@Nullable List<EventRow>> batches, long events, long bytes) {}
 
   /**
-   * Reads the wanted batches of those rows for which it is worth it.
+   * Reads the copies of those batches for which it is worth it.
    *
    * @param since when the reader began
    */
-  CompletionStage<Copied> read(List<WantedRow> rows, Moment since) {
-    Lookup lookup = new Lookup(rows);
+  CompletionStage<Copied> read(List<WantedBatch> batches, Moment since) {
+    Lookup lookup = new Lookup(batches);
     return lookup
         .find(since)
         .thenCompose(first -> lookup.find(lookup.asked))
@@ -116,28 +122,20 @@ final class CopyReads {
   private final class Lookup {
     final Moment asked = clocks.now();
 
-    /** For each part of the rows, its batch as long as a read may find its copy. */
+    /** For each batch, its entry as long as a read may find its copy. */
     private final List<@Nullable LogEntry> missing = new ArrayList<>();
 
     private final List<@Nullable List<EventRow>> found;
-
-    /** The copies that the reads bring in, wanted or not. */
-    private long copies;
 
     private int wanted;
     private int used;
     private long events;
     private long bytes;
 
-    Lookup(List<WantedRow> rows) {
-      for (WantedRow row : rows) {
-        int inRow = copiesOf(row);
-        copies += inRow;
-        for (EntryPart part : row.parts()) {
-          boolean isWanted = inRow > 0 && part.entry().copy() != null;
-          missing.add(isWanted ? part.entry() : null);
-          wanted += isWanted ? 1 : 0;
-        }
+    Lookup(List<WantedBatch> batches) {
+      for (WantedBatch batch : batches) {
+        missing.add(batch.copies() > 0 ? batch.part().entry() : null);
+        wanted += batch.copies() > 0 ? 1 : 0;
       }
       found = new ArrayList<>(Collections.nCopies(missing.size(), null));
     }
@@ -156,7 +154,8 @@ final class CopyReads {
       if (places.isEmpty()) {
         return completedFuture(null);
       }
-      Map<CopyPlace, Page<StoredCopies>> mine = pagesOf(places, since);
+      Map<CopyPlace, Page<StoredCopies>> mine =
+          pages.shareAll(places, since, CopyReads.this::readPlaces);
       return CompletableFuture.allOf(
               mine.values().stream()
                   .map(page -> page.content().toCompletableFuture())
@@ -191,51 +190,18 @@ final class CopyReads {
       measurements.add(Quantity.COPIES_MISSED, wanted - used);
       return new Copied(found, events, bytes);
     }
+  }
 
-    /** Begins to read the pages that no other reader has. Leaves them out if there is no room. */
-    private Map<CopyPlace, Page<StoredCopies>> pagesOf(Set<CopyPlace> places, Moment since) {
-      Map<CopyPlace, Page<StoredCopies>> mine = new HashMap<>();
-      List<CopyPlace> unread = new ArrayList<>();
-      CompletableFuture<Map<CopyPlace, StoredCopies>> read = new CompletableFuture<>();
-      Runnable release;
-      synchronized (pages) {
-        for (CopyPlace place : places) {
-          Page<StoredCopies> page = pages.find(place, since);
-          if (page == null) {
-            unread.add(place);
-          } else {
-            mine.put(place, page);
-          }
-        }
-        Optional<Runnable> room =
-            unread.isEmpty()
-                ? Optional.empty()
-                : storage.tryHold(copies * copyBytes * unread.size() / places.size());
-        if (room.isEmpty()) {
-          return mine;
-        }
-        release = room.get();
-        Moment began = clocks.now();
-        for (CopyPlace place : unread) {
-          mine.put(
-              place,
-              pages.add(
-                  place,
-                  began,
-                  read.thenApply(all -> all.getOrDefault(place, StoredCopies.none(place)))));
-        }
-      }
-      storage
-          .with(tables -> tables.copies().read(unread))
-          .exceptionally(failure -> Map.of())
-          .thenAccept(
-              all -> {
-                release.run();
-                count(all);
-                read.complete(all);
-              });
-      return mine;
-    }
+  private CompletionStage<Map<CopyPlace, StoredCopies>> readPlaces(List<CopyPlace> places) {
+    return storage
+        .with(tables -> tables.copies().read(places))
+        .exceptionally(failure -> new HashMap<>())
+        .thenApply(
+            all -> {
+              count(all);
+              places.forEach(place -> all.computeIfAbsent(place, StoredCopies::none));
+              return all;
+            });
   }
 
   private void count(Map<CopyPlace, StoredCopies> read) {

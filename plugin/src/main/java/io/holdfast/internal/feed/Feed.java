@@ -15,14 +15,12 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.DurableStateStorage;
 import io.holdfast.internal.cassandra.Tables;
-import io.holdfast.internal.cassandra.events.EventPages;
-import io.holdfast.internal.feed.LogReader.FeedRange;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.feed.SeenStreams.UnseenEvents;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.StreamPlace;
-import io.holdfast.internal.fence.LastRowResolver;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
 import java.time.Instant;
@@ -62,7 +60,7 @@ public final class Feed {
   private final FeedSettings settings;
   private final Clocks clocks = Clocks.system();
   private final Logs logs;
-  private final LastRowResolver lastRows;
+  private final LastRows lastRows;
   private final StreamReads streams;
   private final StateReads states;
   private final EntryReads reads;
@@ -80,12 +78,12 @@ public final class Feed {
     this.storage = CassandraStorage.of(system, store);
     this.settings = FeedSettings.of(sections);
     this.logs = new Logs(system, storage, settings, clocks);
-    this.lastRows = new LastRowResolver(storage);
+    this.lastRows = new LastRows(storage, clocks, settings.settleDelay());
     this.streams = new StreamReads(system, storage, logs, settings, clocks);
     this.states =
         new StateReads(
             system, storage, new DurableStateStorage(system, store), logs, settings, clocks);
-    this.reads = new EntryReads(storage, logs.copies(), clocks, settings.maxParallelReads());
+    this.reads = new EntryReads(storage, clocks, settings.maxParallelReads());
     this.measurements = Measurements.get(system);
     this.isWritten = sections.flag("journal.feed");
     this.isWrittenPath = sections.pathOf("journal.feed");
@@ -217,28 +215,32 @@ public final class Feed {
     }
     // Each element of an inner source costs several messages, so only rows of logs come from it.
     return run(from, end, range -> logRows(unseen(filter, new SeenStreams()), range))
-        .via(pages(mode(filter, ends)))
+        .via(pages(filter, use(ends)))
         .via(systemEnd.flow());
   }
 
   /** For one run of the source only. */
   private Source<FeedRow, NotUsed> events(FeedFilter filter, FeedRange range, SeenStreams seen) {
-    EntryReads.Mode mode = mode(filter, range.end().isPresent());
-    FeedPages pages = pages(mode);
+    Use use = use(range.end().isPresent());
+    FeedPages pages = pages(filter, use);
     Function<FeedRange, Source<FeedRow, NotUsed>> logged =
         part -> logRows(unseen(filter, seen), part).via(pages);
     return range.begin().streams() == null
         ? logged.apply(range)
-        : streams.read(range, new StreamReads.Reader(mode, seen, pages, logged));
+        : streams.read(range, new StreamReads.Reader(filter, use, seen, pages, logged));
   }
 
-  private static EntryReads.Mode mode(FeedFilter filter, boolean ends) {
-    return new EntryReads.Mode(
-        filter, ends ? EventPages.Use.byConsumer() : EventPages.Use.bySubscriber());
+  private static Use use(boolean ends) {
+    return ends ? Use.byConsumer() : Use.bySubscriber();
   }
 
-  private FeedPages pages(EntryReads.Mode mode) {
-    return new FeedPages(reads, mode, settings.maxEventsAhead(), clocks, measurements);
+  private FeedPages pages(FeedFilter filter, Use use) {
+    return new FeedPages(
+        () -> new WantedEvents(logs.copies(), reads, filter, clocks.now()),
+        storage.readBudget(),
+        use,
+        settings.maxEventsAhead(),
+        measurements);
   }
 
   private EntryFilter unseen(FeedFilter filter, SeenStreams seen) {

@@ -2,7 +2,6 @@
 package io.holdfast.internal.feed;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.feed.LogReader.FeedRange;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.SliceOffsets.Range;

@@ -2,14 +2,15 @@
 package io.holdfast.internal.feed;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -47,34 +48,31 @@ final class SharedLogPages {
    */
   CompletionStage<List<LogRow>> read(
       UUID writer, long from, Moment since, Supplier<CompletionStage<List<LogRow>>> ownRead) {
-    Key key = new Key(writer, from);
-    Moment began = clocks.now();
-    CompletableFuture<List<LogRow>> mine = new CompletableFuture<>();
-    SharedPages.Page<List<LogRow>> other;
-    synchronized (pages) {
-      other = pages.find(key, since);
-      if (other == null) {
-        pages.add(key, began, mine);
-      }
-    }
-    if (other != null) {
-      return other
-          .content()
-          .thenCompose(rows -> rows.isEmpty() ? ownRead.get() : completedFuture(rows));
-    }
-    return ownRead
-        .get()
-        .whenComplete(
-            (read, failure) -> {
-              List<LogRow> rows = failure == null ? read : List.of();
-              for (int i = 1; i < rows.size(); i++) {
-                pages.add(
-                    new Key(writer, from + i),
-                    began,
-                    completedFuture(rows.subList(i, rows.size())));
-              }
-              mine.complete(rows);
-            });
+    AtomicBoolean isOwn = new AtomicBoolean();
+    return pages
+        .share(
+            new Key(writer, from),
+            since,
+            () -> {
+              isOwn.set(true);
+              Moment began = clocks.now();
+              return ownRead
+                  .get()
+                  .thenApply(
+                      rows -> {
+                        for (int i = 1; i < rows.size(); i++) {
+                          pages.add(
+                              new Key(writer, from + i),
+                              began,
+                              completedFuture(rows.subList(i, rows.size())));
+                        }
+                        return rows;
+                      });
+            })
+        .exceptionallyCompose(
+            failure -> isOwn.get() ? failedFuture(failure) : completedFuture(List.<LogRow>of()))
+        .thenCompose(
+            rows -> rows.isEmpty() && !isOwn.get() ? ownRead.get() : completedFuture(rows));
   }
 
   void clear() {

@@ -1,13 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +26,12 @@ import org.jspecify.annotations.Nullable;
  * serves them all. The content of a page may be deleted at any time. So a reader gets only pages
  * whose read began after the reader did, and at most {@link #MAX_AGE} ago.
  *
- * <p>Thread-safe. To find that a page is missing and add it in one step, hold this object's
- * monitor.
+ * <p>Thread-safe.
  */
 final class SharedPages<K, V> {
   static final Duration MAX_AGE = Duration.ofSeconds(2);
 
-  /** A read that is in flight or has ended. It never fails. */
+  /** A read that is in flight or has ended. */
   static final class Page<V> {
     private final Moment began;
     private final CompletionStage<V> content;
@@ -69,15 +78,64 @@ final class SharedPages<K, V> {
    * Adds or replaces a page.
    *
    * @param began a moment before the request is sent
-   * @param content must not fail
    */
   synchronized Page<V> add(K key, Moment began, CompletionStage<V> content) {
-    Page<V> page = new Page<>(began, content);
+    // Readers go on only after the page is weighed, so they never find a dropped one again.
+    CompletableFuture<V> weighed = new CompletableFuture<>();
+    Page<V> page = new Page<>(began, weighed);
     Page<V> replaced = pages.remove(key);
     weight -= replaced == null ? 0 : replaced.weight;
     pages.put(key, page);
-    content.thenAccept(value -> arrived(key, page, weigher.applyAsLong(value)));
+    content.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            arrived(key, page, weigher.applyAsLong(value));
+          } else {
+            failed(key, page);
+          }
+          Stages.complete(weighed, value, failure);
+        });
     return page;
+  }
+
+  /** Joins the read of a page, or begins it. */
+  CompletionStage<V> share(K key, Moment since, Supplier<CompletionStage<V>> read) {
+    return requireNonNull(
+            shareAll(List.of(key), since, unread -> read.get().thenApply(page -> Map.of(key, page)))
+                .get(key))
+        .content();
+  }
+
+  /**
+   * Joins the reads of pages, and begins one read for all others.
+   *
+   * @param read must find a page for each key
+   */
+  Map<K, Page<V>> shareAll(
+      Collection<K> keys, Moment since, Function<List<K>, CompletionStage<Map<K, V>>> read) {
+    Map<K, Page<V>> found = new HashMap<>();
+    List<K> unread = new ArrayList<>();
+    CompletableFuture<List<K>> begin = new CompletableFuture<>();
+    CompletionStage<Map<K, V>> answer = begin.thenCompose(read);
+    synchronized (this) {
+      Moment now = clocks.now();
+      for (K key : keys) {
+        Page<V> page = find(key, since);
+        if (page == null) {
+          unread.add(key);
+          page = add(key, now, answer.thenApply(all -> requireNonNull(all.get(key))));
+        }
+        found.put(key, page);
+      }
+    }
+    if (!unread.isEmpty()) {
+      begin.complete(unread);
+    }
+    return found;
+  }
+
+  private synchronized void failed(K key, Page<V> page) {
+    pages.remove(key, page);
   }
 
   private synchronized void arrived(K key, Page<V> page, long pageWeight) {

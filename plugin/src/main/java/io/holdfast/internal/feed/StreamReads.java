@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
@@ -15,9 +16,9 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.FirstRows;
 import io.holdfast.internal.cassandra.events.StoredStream;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
-import io.holdfast.internal.feed.LogReader.FeedRange;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.StreamPlace;
@@ -93,7 +94,8 @@ final class StreamReads {
    * @param logged reads the events of the logs
    */
   record Reader(
-      EntryReads.Mode mode,
+      FeedFilter filter,
+      Use use,
       SeenStreams seen,
       FeedPages pages,
       Function<FeedRange, Source<FeedRow, NotUsed>> logged) {}
@@ -116,8 +118,7 @@ final class StreamReads {
                                     storage
                                         .connect()
                                         .thenApply(
-                                            tables ->
-                                                tables.events().firstRows(reader.mode().use())),
+                                            tables -> tables.events().firstRows(reader.use())),
                                     new Run(begin, range, reader, writers)::rows)))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
@@ -197,8 +198,7 @@ final class StreamReads {
     }
 
     Source<FeedRow, NotUsed> rows(TableScan<StoredStream> scan, FirstRows firstRows) {
-      return new StreamGroups(
-              storage, firstRows, reader.mode().filter(), settings.maxParallelReads())
+      return new StreamGroups(storage, firstRows, reader.filter(), settings.maxParallelReads())
           .read(scan)
           .mapAsync(1, StreamReads.this::find)
           // In lists, since each element of an inner source costs a message.
@@ -254,7 +254,7 @@ final class StreamReads {
       for (EventRow event : stream.scanned().events()) {
         if (event.sequenceNr() >= first
             && event.sequenceNr() <= scannedTo
-            && reader.mode().filter().includes(id, event.type(), event.tags())) {
+            && reader.filter().includes(id, event.type(), event.tags())) {
           read.add(new FeedRow(event, offsets.apply(event.sequenceNr())));
         }
       }

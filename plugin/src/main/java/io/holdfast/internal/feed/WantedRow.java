@@ -2,7 +2,6 @@
 package io.holdfast.internal.feed;
 
 import io.holdfast.feed.FeedOffset;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -38,17 +37,6 @@ record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts, int c
    */
   long size() {
     return Math.max(events(), Math.max(parts.size(), copies));
-  }
-
-  /**
-   * The rest of this row, after the parts before {@code part} and its events below {@code
-   * sequenceNr} have been used.
-   */
-  WantedRow from(EntryPart part, long sequenceNr) {
-    int index = parts.indexOf(part);
-    List<EntryPart> left = new ArrayList<>(parts.subList(index, parts.size()));
-    left.set(0, new EntryPart(part.entry(), part.index(), sequenceNr));
-    return new WantedRow(offsets, after, left, copies);
   }
 
   FeedOffset offsetAfter(EntryPart part, long sequenceNr) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.metrics.Measurements;
@@ -67,7 +68,7 @@ public record ActorRecoveries(
                       return storage.readEvents(
                           persistenceId,
                           new EventPages.Range(from, to, max, settings.replayPageSize(), false),
-                          EventPages.Use.byNode(settings.replayPatience()));
+                          Use.byNode(settings.replayPatience()));
                     })
                 .thenCompose(pages -> events.run(pages, max, replay, running)));
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.session.ReadAhead;
 import io.holdfast.internal.journal.ReplayBackpressure.Replay;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
@@ -29,7 +29,7 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
    *     events before it
    */
   public CompletionStage<Void> run(
-      EventPages pages, long max, Consumer<PersistentRepr> consumer, Replay running) {
+      ReadAhead<EventRow> pages, long max, Consumer<PersistentRepr> consumer, Replay running) {
     return next(pages, max, consumer, running)
         .whenComplete(
             (done, failure) -> {
@@ -44,7 +44,7 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
    * the last page.
    */
   private CompletionStage<Void> next(
-      EventPages pages, long max, Consumer<PersistentRepr> consumer, Replay running) {
+      ReadAhead<EventRow> pages, long max, Consumer<PersistentRepr> consumer, Replay running) {
     return pages
         .next()
         .thenComposeAsync(

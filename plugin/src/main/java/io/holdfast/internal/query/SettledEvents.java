@@ -8,8 +8,9 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Polling;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
-import io.holdfast.internal.cassandra.events.EventPages.Use;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.session.ReadAhead;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.query.QueryUnavailableException;
@@ -66,16 +67,16 @@ public final class SettledEvents {
     private final String persistenceId;
     private final SettledStream settled;
     private final long to;
-    private final EventPages pages;
+    private final ReadAhead<EventRow> pages;
 
-    CurrentPages(String persistenceId, SettledStream settled, long to, EventPages pages) {
+    CurrentPages(String persistenceId, SettledStream settled, long to, ReadAhead<EventRow> pages) {
       this.persistenceId = persistenceId;
       this.settled = settled;
       this.to = to;
       this.pages = pages;
     }
 
-    EventPages pages() {
+    ReadAhead<EventRow> pages() {
       return pages;
     }
 
@@ -113,7 +114,7 @@ public final class SettledEvents {
     private final String persistenceId;
     private final long to;
     private long next;
-    private @Nullable EventPages open;
+    private @Nullable ReadAhead<EventRow> open;
     private boolean closed;
 
     LivePages(String persistenceId, long next, long to) {
@@ -124,7 +125,7 @@ public final class SettledEvents {
 
     /** The next page. It is empty at the end of a range, or if no new events were found. */
     CompletionStage<Optional<List<EventRow>>> next() {
-      EventPages pages = opened();
+      ReadAhead<EventRow> pages = opened();
       if (pages != null) {
         return pages.next().thenApply(page -> Optional.of(page.orElseGet(this::closeRange)));
       }
@@ -146,11 +147,11 @@ public final class SettledEvents {
                   });
     }
 
-    private synchronized @Nullable EventPages opened() {
+    private synchronized @Nullable ReadAhead<EventRow> opened() {
       return open;
     }
 
-    private synchronized void set(EventPages pages) {
+    private synchronized void set(ReadAhead<EventRow> pages) {
       open = pages;
       if (closed) {
         pages.close();
@@ -158,7 +159,7 @@ public final class SettledEvents {
     }
 
     private synchronized List<EventRow> closeRange() {
-      EventPages pages = open;
+      ReadAhead<EventRow> pages = open;
       if (pages != null) {
         pages.close();
       }
@@ -249,7 +250,8 @@ public final class SettledEvents {
             });
   }
 
-  private CompletionStage<EventPages> open(String persistenceId, SequenceNrRange range, Use use) {
+  private CompletionStage<ReadAhead<EventRow>> open(
+      String persistenceId, SequenceNrRange range, Use use) {
     return storage.readEvents(
         persistenceId,
         new EventPages.Range(range.from(), range.to(), Long.MAX_VALUE, settings.pageSize(), false),

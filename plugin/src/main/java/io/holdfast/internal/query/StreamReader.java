@@ -8,9 +8,11 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventOutlines;
 import io.holdfast.internal.cassandra.events.EventPages;
-import io.holdfast.internal.cassandra.events.EventPages.Use;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
+import io.holdfast.internal.cassandra.session.ReadAhead;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
+import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.FeedRow;
 import io.holdfast.internal.serialization.GzipPayloads;
@@ -168,11 +170,13 @@ public final class StreamReader implements StoredStreams {
 
   private CompletionStage<Page> readPage(
       String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
-    PageBuilder page = new PageBuilder(range, limit, maxBytes, sizeOf);
-    return open(streamId, range, limit, Use.collected(maxBytes))
-        .thenCompose(
-            pages ->
-                visit(streamId, pages, page::add).thenApply(done -> page.build(pages.goneTo())));
+    return new CollectedRead(
+            storage.readBudget(),
+            () -> storage.eventPages(streamId, rows(range, limit)),
+            () -> new PageBuilder(range, limit, maxBytes, sizeOf),
+            PageSize.held(1, Math.min(maxBytes, Integer.MAX_VALUE)),
+            executor)
+        .read();
   }
 
   /**
@@ -197,7 +201,7 @@ public final class StreamReader implements StoredStreams {
   /** Reads whole rows, also those of earlier builds. Fails if events are missing. */
   private CompletionStage<Void> visitWhole(
       String streamId, Range range, EventOutlines.Visitor visitor) {
-    return open(streamId, range, Long.MAX_VALUE, Use.byNode())
+    return open(streamId, range, Use.byNode())
         .thenCompose(
             pages ->
                 visit(
@@ -210,12 +214,12 @@ public final class StreamReader implements StoredStreams {
   }
 
   private CompletionStage<Void> visit(
-      String streamId, EventPages pages, Predicate<VersionedEvent> visitor) {
+      String streamId, ReadAhead<EventRow> pages, Predicate<VersionedEvent> visitor) {
     return visitNext(streamId, pages, visitor).whenComplete((done, failure) -> pages.close());
   }
 
   private CompletionStage<Void> visitNext(
-      String streamId, EventPages pages, Predicate<VersionedEvent> visitor) {
+      String streamId, ReadAhead<EventRow> pages, Predicate<VersionedEvent> visitor) {
     return pages
         .next()
         .thenComposeAsync(
@@ -239,14 +243,14 @@ public final class StreamReader implements StoredStreams {
                 .get()
                 .thenCompose(
                     known ->
-                        open(streamId, known, Long.MAX_VALUE, Use.byConsumer())
+                        open(streamId, known, Use.byConsumer())
                             .thenApply(pages -> new Reading(streamId, pages))),
         Reading::next,
         reading -> reading.pages().close());
   }
 
   /** One run of a source. */
-  private record Reading(String streamId, EventPages pages) {
+  private record Reading(String streamId, ReadAhead<EventRow> pages) {
     CompletionStage<Optional<List<VersionedEvent>>> next() {
       return pages
           .next()
@@ -298,20 +302,21 @@ public final class StreamReader implements StoredStreams {
         : List.of();
   }
 
-  private CompletionStage<EventPages> open(String streamId, Range range, long limit, Use use) {
-    return storage.readEvents(
-        streamId,
-        new EventPages.Range(
-            range.fromVersion(),
-            range.toVersion(),
-            range.isWhole() ? limit : Long.MAX_VALUE,
-            pageSize(),
-            range.reverse(),
-            row -> range.includes(row.timestampMillis(), row.type(), row.tags())),
-        use);
+  private CompletionStage<ReadAhead<EventRow>> open(String streamId, Range range, Use use) {
+    return storage.readEvents(streamId, rows(range, Long.MAX_VALUE), use);
   }
 
-  private static VersionedEvent toEvent(String streamId, EventRow row) {
+  private EventPages.Range rows(Range range, long limit) {
+    return new EventPages.Range(
+        range.fromVersion(),
+        range.toVersion(),
+        range.isWhole() ? limit : Long.MAX_VALUE,
+        pageSize(),
+        range.reverse(),
+        row -> range.includes(row.timestampMillis(), row.type(), row.tags()));
+  }
+
+  static VersionedEvent toEvent(String streamId, EventRow row) {
     if (row.content() instanceof StreamEvent stream) {
       return new VersionedEvent(
           row.sequenceNr(),

@@ -6,6 +6,8 @@ import io.holdfast.cli.common.Reads;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.session.ReadAhead;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -22,12 +24,12 @@ public record EventReads(CassandraStorage storage, Reads reads) {
     if (from > to) {
       return;
     }
-    try (EventPages pages =
+    try (ReadAhead<EventRow> pages =
         Answers.get(
             storage.readEvents(
                 streamId,
                 new EventPages.Range(from, to, Long.MAX_VALUE, storage.pageSize(), false),
-                EventPages.Use.byNode()))) {
+                Use.byNode()))) {
       for (Optional<List<EventRow>> page = Answers.get(pages.next());
           page.isPresent();
           page = Answers.get(pages.next())) {

@@ -3,8 +3,8 @@ package io.holdfast.internal.cassandra.events;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.cassandra.session.ReadBudget.Holder;
-import io.holdfast.internal.cassandra.session.ReadBudget.Share;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.Columns;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -72,21 +72,22 @@ public final class EventOutlines {
       return CompletableFuture.completedFuture(next);
     }
     String operation = "search events of stream '" + search.persistenceId() + "'";
-    Share share = table.budget().open(Holder.NODE, null, operation);
-    return share
-        .acquire(rowBytes, (long) rows * rowBytes)
-        .thenCompose(
-            bytes ->
+    return table
+        .budget()
+        .with(
+            Use.byNode(),
+            operation,
+            new Need(rowBytes, (long) rows * rowBytes),
+            room ->
                 table
                     .requests()
                     .readPage(
                         select
                             .bind(search.persistenceId(), partitionNr, search.from(), next)
-                            .setPageSize((int) (bytes / rowBytes)),
+                            .setPageSize((int) (room.bytes() / rowBytes)),
                         "%s",
-                        operation))
-        .thenApply(page -> pass(search, next, page.currentPage()))
-        .whenComplete((passed, failure) -> share.close())
+                        operation)
+                    .thenApply(page -> pass(search, next, page.currentPage())))
         .thenCompose(
             passed ->
                 passed.isOver()

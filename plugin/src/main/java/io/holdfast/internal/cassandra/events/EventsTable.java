@@ -7,10 +7,11 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.GroupedWrites;
 import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.ReadBudget.Holder;
-import io.holdfast.internal.cassandra.session.ReadBudget.Share;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.session.Requests;
-import io.holdfast.internal.cassandra.table.FirstPage;
+import io.holdfast.internal.cassandra.table.LargestLately;
+import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
@@ -171,16 +172,20 @@ public final class EventsTable {
       Requests requests,
       Partitions partitions,
       ReadBudget budget,
-      FirstPage firstPage,
+      LargestLately lately,
       long largestRow,
       DuplicateRows duplicates) {
     /** Reads rows that are used immediately, when there is room for this number of bytes. */
     CompletionStage<List<Row>> read(String operation, long bytes, BoundStatement statement) {
-      Share share = budget.open(Holder.CHECK, null, operation);
-      return share
-          .acquire(bytes, bytes)
-          .thenCompose(granted -> requests.readAll(statement, () -> operation))
-          .whenComplete((rows, failure) -> share.close());
+      return budget.with(
+          Use.byCheck(),
+          operation,
+          Need.of(bytes),
+          room -> requests.readAll(statement, () -> operation));
+    }
+
+    PageSize pageSize(long seen, long maxRows) {
+      return PageSize.of(largestRow, lately.bytes(), seen, maxRows);
     }
   }
 
@@ -208,7 +213,7 @@ public final class EventsTable {
             requests,
             partitions,
             budget,
-            new FirstPage(),
+            new LargestLately(),
             settings.largestEventBytes(),
             new DuplicateRows(requests, statements, partitions, settings.keyspace()));
     this.batches = new BatchReads(reading, statements, settings.maxBatchBytes());
@@ -265,7 +270,7 @@ public final class EventsTable {
     return outlines;
   }
 
-  public FirstRows firstRows(EventPages.Use use) {
+  public FirstRows firstRows(Use use) {
     return new FirstRows(reading, statements.get(SELECT_FIRST_ROWS), use);
   }
 
@@ -351,12 +356,9 @@ public final class EventsTable {
    * @param deletedTo reads up to where the stream's events are deleted
    */
   public EventPages read(
-      String persistenceId,
-      EventPages.Range range,
-      EventPages.Use use,
-      Supplier<CompletionStage<Long>> deletedTo) {
+      String persistenceId, EventPages.Range range, Supplier<CompletionStage<Long>> deletedTo) {
     TableStatement select = range.reverse() ? SELECT_BACKWARDS : SELECT;
-    return new EventPages(reading, statements.get(select), persistenceId, range, use, deletedTo);
+    return new EventPages(reading, statements.get(select), persistenceId, range, deletedTo);
   }
 
   private CompletionStage<AsyncResultSet> send(

@@ -7,9 +7,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.StorageException;
-import io.holdfast.internal.cassandra.session.ReadBudget.Share;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Columns;
+import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.fence.ScannedStreams;
 import io.holdfast.internal.fence.ScannedStreams.Scan;
 import io.holdfast.internal.fence.StreamOwnership;
@@ -52,13 +54,13 @@ public final class FirstRows {
 
   private final EventsTable.Reading table;
   private final PreparedStatement select;
-  private final EventPages.Use use;
+  private final Use use;
 
   // Averages of the latest streams. Guarded by this object.
   private double streamRows = 50;
   private double streamBytes = MAX_BYTES;
 
-  FirstRows(EventsTable.Reading table, PreparedStatement select, EventPages.Use use) {
+  FirstRows(EventsTable.Reading table, PreparedStatement select, Use use) {
     this.table = table;
     this.select = select;
     this.use = use;
@@ -101,16 +103,16 @@ public final class FirstRows {
 
     CompletionStage<List<Found>> goOn() {
       long all = table.budget().maxBytes();
-      long row = table.firstPage().countedRow(table.largestRow(), 0);
-      long most = Math.min(table.firstPage().rows() * row, all / 4);
+      PageSize size = table.pageSize(0, Long.MAX_VALUE);
+      long row = size.rowBytes();
+      long most = Math.min(size.rows() * row, all / 4);
       if (unread.isEmpty() || bytes >= MAX_BYTES || most < 2 * row) {
         return completedFuture(found);
       }
-      Share share = table.budget().open(use.holder(), use.timeout(), OPERATION);
-      return share
-          .acquire(Math.max(2 * row, Math.min(most, all / 16)), most)
-          .thenCompose(granted -> share.whileUnderWay(granted, () -> send((int) (granted / row))))
-          .whenComplete((done, failure) -> share.close())
+      Need need = new Need(Math.max(2 * row, size.need(all).least()), most);
+      return table
+          .budget()
+          .with(use, OPERATION, need, room -> send(size.rowsIn(room.bytes())))
           .thenCompose(done -> goOn());
     }
 
@@ -141,7 +143,7 @@ public final class FirstRows {
         }
       }
       if (largest > 0) {
-        table.firstPage().saw(largest);
+        table.lately().saw(largest);
       }
       if (!isCut) {
         ids.forEach(id -> add(id, List.of(), true));

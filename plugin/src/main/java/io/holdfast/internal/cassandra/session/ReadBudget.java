@@ -2,6 +2,7 @@
 package io.holdfast.internal.cassandra.session;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.ReadsOverloadedException;
 import io.holdfast.internal.Stages;
@@ -14,24 +15,23 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the bytes that all reads of an actor system hold together. A read reserves the largest
- * answer that it may get before it sends its request. When the answer has arrived, the read holds
- * only the answer's size, and returns it when the page has been used. A read that finds no room
- * waits, in order, for a limited time. Thread-safe; nothing blocks.
+ * Limits the bytes that all reads of an actor system hold together. A read reserves room before it
+ * sends its request, resizes it to what has arrived, and closes it after use. Reads wait in order,
+ * and hold nothing meanwhile, so they cannot deadlock. Thread-safe; nothing blocks.
  *
- * <p>A quarter of the budget is left to reads that the node itself uses, and the checks of the
- * fence have a separate budget. So actors recover and streams are activated, however slowly
- * consumers take their events. A read is always admitted if no read of its kind holds anything,
- * whatever its size is.
+ * <p>Consumers leave a quarter to the node, so actors recover however slowly consumers take their
+ * events. Only a read that needs more than a quarter can exceed the budget: it is admitted when no
+ * other read of its holder has anything.
  */
 public final class ReadBudget {
   /** Decides how long a page is held. */
@@ -55,20 +55,47 @@ public final class ReadBudget {
    */
   public record Limits(long maxBytes, int maxWaiting, Duration timeout) {}
 
-  private final class Waiter {
-    final Share share;
-    final long number = nextNumber++;
-    final long least;
-    final long most;
-    long grant;
-    final CompletableFuture<Long> granted = new CompletableFuture<>();
+  /**
+   * The holder of a read, and how long it waits for room.
+   *
+   * @param timeout {@code null} for the usual time
+   */
+  public record Use(Holder holder, @Nullable Duration timeout) {
+    public static Use byCheck() {
+      return new Use(Holder.CHECK, null);
+    }
 
-    Waiter(Share share, long least, long most) {
-      this.share = share;
-      this.least = least;
-      this.most = most;
+    public static Use byNode() {
+      return new Use(Holder.NODE, null);
+    }
+
+    public static Use byNode(Duration timeout) {
+      return new Use(Holder.NODE, timeout);
+    }
+
+    public static Use byConsumer() {
+      return new Use(Holder.CONSUMER, null);
+    }
+
+    /** For the consumer of a source that does not end. It waits as long as necessary. */
+    public static Use bySubscriber() {
+      return new Use(Holder.CONSUMER, Duration.ofDays(1));
     }
   }
+
+  /** The bytes without which a read cannot begin, and the most that it has a use for. */
+  public record Need(long least, long most) {
+    public Need {
+      most = Math.max(least, most);
+    }
+
+    public static Need of(long bytes) {
+      return new Need(bytes, bytes);
+    }
+  }
+
+  private record Waiter(
+      Reservation reservation, long number, Need need, CompletableFuture<Void> admitted) {}
 
   private final String section;
   private final Limits limits;
@@ -78,7 +105,7 @@ public final class ReadBudget {
   private long nextNumber;
 
   /** The part of the held bytes that is reserved for answers that Cassandra has not given yet. */
-  private long underWayBytes;
+  private long awaitedBytes;
 
   private boolean closed;
 
@@ -91,7 +118,6 @@ public final class ReadBudget {
     this.limits = limits;
     this.executor = executor;
     for (Holder holder : Holder.values()) {
-      held.put(holder, 0L);
       waiting.put(holder, new ArrayDeque<>());
     }
   }
@@ -109,22 +135,28 @@ public final class ReadBudget {
     return held(Holder.CHECK) + held(Holder.NODE) + held(Holder.CONSUMER);
   }
 
-  private synchronized long underWayBytes() {
-    return underWayBytes;
-  }
-
   synchronized int waiting() {
-    return waiting.values().stream().mapToInt(Queue::size).sum();
+    return queue(Holder.CHECK).size() + queue(Holder.NODE).size() + queue(Holder.CONSUMER).size();
   }
 
   /**
-   * Begins a read. It holds nothing yet.
+   * Runs a read when there is room, which it holds until its stage is complete. For pages that are
+   * held longer, see {@link ReadAhead}.
    *
-   * @param timeout how long the read waits for its turn; {@code null} for the usual time
    * @param operation the read, as the end of "the request to …"
    */
-  public Share open(Holder holder, @Nullable Duration timeout, String operation) {
-    return new Share(holder, timeout == null ? limits.timeout() : timeout, operation);
+  public <T> CompletionStage<T> with(
+      Use use, String operation, Need need, Function<Reservation, CompletionStage<T>> read) {
+    Reservation room = open(use, operation);
+    return room.reserve(need)
+        .thenCompose(admitted -> read.apply(room))
+        .whenComplete((result, failure) -> room.close());
+  }
+
+  /** An empty reservation, which must always be closed. */
+  Reservation open(Use use, String operation) {
+    return new Reservation(
+        use.holder(), Objects.requireNonNullElse(use.timeout(), limits.timeout()), operation);
   }
 
   /** Refuses all waiting reads and all later ones. */
@@ -135,10 +167,10 @@ public final class ReadBudget {
       waiting.values().forEach(refused::addAll);
       waiting.values().forEach(Queue::clear);
     }
-    refused.forEach(waiter -> waiter.granted.completeExceptionally(isClosed()));
+    refused.forEach(waiter -> waiter.admitted().completeExceptionally(ended()));
   }
 
-  private static StorageException isClosed() {
+  static StorageException ended() {
     return new StorageException("the read has been ended", Effect.NONE);
   }
 
@@ -151,310 +183,204 @@ public final class ReadBudget {
   }
 
   private long room(Holder holder) {
-    if (holder == Holder.CHECK) {
-      return limits.maxBytes() / 8 - held(Holder.CHECK);
-    }
-    long all = limits.maxBytes() - held(Holder.NODE) - held(Holder.CONSUMER);
-    return holder == Holder.NODE ? all : Math.min(all, roomOfConsumers());
+    long all = maxBytes() - held(Holder.NODE) - held(Holder.CONSUMER);
+    return switch (holder) {
+      case CHECK -> maxBytes() / 8 - held(Holder.CHECK);
+      case NODE -> all;
+      case CONSUMER -> Math.min(all, roomOfConsumers());
+    };
   }
 
   private long roomOfConsumers() {
-    return limits.maxBytes() - limits.maxBytes() / 4 - held(Holder.CONSUMER);
+    return maxBytes() - maxBytes() / 4 - held(Holder.CONSUMER);
   }
 
-  /** Admits all reads whose turn it is. They must be told after the lock is released. */
-  private List<Waiter> admit() {
-    List<Waiter> admitted = new ArrayList<>();
-    waiting.values().forEach(ReadBudget::dropEnded);
-    for (Waiter next = queue(Holder.CHECK).peek();
-        next != null && admit(next);
-        next = queue(Holder.CHECK).peek()) {
-      admitted.add(next);
+  /** Admits all reads whose turn it is. The caller must not hold the lock. */
+  private void admit() {
+    for (Waiter next = admitNext(); next != null; next = admitNext()) {
+      next.admitted().complete(null);
     }
-    for (Waiter next = next(); next != null && admit(next); next = next()) {
-      admitted.add(next);
-    }
-    return admitted;
   }
 
-  /**
-   * Removes the reads at the head of the queue that have given up waiting, but have not left the
-   * queue yet.
-   */
-  private static void dropEnded(Queue<Waiter> queue) {
-    for (Waiter head = queue.peek(); head != null && head.granted.isDone(); head = queue.peek()) {
+  private synchronized @Nullable Waiter admitNext() {
+    Waiter next = first(Holder.CHECK);
+    if (next == null || !fits(next)) {
+      next = earlier(first(Holder.NODE), first(Holder.CONSUMER));
+    }
+    if (next == null || !fits(next)) {
+      return null;
+    }
+    Holder holder = next.reservation().holder;
+    queue(holder).remove();
+    // Leaves some room for others.
+    next.reservation()
+        .set(Math.max(next.need().least(), Math.min(next.need().most(), room(holder) / 2)), true);
+    return next;
+  }
+
+  /** The first read that has not given up. */
+  private @Nullable Waiter first(Holder holder) {
+    Queue<Waiter> queue = queue(holder);
+    while (!queue.isEmpty() && queue.element().admitted().isDone()) {
       queue.remove();
     }
+    return queue.peek();
   }
 
-  /**
-   * The read that came first. But a consumer that waits for other consumers does not keep the
-   * node's own reads waiting.
-   */
-  private @Nullable Waiter next() {
-    Waiter node = queue(Holder.NODE).peek();
-    Waiter consumer = queue(Holder.CONSUMER).peek();
+  /** A consumer that waits for other consumers does not keep the node's own reads waiting. */
+  private @Nullable Waiter earlier(@Nullable Waiter node, @Nullable Waiter consumer) {
     if (node == null || consumer == null) {
       return node == null ? consumer : node;
     }
-    boolean passes = consumer.least > roomOfConsumers() && !isLone(consumer);
-    return passes || node.number < consumer.number ? node : consumer;
+    boolean passes = consumer.need().least() > roomOfConsumers() && !fits(consumer);
+    return passes || node.number() < consumer.number() ? node : consumer;
   }
 
-  private boolean isLone(Waiter waiter) {
-    return held(waiter.share.holder) == 0;
+  private boolean fits(Waiter waiter) {
+    Holder holder = waiter.reservation().holder;
+    long least = waiter.need().least();
+    return least <= room(holder)
+        || (held(holder) == 0 && (holder != Holder.CONSUMER || least > maxBytes() / 4));
   }
 
-  private boolean admit(Waiter waiter) {
-    long room = room(waiter.share.holder);
-    if (room < waiter.least && !isLone(waiter)) {
-      return false;
-    }
-    queue(waiter.share.holder).remove();
-    // Leaves some room for others.
-    waiter.grant = Math.max(waiter.least, Math.min(waiter.most, room / 2));
-    waiter.share.add(waiter.grant);
-    waiter.share.waiter = null;
-    return true;
-  }
-
-  /**
-   * The bytes that one read holds. It must always be closed, whatever the outcome of the read is.
-   */
-  public final class Share implements AutoCloseable {
+  /** The bytes that one page holds. */
+  public final class Reservation {
     private final Holder holder;
     private final Duration timeout;
     private final String operation;
     private long bytes;
-
-    /** The part of these bytes that is reserved for answers that have not arrived yet. */
-    private long underWay;
-
-    private boolean ended;
+    private boolean isAwaited;
+    private boolean isClosed;
     private @Nullable Waiter waiter;
 
-    private Share(Holder holder, Duration timeout, String operation) {
+    private Reservation(Holder holder, Duration timeout, String operation) {
       this.holder = holder;
       this.timeout = timeout;
       this.operation = operation;
     }
 
+    public long bytes() {
+      synchronized (ReadBudget.this) {
+        return bytes;
+      }
+    }
+
     /** The caller holds the lock. */
-    private void add(long more) {
-      bytes += more;
-      held.merge(holder, more, Long::sum);
+    private void set(long size, boolean awaitsAnswer) {
+      held.merge(holder, size - bytes, Long::sum);
+      awaitedBytes += (awaitsAnswer ? size : 0) - (isAwaited ? bytes : 0);
+      bytes = size;
+      isAwaited = awaitsAnswer;
     }
 
     /**
-     * Waits for room. Only one call at a time is allowed. Fails with a {@link StorageException} of
-     * effect {@code NONE}. Its cause is a {@link ReadsOverloadedException} if there was no room.
-     *
-     * @return how many more bytes are held from now on: from {@code least} to {@code most}
+     * Gives up all bytes, and waits for room. Only one call at a time is allowed. Fails with a
+     * {@link StorageException} of effect {@code NONE}. Its cause is a {@link
+     * ReadsOverloadedException} if there was no room.
      */
-    public CompletionStage<Long> acquire(long least, long most) {
+    public CompletionStage<Void> reserve(Need need) {
+      CompletableFuture<Void> admitted = new CompletableFuture<>();
       Waiter mine;
-      List<Waiter> admitted;
-      boolean refused;
       synchronized (ReadBudget.this) {
-        if (closed || ended) {
-          return CompletableFuture.failedFuture(isClosed());
+        if (closed || isClosed) {
+          return failedFuture(ended());
         }
-        mine = new Waiter(this, least, most);
+        set(0, false);
+        mine = new Waiter(this, nextNumber++, need, admitted);
         waiter = mine;
         queue(holder).add(mine);
-        admitted = admit();
-        refused = waiter != null && queue(holder).size() > limits.maxWaiting();
-        if (refused) {
-          leave(mine);
-        }
       }
-      tell(admitted);
-      if (refused) {
-        return CompletableFuture.failedFuture(
-            overloaded(
+      admit();
+      if (admitted.isDone()) {
+        return admitted;
+      } else if (leavesFullQueue(mine)) {
+        return failedFuture(
+            refuse(
                 String.format(
                     Locale.ROOT,
                     "%,d others wait (%s.max-queued-reads)",
                     limits.maxWaiting(),
                     section)));
       }
-      return mine.granted.isDone() ? mine.granted : whenAdmitted(mine);
-    }
-
-    /** The caller holds the lock. */
-    private void leave(Waiter mine) {
-      queue(holder).remove(mine);
-      waiter = null;
-    }
-
-    private CompletionStage<Long> whenAdmitted(Waiter mine) {
-      return Stages.limited(timeout, mine.granted, Runnable::run)
+      return Stages.limited(timeout, admitted, Runnable::run)
           .handleAsync(
-              (grant, failure) -> {
-                if (failure == null) {
-                  return grant;
+              (done, failure) -> {
+                if (failure instanceof TimeoutException) {
+                  throw refuse(
+                      String.format(
+                          Locale.ROOT,
+                          "it has waited for %,d ms (%s.read-queue-timeout)",
+                          timeout.toMillis(),
+                          section));
+                } else if (failure != null) {
+                  throw ended();
                 }
-                throw failure instanceof TimeoutException ? tooLate(mine) : isClosed();
+                return done;
               },
               executor);
     }
 
-    private StorageException tooLate(Waiter mine) {
-      List<Waiter> admitted;
+    private boolean leavesFullQueue(Waiter mine) {
       synchronized (ReadBudget.this) {
-        leave(mine);
-        admitted = admit();
+        return queue(holder).size() > limits.maxWaiting() && queue(holder).remove(mine);
       }
-      tell(admitted);
-      return overloaded(
-          String.format(
-              Locale.ROOT,
-              "it has waited for %,d ms (%s.read-queue-timeout)",
-              timeout.toMillis(),
-              section));
     }
 
-    private StorageException overloaded(String detail) {
-      String message =
-          String.format(
-              Locale.ROOT,
-              "this node reads too much at a time to %s: its reads hold %,d bytes of at most %,d (%s.max-read-bytes), of which %,d are for answers that Cassandra has not given yet, and %s. Try again with backoff, let fewer slow readers read at a time, or raise the limit with the heap; if most is for answers that have not come, check Cassandra's health",
-              operation,
-              heldBytes(),
-              limits.maxBytes(),
-              section,
-              underWayBytes(),
-              detail);
+    private StorageException refuse(String detail) {
+      String message;
+      synchronized (ReadBudget.this) {
+        message =
+            String.format(
+                Locale.ROOT,
+                "this node reads too much at a time to %s: its reads hold %,d bytes of at most %,d (%s.max-read-bytes), of which %,d are for answers that Cassandra has not given yet, and %s. Try again with backoff, let fewer slow readers read at a time, or raise the limit with the heap; if most is for answers that have not come, check Cassandra's health",
+                operation,
+                heldBytes(),
+                maxBytes(),
+                section,
+                awaitedBytes,
+                detail);
+      }
+      close();
       return new StorageException(message, Effect.NONE, new ReadsOverloadedException(message));
     }
 
-    /**
-     * Takes room if no read is waiting and half of the budget stays free.
-     *
-     * @return like {@link #acquire}; 0 if there is no room
-     */
-    public long tryAcquire(long least, long most) {
-      synchronized (ReadBudget.this) {
-        long free = room(holder) - limits.maxBytes() / 2;
-        if (closed || ended || waiting() > 0 || free < least) {
-          return 0;
-        }
-        long grant = Math.min(most, free);
-        add(grant);
-        return grant;
-      }
+    /** Holds the size that has arrived. Returns false, and changes nothing, if there is no room. */
+    public boolean resize(long size) {
+      return resize(Need.of(size), false);
     }
 
-    /** Takes room for bytes that are in memory already, if there is enough room. */
-    public boolean tryKeep(long more) {
+    /**
+     * The same for a further request. It grows beyond the least size only if no read waits and half
+     * of the budget stays free.
+     */
+    public boolean resize(Need need) {
+      return resize(need, true);
+    }
+
+    private boolean resize(Need need, boolean awaitsAnswer) {
       synchronized (ReadBudget.this) {
-        if (closed || ended || room(holder) < more) {
+        long room = Math.max(0, room(holder));
+        if (isClosed || need.least() > bytes + room) {
           return false;
         }
-        add(more);
-        return true;
+        long spare = closed || waiting() > 0 ? 0 : Math.max(0, room - maxBytes() / 2);
+        set(Math.max(need.least(), Math.min(need.most(), bytes + spare)), awaitsAnswer);
       }
+      admit();
+      return true;
     }
 
-    /**
-     * Sends a request whose answer may take this many of the held bytes. They are held until the
-     * answer has arrived, even if this object is closed earlier. If it is closed already, nothing
-     * is sent.
-     */
-    public <T> CompletionStage<T> whileUnderWay(
-        long reserved, Supplier<CompletionStage<T>> request) {
+    /** Gives up all bytes for ever, and ends the waiting. */
+    void close() {
+      Waiter last;
       synchronized (ReadBudget.this) {
-        if (closed || ended) {
-          return CompletableFuture.failedFuture(isClosed());
-        }
-        underWay += reserved;
-        underWayBytes += reserved;
+        isClosed = true;
+        last = bytes == 0 && waiter != null && queue(holder).remove(waiter) ? waiter : null;
+        set(0, false);
       }
-      CompletionStage<T> sent;
-      try {
-        sent = request.get();
-      } catch (RuntimeException e) {
-        arrived(reserved);
-        throw e;
-      }
-      return sent.whenComplete((answer, failure) -> arrived(reserved));
-    }
-
-    private void arrived(long reserved) {
-      List<Waiter> admitted;
-      synchronized (ReadBudget.this) {
-        underWay -= reserved;
-        underWayBytes -= reserved;
-        if (!ended) {
-          return;
-        }
-        release(reserved);
-        admitted = admit();
-      }
-      tell(admitted);
-    }
-
-    /** Holds the size that has arrived instead of the size that was acquired for it. */
-    public void correct(long reserved, long arrived) {
-      List<Waiter> admitted;
-      synchronized (ReadBudget.this) {
-        if (ended) {
-          return;
-        }
-        release(reserved - arrived);
-        admitted = admit();
-      }
-      tell(admitted);
-    }
-
-    /** Returns some of the held bytes. */
-    public void giveBack(long some) {
-      if (some > 0) {
-        correct(some, 0);
-      }
-    }
-
-    /** The caller holds the lock. */
-    private void release(long some) {
-      bytes -= some;
-      held.merge(holder, -some, Long::sum);
-    }
-
-    /**
-     * Returns all held bytes and ends the waiting. Bytes for answers that are in flight are
-     * returned when these answers arrive.
-     */
-    @Override
-    public void close() {
-      Waiter left;
-      List<Waiter> admitted;
-      synchronized (ReadBudget.this) {
-        if (ended) {
-          return;
-        }
-        ended = true;
-        left = waiter;
-        if (left != null) {
-          leave(left);
-        }
-        release(bytes - underWay);
-        admitted = admit();
-      }
-      tell(admitted);
-      if (left != null) {
-        left.granted.completeExceptionally(isClosed());
-      }
-    }
-  }
-
-  /**
-   * Tells reads that they were admitted. A read that has given up at the same moment returns its
-   * bytes.
-   */
-  private static void tell(List<Waiter> admitted) {
-    for (Waiter waiter : admitted) {
-      if (!waiter.granted.complete(waiter.grant)) {
-        waiter.share.giveBack(waiter.grant);
+      admit();
+      if (last != null) {
+        last.admitted().completeExceptionally(ended());
       }
     }
   }

@@ -6,7 +6,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.cassandra.session.ReadBudget;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Reservation;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
@@ -92,24 +93,21 @@ public final class SnapshotChunksTable {
   }
 
   /**
-   * All chunks joined; empty if one is missing. In that case nothing is held for them.
+   * All chunks joined; empty if one is missing.
    *
-   * @param share waits for room for all chunks when the size of the first one, which is the
-   *     largest, is known
-   * @param reserved the bytes that the share holds for the first chunk
+   * @param room grows for all chunks when the size of the first one, which is the largest, is known
    */
   CompletionStage<Optional<ByteString>> read(
-      String persistenceId, UUID id, int chunks, ReadBudget.Share share, long reserved) {
+      String persistenceId, UUID id, int chunks, Reservation room) {
     ByteBuffer[] found = new ByteBuffer[chunks];
     return readInto(found, persistenceId, id, 0)
         .thenCompose(
             first -> {
-              share.giveBack(reserved);
               if (found[0] == null) {
                 return completedFuture(Optional.empty());
               }
               long bytes = COPIES * chunks * found[0].remaining();
-              return room(found, bytes, share)
+              return grow(room, found, bytes)
                   .thenCompose(
                       granted ->
                           forEach(
@@ -118,14 +116,7 @@ public final class SnapshotChunksTable {
                                   found[i] == null
                                       ? readInto(found, persistenceId, id, i)
                                       : completedFuture(null)))
-                  .thenApply(
-                      done -> {
-                        Optional<ByteString> joined = join(found);
-                        if (joined.isEmpty()) {
-                          share.giveBack(bytes);
-                        }
-                        return joined;
-                      });
+                  .thenApply(done -> join(found));
             });
   }
 
@@ -133,14 +124,13 @@ public final class SnapshotChunksTable {
    * A load holds nothing while it waits for room, so the first chunk must be read again in that
    * case.
    */
-  private static CompletionStage<Long> room(
-      @Nullable ByteBuffer[] found, long bytes, ReadBudget.Share share) {
-    long granted = share.tryAcquire(bytes, bytes);
-    if (granted > 0) {
-      return completedFuture(granted);
+  private static CompletionStage<Void> grow(
+      Reservation room, @Nullable ByteBuffer[] found, long bytes) {
+    if (room.resize(Need.of(bytes))) {
+      return completedFuture(null);
     }
     found[0] = null;
-    return share.acquire(bytes, bytes);
+    return room.reserve(Need.of(bytes));
   }
 
   private CompletionStage<Void> readInto(

@@ -6,9 +6,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.ReadBudget.Holder;
-import io.holdfast.internal.cassandra.session.ReadBudget.Share;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Reservation;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.ChecksumIds;
+import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.LargestLately;
 import java.time.Duration;
 import java.util.HashSet;
@@ -56,11 +58,15 @@ public final class SnapshotLoads {
       SnapshotCriteria criteria,
       Duration patience,
       Function<Optional<SnapshotRow>, CompletionStage<T>> use) {
-    Share share =
-        budget.open(Holder.NODE, patience, "load a snapshot of '%s'".formatted(persistenceId));
-    return load(persistenceId, criteria, null, share)
-        .thenCompose(use)
-        .whenComplete((used, failure) -> share.close());
+    return budget.with(
+        Use.byNode(patience),
+        "load a snapshot of '%s'".formatted(persistenceId),
+        oneRow(),
+        room -> load(persistenceId, criteria, null, room).thenCompose(use));
+  }
+
+  private Need oneRow() {
+    return Need.of(Math.max(USUAL_ROW_BYTES, SnapshotChunksTable.COPIES * largestRow.bytes()));
   }
 
   /**
@@ -69,11 +75,11 @@ public final class SnapshotLoads {
    *     snapshot that has taken its place is loaded. If its row still exists, a chunk was lost
    */
   private CompletionStage<Optional<SnapshotRow>> load(
-      String persistenceId, SnapshotCriteria criteria, @Nullable UUID incomplete, Share share) {
-    long reserved = Math.max(USUAL_ROW_BYTES, largestRow.bytes());
-    return share
-        .acquire(reserved, reserved)
-        .thenCompose(granted -> latest(persistenceId, criteria, Set.of()))
+      String persistenceId,
+      SnapshotCriteria criteria,
+      @Nullable UUID incomplete,
+      Reservation room) {
+    return latest(persistenceId, criteria, Set.of())
         .thenCompose(
             latest -> {
               if (latest.isEmpty()) {
@@ -88,27 +94,32 @@ public final class SnapshotLoads {
                             + " 'holdfast repair --stopped', which deletes it if events can rebuild it")
                         .formatted(persistenceId, key.sequenceNr(), key.chunks()));
               }
-              return snapshot(persistenceId, row, share, reserved)
+              long held = SnapshotChunksTable.COPIES * Columns.sizeOf(row);
+              if (key.chunks() <= 0 && !room.resize(held)) {
+                return room.reserve(Need.of(held))
+                    .thenCompose(admitted -> load(persistenceId, criteria, incomplete, room));
+              }
+              return snapshot(persistenceId, row, room)
                   .thenCompose(
                       snapshot ->
                           snapshot.isPresent()
                               ? completedFuture(Optional.of(checked(snapshot.get(), key)))
-                              : load(persistenceId, criteria, key.id(), share));
+                              : load(persistenceId, criteria, key.id(), room));
             });
   }
 
   /** The snapshot of a whole row; empty if a chunk is missing. */
   private CompletionStage<Optional<SnapshotRow>> snapshot(
-      String persistenceId, Row row, Share share, long reserved) {
+      String persistenceId, Row row, Reservation room) {
     SnapshotKey key = SnapshotKey.of(row);
     if (key.chunks() <= 0) {
       ByteString bytes = SnapshotsTable.bytes(row);
       largestRow.saw(bytes.size());
-      share.correct(reserved, SnapshotChunksTable.COPIES * bytes.size());
+
       return completedFuture(Optional.of(SnapshotsTable.snapshot(persistenceId, row, bytes)));
     }
     return chunks
-        .read(persistenceId, key.id(), key.chunks(), share, reserved)
+        .read(persistenceId, key.id(), key.chunks(), room)
         .thenApply(
             joined -> {
               joined.ifPresent(bytes -> largestRow.saw(bytes.size() / key.chunks()));
@@ -140,23 +151,23 @@ public final class SnapshotLoads {
     }
     String persistenceId = stored.persistenceId();
     SnapshotKey key = new SnapshotKey(stored.sequenceNr(), stored.id(), null, stored.chunks());
-    Share share =
-        budget.open(Holder.NODE, null, "check a snapshot of '%s'".formatted(persistenceId));
-    long reserved = Math.max(USUAL_ROW_BYTES, largestRow.bytes());
-    return share
-        .acquire(reserved, reserved)
-        .thenCompose(granted -> rows.read(persistenceId, key))
-        .thenCompose(
-            found ->
-                found.isEmpty() || !SnapshotsTable.isWhole(found.get(0))
-                    ? completedFuture(Optional.<SnapshotRow>empty())
-                    : snapshot(persistenceId, found.get(0), share, reserved))
+    return budget
+        .with(
+            Use.byNode(),
+            "check a snapshot of '%s'".formatted(persistenceId),
+            oneRow(),
+            room ->
+                rows.read(persistenceId, key)
+                    .thenCompose(
+                        found ->
+                            found.isEmpty() || !SnapshotsTable.isWhole(found.get(0))
+                                ? completedFuture(Optional.<SnapshotRow>empty())
+                                : snapshot(persistenceId, found.get(0), room)))
         .thenApply(
             found ->
                 found
                     .filter(one -> ChecksumIds.isSnapshotChanged(key.id(), one.checksum()))
-                    .isPresent())
-        .whenComplete((changed, failure) -> share.close());
+                    .isPresent());
   }
 
   /**

@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.ReadBudget.Holder;
-import io.holdfast.internal.cassandra.session.ReadBudget.Share;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.snapshots.SnapshotsTable.Found;
 import io.holdfast.internal.cassandra.table.ChecksumIds;
 import java.time.Duration;
@@ -58,14 +58,11 @@ public final class SnapshotWrites {
 
   /** Saves a snapshot. Its bytes count like those of a snapshot that is loaded. */
   public CompletionStage<Void> save(SnapshotRow snapshot, int chunkSize, Duration patience) {
-    Share share =
-        budget.open(
-            Holder.NODE, patience, "save a snapshot of '%s'".formatted(snapshot.persistenceId()));
-    int bytes = snapshot.snapshot().bytes().size();
-    return share
-        .acquire(bytes, bytes)
-        .thenCompose(granted -> saveAll(snapshot, chunkSize))
-        .whenComplete((saved, failure) -> share.close());
+    return budget.with(
+        Use.byNode(patience),
+        "save a snapshot of '%s'".formatted(snapshot.persistenceId()),
+        Need.of(snapshot.snapshot().bytes().size()),
+        room -> saveAll(snapshot, chunkSize));
   }
 
   private CompletionStage<Void> saveAll(SnapshotRow snapshot, int chunkSize) {

@@ -8,8 +8,8 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.ReadBudget.Holder;
-import io.holdfast.internal.cassandra.session.ReadBudget.Share;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Checksum;
 import io.holdfast.internal.cassandra.table.Columns;
@@ -217,14 +217,13 @@ public final class StreamSnapshotsTable {
   }
 
   private CompletionStage<Optional<Found>> find(SerializedSnapshot.Key key) {
-    Share share =
-        budget.open(Holder.NODE, null, "read a snapshot of '%s'".formatted(key.streamId()));
-    long reserved = Math.max(COUNTED_BYTES, largest.bytes());
-    return share
-        .acquire(reserved, reserved)
-        .thenCompose(
-            granted ->
-                requests.readAll(
+    return budget.with(
+        Use.byNode(),
+        "read a snapshot of '%s'".formatted(key.streamId()),
+        Need.of(Math.max(COUNTED_BYTES, largest.bytes())),
+        room ->
+            requests
+                .readAll(
                     statements
                         .get(SELECT)
                         .bind(
@@ -233,9 +232,8 @@ public final class StreamSnapshotsTable {
                             key.name(),
                             key.schemaVersion(),
                             Math.min(key.schemaVersion(), ~key.schemaVersion())),
-                    () -> "read a snapshot of stream '%s'".formatted(key.streamId())))
-        .thenApply(rows -> snapshot(key, rows))
-        .whenComplete((read, failure) -> share.close());
+                    () -> "read a snapshot of stream '%s'".formatted(key.streamId()))
+                .thenApply(rows -> snapshot(key, rows)));
   }
 
   /** A row that lacks columns was never acknowledged. */

@@ -11,10 +11,10 @@ import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.DamageException;
-import io.holdfast.internal.cassandra.events.EventPages.Use;
 import io.holdfast.internal.cassandra.session.Consistency;
 import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.ReadBudget.Share;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.ChecksumIds;
 import io.holdfast.internal.cassandra.table.Columns;
@@ -149,13 +149,14 @@ public final class DurableStatesTable {
 
   private CompletionStage<StoredState> read(String persistenceId, Use use, BoundStatement select) {
     String operation = "read the state of '%s'".formatted(persistenceId);
-    Share share = budget.open(use.holder(), use.timeout(), operation);
-    long reserved = Math.max(USUAL_BYTES, largest.bytes());
-    return share
-        .acquire(reserved, reserved)
-        .thenCompose(granted -> requests.send(select, () -> operation))
-        .thenApply(result -> state(persistenceId, result.one()))
-        .whenComplete((read, failure) -> share.close());
+    return budget.with(
+        use,
+        operation,
+        Need.of(Math.max(USUAL_BYTES, largest.bytes())),
+        room ->
+            requests
+                .send(select, () -> operation)
+                .thenApply(result -> state(persistenceId, result.one())));
   }
 
   private StoredState state(String persistenceId, @Nullable Row row) {

@@ -10,7 +10,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.DurableStateStorage;
-import io.holdfast.internal.cassandra.events.EventPages;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.states.DurableStateRow;
 import io.holdfast.internal.cassandra.table.PersistenceIdPages;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
@@ -121,7 +121,7 @@ public final class DurableStates
   }
 
   private CompletionStage<DurableStateRow> recover(String persistenceId) {
-    return storage.recover(persistenceId, EventPages.Use.byNode(settings.patience()));
+    return storage.recover(persistenceId, Use.byNode(settings.patience()));
   }
 
   /** The deserialized state; empty if there is none. */

@@ -3,6 +3,8 @@ package io.holdfast.internal.cassandra.session;
 
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.session.ReadBudget.Holder;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import java.time.Duration;
 
 /** Reads that were refused for want of room. */
@@ -14,11 +16,11 @@ public final class Overloads {
     ReadBudget budget =
         new ReadBudget(
             "holdfast.cassandra", new ReadBudget.Limits(1, 0, Duration.ofHours(1)), Runnable::run);
-    budget.open(Holder.NODE, null, "fill it").acquire(1, 1);
+    budget.open(new Use(Holder.NODE, null), "fill it").reserve(Need.of(1));
     return (StorageException)
         budget
-            .open(Holder.NODE, null, "read stream 's'")
-            .acquire(1, 1)
+            .open(new Use(Holder.NODE, null), "read stream 's'")
+            .reserve(Need.of(1))
             .handle((granted, failure) -> failure)
             .toCompletableFuture()
             .join();

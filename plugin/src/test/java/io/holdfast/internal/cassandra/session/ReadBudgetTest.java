@@ -1,21 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.session;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.session.Request;
 import io.holdfast.internal.ReadsOverloadedException;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.session.ReadBudget.Holder;
-import io.holdfast.internal.cassandra.session.ReadBudget.Share;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Reservation;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.test.Patience;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ReadBudgetTest {
@@ -29,24 +37,35 @@ class ReadBudgetTest {
         "store.cassandra", new ReadBudget.Limits(MAX, maxWaiting, timeout), Runnable::run);
   }
 
-  private Share node() {
-    return budget.open(Holder.NODE, null, "read this");
+  private Reservation node() {
+    return budget.open(new Use(Holder.NODE, null), "read this");
   }
 
-  private Share check() {
-    return budget.open(Holder.CHECK, null, "read a row");
+  private Reservation check() {
+    return budget.open(new Use(Holder.CHECK, null), "read a row");
   }
 
-  private Share consumer() {
-    return budget.open(Holder.CONSUMER, null, "read that");
+  private Reservation consumer() {
+    return budget.open(new Use(Holder.CONSUMER, null), "read that");
   }
 
-  private static CompletableFuture<Long> acquire(Share share, long bytes) {
-    return share.acquire(bytes, bytes).toCompletableFuture();
+  private static CompletableFuture<Long> acquire(Reservation room, long bytes) {
+    return acquire(room, bytes, bytes);
   }
 
-  private static void hold(Share share, long bytes) {
-    assertThat(acquire(share, bytes)).isCompletedWithValue(bytes);
+  private static CompletableFuture<Long> acquire(Reservation room, long least, long most) {
+    return room.reserve(new Need(least, most))
+        .thenApply(admitted -> room.bytes())
+        .toCompletableFuture();
+  }
+
+  private static long spare(Reservation room, long most) {
+    room.resize(new Need(0, most));
+    return room.bytes();
+  }
+
+  private static void hold(Reservation room, long bytes) {
+    assertThat(acquire(room, bytes)).isCompletedWithValue(bytes);
   }
 
   private static Throwable failure(CompletableFuture<Long> refused) {
@@ -55,17 +74,17 @@ class ReadBudgetTest {
 
   @Test
   void holdsWhatArrivedInPlaceOfWhatWasReserved() {
-    Share share = node();
-    assertThat(acquire(share, 900)).isCompletedWithValue(900L);
-    share.correct(900, 20);
+    Reservation room = node();
+    assertThat(acquire(room, 900)).isCompletedWithValue(900L);
+    room.resize(20);
     assertThat(budget.heldBytes()).isEqualTo(20);
-    share.giveBack(20);
+    room.resize(0);
     assertThat(budget.heldBytes()).isZero();
   }
 
   @Test
   void letsReadsInInTheOrderInWhichTheyCame() {
-    Share first = node();
+    Reservation first = node();
     hold(first, 900);
     CompletableFuture<Long> large = acquire(node(), 500);
     CompletableFuture<Long> small = acquire(node(), 50);
@@ -79,9 +98,9 @@ class ReadBudgetTest {
 
   @Test
   void grantsUpToHalfOfWhatIsLeft() {
-    assertThat(node().acquire(10, 2_000).toCompletableFuture()).isCompletedWithValue(500L);
-    assertThat(node().acquire(10, 2_000).toCompletableFuture()).isCompletedWithValue(250L);
-    assertThat(node().acquire(200, 2_000).toCompletableFuture()).isCompletedWithValue(200L);
+    assertThat(acquire(node(), 10, 2_000)).isCompletedWithValue(500L);
+    assertThat(acquire(node(), 10, 2_000)).isCompletedWithValue(250L);
+    assertThat(acquire(node(), 200, 2_000)).isCompletedWithValue(200L);
   }
 
   @Test
@@ -96,36 +115,36 @@ class ReadBudgetTest {
 
   @Test
   void letsALoneReadInWhateverItsSize() {
-    Share share = node();
-    assertThat(acquire(share, 5_000)).isCompletedWithValue(5_000L);
+    Reservation room = node();
+    assertThat(acquire(room, 5_000)).isCompletedWithValue(5_000L);
     CompletableFuture<Long> next = acquire(node(), 3_000);
     assertThat(next).isNotDone();
     CompletableFuture<Long> consumers = acquire(consumer(), 2_000);
-    share.close();
+    room.close();
     assertThat(next).isCompletedWithValue(3_000L);
     assertThat(consumers).isCompletedWithValue(2_000L);
   }
 
   @Test
   void readsAheadOnlyIntoTheFirstHalfAndIfNobodyWaits() {
-    assertThat(node().tryAcquire(10, 400)).isEqualTo(400);
-    assertThat(node().tryAcquire(10, 400)).isEqualTo(100);
-    assertThat(node().tryAcquire(10, 400)).isZero();
+    assertThat(spare(node(), 400)).isEqualTo(400);
+    assertThat(spare(node(), 400)).isEqualTo(100);
+    assertThat(spare(node(), 400)).isZero();
     ReadBudget other = budget(10, LONG);
-    Share most = other.open(Holder.CONSUMER, null, "read");
+    Reservation most = other.open(new Use(Holder.CONSUMER, null), "read");
     hold(most, 700);
-    assertThat(acquire(other.open(Holder.CONSUMER, null, "read"), 100)).isNotDone();
-    most.correct(700, 660);
-    assertThat(other.open(Holder.NODE, null, "read").tryAcquire(1, 1)).isZero();
+    assertThat(acquire(other.open(new Use(Holder.CONSUMER, null), "read"), 100)).isNotDone();
+    most.resize(660);
+    assertThat(spare(other.open(new Use(Holder.NODE, null), "read"), 1)).isZero();
   }
 
   @Test
   void refusesWhatWaitsTooLong() {
     ReadBudget impatient = budget(10, Duration.ofMillis(1));
-    Share share = impatient.open(Holder.CONSUMER, null, "read that");
-    hold(share, 700);
+    Reservation room = impatient.open(new Use(Holder.CONSUMER, null), "read that");
+    hold(room, 700);
     CompletableFuture<Long> refused =
-        acquire(impatient.open(Holder.CONSUMER, null, "read events of stream 'a'"), 100)
+        acquire(impatient.open(new Use(Holder.CONSUMER, null), "read events of stream 'a'"), 100)
             .orTimeout(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(failure(refused))
         .cause()
@@ -134,7 +153,7 @@ class ReadBudgetTest {
         .hasMessageContaining("read events of stream 'a'")
         .hasMessageContaining("700 bytes of at most 1,000 (store.cassandra.max-read-bytes)")
         .hasMessageContaining("store.cassandra.read-queue-timeout");
-    share.close();
+    room.close();
     assertThat(impatient.heldBytes()).isZero();
     assertThat(impatient.waiting()).isZero();
   }
@@ -142,65 +161,80 @@ class ReadBudgetTest {
   @Test
   void refusesWhatIsMoreThanMayWait() {
     ReadBudget one = budget(1, LONG);
-    hold(one.open(Holder.NODE, null, "read"), MAX);
-    CompletableFuture<Long> waiting = acquire(one.open(Holder.NODE, null, "read"), 1);
-    CompletableFuture<Long> refused = acquire(one.open(Holder.NODE, null, "read"), 1);
+    hold(one.open(new Use(Holder.NODE, null), "read"), MAX);
+    CompletableFuture<Long> waiting = acquire(one.open(new Use(Holder.NODE, null), "read"), 1);
+    CompletableFuture<Long> refused = acquire(one.open(new Use(Holder.NODE, null), "read"), 1);
     assertThat(waiting).isNotDone();
     assertThat(failure(refused))
+        .cause()
         .hasCauseInstanceOf(ReadsOverloadedException.class)
         .hasMessageContaining("store.cassandra.max-queued-reads");
   }
 
   @Test
   void givesAllBackWhenAReadIsClosedWhateverItDoes() {
-    Share holding = node();
+    Reservation holding = node();
     hold(holding, MAX);
-    Share waiting = node();
+    Reservation waiting = node();
     CompletableFuture<Long> ended = acquire(waiting, 10);
     CompletableFuture<Long> next = acquire(node(), 20);
     waiting.close();
     assertThat(ended).isCompletedExceptionally();
     holding.close();
     holding.close();
-    holding.correct(10, 20);
+    holding.resize(20);
     assertThat(next).isCompletedWithValue(20L);
     assertThat(budget.heldBytes()).isEqualTo(20);
     assertThat(acquire(holding, 1)).isCompletedExceptionally();
-    assertThat(holding.tryAcquire(1, 1)).isZero();
+    assertThat(spare(holding, 1)).isZero();
+  }
+
+  private ReadAhead<String> pages(long bytes, Supplier<CompletionStage<List<String>>> answer) {
+    PageCursor<String> cursor =
+        new PageCursor<>() {
+          @Override
+          public boolean hasNext() {
+            return true;
+          }
+
+          @Override
+          public Request<String> next() {
+            return new Request<>("read", Need.of(bytes), room -> answer.get());
+          }
+        };
+    return new ReadAhead<>(budget, Use.byNode(), cursor, () -> 0);
   }
 
   @Test
   void holdsWhatIsUnderWayUntilItHasComeAlsoIfTheReadIsClosedBefore() {
-    Share share = node();
-    hold(share, 700);
-    CompletableFuture<String> answer = new CompletableFuture<>();
-    CompletableFuture<String> sent = share.whileUnderWay(600, () -> answer).toCompletableFuture();
-    share.close();
+    CompletableFuture<List<String>> answer = new CompletableFuture<>();
+    ReadAhead<String> pages = pages(600, () -> answer);
+    CompletionStage<Optional<List<String>>> sent = pages.next();
+    pages.close();
     assertThat(budget.heldBytes()).isEqualTo(600);
     CompletableFuture<Long> next = acquire(node(), 900);
     assertThat(next).isNotDone();
-    answer.complete("rows");
-    assertThat(sent).isCompletedWithValue("rows");
+
+    answer.complete(List.of("rows"));
+
+    assertThat(sent).isCompletedWithValue(Optional.of(List.of("rows")));
     assertThat(next).isCompletedWithValue(900L);
     assertThat(budget.heldBytes()).isEqualTo(900);
   }
 
   @Test
   void sendsNothingForAReadThatIsClosed() {
-    Share share = node();
-    hold(share, 700);
-    share.close();
     AtomicBoolean sent = new AtomicBoolean();
-    assertThat(
-            share
-                .whileUnderWay(
-                    700,
-                    () -> {
-                      sent.set(true);
-                      return CompletableFuture.completedFuture("rows");
-                    })
-                .toCompletableFuture())
-        .isCompletedExceptionally();
+    ReadAhead<String> pages =
+        pages(
+            700,
+            () -> {
+              sent.set(true);
+              return completedFuture(List.of("rows"));
+            });
+    pages.close();
+
+    assertThat(pages.next()).isCompletedExceptionally();
     assertThat(sent).isFalse();
     assertThat(budget.heldBytes()).isZero();
   }
@@ -209,7 +243,7 @@ class ReadBudgetTest {
   void checksHaveRoomOfTheirOwnAndWaitForEachOtherOnly() {
     hold(node(), 900);
     assertThat(acquire(node(), 900)).isNotDone();
-    Share first = check();
+    Reservation first = check();
     hold(first, 100);
     CompletableFuture<Long> second = acquire(check(), 100);
     assertThat(second).isNotDone();
@@ -224,10 +258,11 @@ class ReadBudgetTest {
     ReadBudget impatient =
         new ReadBudget(
             "store.cassandra", new ReadBudget.Limits(MAX, 10, Duration.ofMillis(1)), busy::add);
-    hold(impatient.open(Holder.NODE, LONG, "read this"), 900);
-    CompletableFuture<Long> tooLate = acquire(impatient.open(Holder.NODE, null, "read much"), 900);
+    hold(impatient.open(new Use(Holder.NODE, LONG), "read this"), 900);
+    CompletableFuture<Long> tooLate =
+        acquire(impatient.open(new Use(Holder.NODE, null), "read much"), 900);
     await().until(() -> !busy.isEmpty());
-    hold(impatient.open(Holder.NODE, LONG, "read little"), 50);
+    hold(impatient.open(new Use(Holder.NODE, LONG), "read little"), 50);
     busy.forEach(Runnable::run);
     assertThat(tooLate).isCompletedExceptionally();
     assertThat(impatient.heldBytes()).isEqualTo(950);

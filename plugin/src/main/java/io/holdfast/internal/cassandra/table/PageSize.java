@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.table;
+
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+
+/**
+ * The size of the next page. Cassandra limits a page by its number of rows, and does not tell their
+ * sizes in advance, so they are estimated from earlier rows.
+ *
+ * @param rows how many to request if there is room; at least 1
+ * @param rowBytes the room that each of them needs in flight
+ * @param largestBytes the room that the largest possible row needs after its arrival
+ */
+public record PageSize(long rows, long rowBytes, long largestBytes) {
+  /** The approximate size of a page. */
+  public static final int BYTES = 2 << 20;
+
+  /** The approximate size of a first page, of which nothing is known. */
+  private static final int FIRST_BYTES = 256 << 10;
+
+  private static final int MAX_FIRST_ROWS = 200;
+  private static final int USUAL_FIRST_ROWS = 50;
+
+  /** A first page has this many rows even if they are large, unless they exceed two pages. */
+  private static final int FEW_ROWS = 4;
+
+  /** The next rows are assumed to be at most this many times larger than recent ones. */
+  private static final long GROWTH = 8;
+
+  /** The memory that a row takes in addition to its bytes. */
+  private static final int ROW_OVERHEAD = 512;
+
+  /**
+   * Sizes a page.
+   *
+   * @param largest the largest possible row, unless larger ones were read
+   * @param lately the largest row that any reader has met recently; 0 for none
+   * @param seen the same for this reader
+   * @param maxRows the most rows that are of use
+   */
+  public static PageSize of(long largest, long lately, long seen, long maxRows) {
+    long recent = Math.max(lately, seen);
+    long fitting = seen == 0 ? firstRows(lately) : BYTES / seen;
+    return new PageSize(
+        Math.max(1, Math.min(fitting, maxRows)),
+        Math.max(inFlight(largest, recent), held(1, recent)),
+        held(1, largest));
+  }
+
+  static int firstRows(long lately) {
+    if (lately == 0) {
+      return USUAL_FIRST_ROWS;
+    }
+    long few = Math.max(1, Math.min(FEW_ROWS, 2L * BYTES / lately));
+    return (int) Math.max(few, Math.min(MAX_FIRST_ROWS, FIRST_BYTES / lately));
+  }
+
+  /** An unknown row counts as the largest one, or as half of it if recent rows were small. */
+  static long inFlight(long largest, long recent) {
+    long unknown = Math.max(largest, recent);
+    return recent == 0 ? unknown : Math.min(unknown, Math.max(GROWTH * recent, unknown / 2));
+  }
+
+  /** Rows that have arrived count twice: their bytes, and the objects that are made of them. */
+  public static long held(long rows, long bytes) {
+    return 2 * (bytes + rows * ROW_OVERHEAD);
+  }
+
+  /** Whether rows that have arrived may stay in one page with this much room. */
+  public static boolean fits(int rows, long bytes, long room) {
+    return held(rows, bytes) <= room && (rows == 1 || bytes <= BYTES);
+  }
+
+  /** The room to ask for. On a busy node, a long read waits for a sixteenth of the budget. */
+  public Need need(long budgetBytes) {
+    long all = rows * rowBytes;
+    return new Need(
+        Math.max(rowBytes, Math.min(all, budgetBytes / 16)), Math.max(all, largestBytes));
+  }
+
+  /** How many rows to request with this much room; at least 1. */
+  public int rowsIn(long bytes) {
+    return (int) Math.max(1, Math.min(rows, bytes / rowBytes));
+  }
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.MergedLogs;
+import io.holdfast.internal.writerlog.MergedLogs.Taken;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * The logs that one reader has begun and not finished, with the rows that it has read of them. Logs
+ * that have ended are begun a few at a time: the oldest first, and those that other logs wait for.
+ * A log costs nothing until it is begun. Not thread-safe.
+ */
+final class OpenLogs {
+  /** A log is read further when at most this many of its rows are left. */
+  private static final int ROWS_AHEAD = 30;
+
+  /** The most ended logs that are read at a time. More are begun when half of them are finished. */
+  private static final int MAX_ENDED_LOGS = 64;
+
+  private final KnownWriters writers;
+  private final FeedRange range;
+  private final ReadingPositions positions;
+  private final MergedLogs merged;
+
+  /** The numbers of the writers. */
+  private final Map<UUID, Long> open = new HashMap<>();
+
+  /** All ended logs of writers below this number have been begun. */
+  private long nextEnded = RegisteredWriter.FIRST_NUMBER;
+
+  OpenLogs(KnownWriters writers, FeedRange range, ReadingPositions positions) {
+    this.writers = writers;
+    this.range = range;
+    this.positions = positions;
+    this.merged =
+        new MergedLogs(id -> positions.isFinished(writers.numberOf(id).orElse(Long.MAX_VALUE)));
+    positions.begun().forEach(this::begin);
+    beginLiving(RegisteredWriter.FIRST_NUMBER);
+    UsedPart part = positions.usedPart();
+    if (part != null) {
+      beginIfUnread(part.writer());
+    }
+  }
+
+  KnownWriters writers() {
+    return writers;
+  }
+
+  Set<UUID> ids() {
+    return open.keySet();
+  }
+
+  long numberOf(UUID id) {
+    return requireNonNull(open.get(id), "the log is not open");
+  }
+
+  /**
+   * Finishes and begins logs.
+   *
+   * @param unknown gets the writers that rows wait for, and that are not in the list
+   */
+  void update(Consumer<UUID> unknown) {
+    long last = Math.min(writers.last(), range.lastWriter());
+    long first = positions.nextWriter();
+    if (last >= first) {
+      positions.addWriters(last);
+      beginLiving(first);
+    }
+    List.copyOf(open.keySet()).forEach(this::finishIfAtEnd);
+    beginEnded();
+    for (UUID id : merged.awaited()) {
+      writers.numberOf(id).ifPresentOrElse(this::beginIfUnread, () -> unknown.accept(id));
+    }
+  }
+
+  private void beginLiving(long first) {
+    writers.living(first, positions.nextWriter()).forEach(writer -> beginIfUnread(writer.number()));
+  }
+
+  private void beginIfUnread(long number) {
+    if (positions.unread().contains(number)) {
+      begin(number);
+    }
+  }
+
+  private void beginEnded() {
+    long reading =
+        open.keySet().stream().filter(id -> endOf(id).isPresent() && !merged.isAtEnd(id)).count();
+    if (reading > MAX_ENDED_LOGS / 2) {
+      return;
+    }
+    for (OptionalLong next = nextUnread();
+        next.isPresent() && reading < MAX_ENDED_LOGS;
+        next = nextUnread()) {
+      nextEnded = next.getAsLong() + 1;
+      if (begin(next.getAsLong())) {
+        reading++;
+      }
+    }
+  }
+
+  private OptionalLong nextUnread() {
+    return positions.unread().ceiling(nextEnded);
+  }
+
+  /** Returns false if the log is open already or has nothing to read. */
+  private boolean begin(long number) {
+    UUID id = writers.get(number).id();
+    if (open.putIfAbsent(id, number) != null) {
+      return false;
+    }
+    merged.add(id, positions.of(number));
+    range.endOf(id).ifPresent(end -> merged.endAt(id, end));
+    finishIfAtEnd(id);
+    return open.containsKey(id);
+  }
+
+  private void finishIfAtEnd(UUID id) {
+    long number = numberOf(id);
+    if (positions.of(number) >= endOf(id).orElse(Long.MAX_VALUE)) {
+      merged.finish(id);
+      open.remove(id);
+      positions.finish(number);
+    }
+  }
+
+  private OptionalLong endOf(UUID id) {
+    return writers.get(numberOf(id)).end();
+  }
+
+  /** Whether all rows of the range have been taken. */
+  boolean isAtEnd() {
+    return range.end().isPresent()
+        && nextUnread().isEmpty()
+        && open.keySet().stream().allMatch(merged::isAtEnd);
+  }
+
+  /** Whether a log has ended, and all of its rows have been read. */
+  boolean isReadWhole(UUID id) {
+    return nextToRead(id) >= endOf(id).orElse(Long.MAX_VALUE);
+  }
+
+  boolean needsRows(UUID id) {
+    return merged.ahead(id) <= ROWS_AHEAD && !merged.isAtEnd(id) && !isReadWhole(id);
+  }
+
+  long nextToRead(UUID id) {
+    return merged.nextToRead(id);
+  }
+
+  /** A position below which the log is known to have all rows. */
+  long storedTo(UUID id) {
+    return Math.max(range.endOf(id).orElse(0L), endOf(id).orElse(0L));
+  }
+
+  /** Adds rows from {@link #nextToRead} on. */
+  void add(UUID id, List<LogRow> rows) {
+    if (open.containsKey(id)) {
+      merged.read(id, rows);
+    }
+  }
+
+  /**
+   * The next row, if one may be taken. A row of which a part has been used comes before all others.
+   *
+   * @param reading the logs with a read in flight, which may turn out to have the oldest row
+   */
+  Optional<Taken> take(Set<UUID> reading) {
+    UsedPart used = positions.usedPart();
+    if (used != null) {
+      UUID id = writers.get(used.writer()).id();
+      return open.containsKey(id) ? merged.take(id) : Optional.empty();
+    }
+    return reading.stream().anyMatch(id -> open.containsKey(id) && merged.ahead(id) == 0)
+        ? Optional.empty()
+        : merged.take();
+  }
+
+  /** The next row of a log, if it could be taken but is not final. */
+  Optional<LogRow> unsettled(UUID id) {
+    UsedPart used = positions.usedPart();
+    return open.containsKey(id) && (used == null || used.writer() == numberOf(id))
+        ? merged.unsettled(id)
+        : Optional.empty();
+  }
+
+  /** Takes the {@link #unsettled} row. */
+  Taken settle(UUID id, Set<Integer> voided) {
+    return merged.settle(id, voided);
+  }
+
+  /** Moves the positions behind a row that was taken. */
+  void pass(Taken taken) {
+    positions.use(numberOf(taken.writer()), taken.row().position());
+    finishIfAtEnd(taken.writer());
+  }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.query;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.cassandra.events.EventPages;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.session.PageCursor;
+import io.holdfast.internal.cassandra.session.ReadBudget;
+import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.session.ReadBudget.Reservation;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
+import io.holdfast.internal.query.StreamReader.Page;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Collects events of a stream into one result, whose reservation grows with it. If there is no room
+ * to grow, it drops the events, waits for a larger reservation, and begins again.
+ *
+ * @param open opens the rows at their beginning
+ * @param builders makes an empty result
+ * @param fullBytes about the most that the result holds
+ * @param executor decodes the rows
+ */
+record CollectedRead(
+    ReadBudget budget,
+    Supplier<CompletionStage<EventPages>> open,
+    Supplier<PageBuilder> builders,
+    long fullBytes,
+    Executor executor) {
+  private static final int GROWTH = 4;
+
+  CompletionStage<Page> read() {
+    return open.get()
+        .thenCompose(
+            pages -> {
+              if (!pages.hasNext()) {
+                return CompletableFuture.supplyAsync(() -> builders.get().build(), executor);
+              }
+              PageCursor.Request<EventRow> first = pages.next();
+              return budget.with(
+                  Use.byNode(),
+                  first.operation(),
+                  first.need(),
+                  room -> readOn(pages, builders.get(), room, 0));
+            });
+  }
+
+  private CompletionStage<Page> readOn(
+      EventPages pages, PageBuilder result, Reservation room, long before) {
+    return pages
+        .read(room.bytes() - before)
+        .thenComposeAsync(
+            page -> {
+              boolean wantsMore =
+                  page.rows().stream()
+                      .allMatch(row -> result.add(StreamReader.toEvent(row.persistenceId(), row)));
+              if (!wantsMore || !pages.hasNext()) {
+                return completedFuture(result.build(pages.goneTo()));
+              }
+              long held = before + page.heldBytes();
+              long row = pages.size().rowBytes();
+              if (room.resize(
+                  new Need(
+                      held + row, Math.max(room.bytes(), held + pages.next().need().most())))) {
+                return readOn(pages, result, room, held);
+              }
+              return room.reserve(
+                      Need.of(row + Math.max(held + held / 2, Math.min(GROWTH * held, fullBytes))))
+                  .thenCompose(admitted -> open.get())
+                  .thenCompose(again -> readOn(again, builders.get(), room, 0));
+            },
+            executor);
+  }
+}
