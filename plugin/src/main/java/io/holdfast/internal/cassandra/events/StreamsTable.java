@@ -16,7 +16,7 @@ import io.holdfast.internal.cassandra.session.GroupedReads;
 import io.holdfast.internal.cassandra.session.GroupedWrites;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Columns;
-import io.holdfast.internal.cassandra.table.FirstPage;
+import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.PersistenceIdPages;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
@@ -277,7 +277,7 @@ public final class StreamsTable {
   }
 
   private TableScan<StoredStream> scan(BoundStatement select) {
-    return new TableScan<>(requests, new FirstPage(), select, "scan streams", StoredStream::of);
+    return new TableScan<>(requests, new LargestLately(), select, "scan streams", StoredStream::of);
   }
 
   /**

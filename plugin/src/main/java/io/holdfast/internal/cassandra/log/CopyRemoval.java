@@ -8,7 +8,7 @@ import io.holdfast.internal.cassandra.events.EventHeader;
 import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.session.Requests;
-import io.holdfast.internal.cassandra.table.FirstPage;
+import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.writerlog.CopyPlace;
@@ -34,7 +34,7 @@ public final class CopyRemoval {
   private final Statements statements;
   private final Partitions partitions;
   private final EventCopiesTable copies;
-  private final FirstPage pages = new FirstPage();
+  private final LargestLately pages = new LargestLately();
 
   public CopyRemoval(
       Requests requests, Statements statements, Partitions partitions, EventCopiesTable copies) {

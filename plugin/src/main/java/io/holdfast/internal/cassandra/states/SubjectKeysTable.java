@@ -8,7 +8,7 @@ import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.session.Requests;
-import io.holdfast.internal.cassandra.table.FirstPage;
+import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.ObjectColumns;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
@@ -124,7 +124,7 @@ public final class SubjectKeysTable {
   public TableScan<StoredKey> scan(TokenRange range) {
     return new TableScan<>(
         requests,
-        new FirstPage(),
+        new LargestLately(),
         statements.get(SCAN).bind(range.after(), range.upTo()),
         "scan the keys of subjects",
         SubjectKeysTable::key);

@@ -9,7 +9,7 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.cassandra.session.Requests;
-import io.holdfast.internal.cassandra.table.FirstPage;
+import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableScan;
@@ -122,7 +122,7 @@ public final class SubscriptionsTable {
     SortedMap<String, SubscriptionRow> subscriptions = new TreeMap<>();
     return new TableScan<>(
             requests,
-            new FirstPage(),
+            new LargestLately(),
             select,
             "read the subscriptions",
             row -> subscriptions.put(String.valueOf(row.getString("name")), subscription(row)))

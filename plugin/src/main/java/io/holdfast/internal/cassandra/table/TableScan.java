@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads rows page by page. Not thread-safe. */
 public final class TableScan<T> {
   private final Requests requests;
-  private final FirstPage pages;
+  private final LargestLately largestRow;
   private final String operation;
   private final Function<Row, T> reader;
 
@@ -23,17 +23,17 @@ public final class TableScan<T> {
   private @Nullable BoundStatement next;
 
   /**
-   * @param pages decides on the number of rows in a page
+   * @param largestRow the largest recent row, which decides on the number of rows in a page
    * @param operation the purpose of the scan, as the end of "the request to …"
    */
   public TableScan(
       Requests requests,
-      FirstPage pages,
+      LargestLately largestRow,
       BoundStatement select,
       String operation,
       Function<Row, T> reader) {
     this.requests = requests;
-    this.pages = pages;
+    this.largestRow = largestRow;
     this.next = select;
     this.operation = operation;
     this.reader = reader;
@@ -46,7 +46,7 @@ public final class TableScan<T> {
       return completedFuture(List.of());
     }
     return requests
-        .readPage(select.setPageSize(pages.rows()), "%s", operation)
+        .readPage(select.setPageSize(PageSize.firstRows(largestRow.bytes())), "%s", operation)
         .thenCompose(
             page -> {
               next = page.hasMorePages() ? Requests.following(page) : null;
@@ -56,7 +56,7 @@ public final class TableScan<T> {
                 largest = Math.max(largest, Columns.sizeOf(row));
                 rows.add(reader.apply(row));
               }
-              pages.saw(largest);
+              largestRow.saw(largest);
               return rows.isEmpty() ? next() : completedFuture(rows);
             });
   }

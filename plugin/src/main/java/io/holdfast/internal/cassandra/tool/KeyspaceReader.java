@@ -33,7 +33,7 @@ import io.holdfast.internal.cassandra.states.DurableStateRow;
 import io.holdfast.internal.cassandra.states.DurableStatesTable;
 import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
-import io.holdfast.internal.cassandra.table.FirstPage;
+import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TableStatement;
@@ -78,7 +78,7 @@ public final class KeyspaceReader implements AutoCloseable {
   private final ReadBudget reads;
   private final Tables tables;
   private final SnapshotsTable snapshots;
-  private final FirstPage eventPages = new FirstPage();
+  private final LargestLately eventPages = new LargestLately();
 
   private KeyspaceReader(KeyspaceSession keyspace) {
     CassandraSettings settings = keyspace.settings();
@@ -168,7 +168,7 @@ public final class KeyspaceReader implements AutoCloseable {
 
   private <T> TableScan<T> scan(
       TableStatement select,
-      FirstPage pages,
+      LargestLately pages,
       String operation,
       Function<Row, T> reader,
       Object... values) {
@@ -272,7 +272,7 @@ public final class KeyspaceReader implements AutoCloseable {
   public TableScan<StoredStream> scanStreams(TokenRange range) {
     return scan(
         StreamsTable.SCAN,
-        new FirstPage(),
+        new LargestLately(),
         "scan streams",
         StoredStream::of,
         range.after(),
@@ -283,7 +283,7 @@ public final class KeyspaceReader implements AutoCloseable {
   public TableScan<List<LogEntry>> scanCopies(TokenRange range) {
     return scan(
         EventCopiesTable.SCAN,
-        new FirstPage(),
+        new LargestLately(),
         "scan the copies of events",
         row -> tables.copies().copies(row).batches(),
         range.after(),
@@ -318,7 +318,12 @@ public final class KeyspaceReader implements AutoCloseable {
 
   private TableScan<StoredSnapshot> scanSnapshots(TableStatement select, TokenRange range) {
     return scan(
-        select, new FirstPage(), "scan snapshots", StoredSnapshot::of, range.after(), range.upTo());
+        select,
+        new LargestLately(),
+        "scan snapshots",
+        StoredSnapshot::of,
+        range.after(),
+        range.upTo());
   }
 
   /** The latest snapshot of a persistent actor. */
@@ -365,7 +370,7 @@ public final class KeyspaceReader implements AutoCloseable {
   public TableScan<Optional<SerializedSnapshot.Key>> scanStreamSnapshots(TokenRange range) {
     return scan(
         StreamSnapshotsTable.SCAN,
-        new FirstPage(),
+        new LargestLately(),
         "scan the snapshots of streams",
         StreamSnapshotsTable::checkedKey,
         range.after(),
@@ -381,7 +386,7 @@ public final class KeyspaceReader implements AutoCloseable {
   public TableScan<Optional<DurableStateRow>> scanChangedStates(TokenRange range) {
     return scan(
         DurableStatesTable.SCAN,
-        new FirstPage(),
+        new LargestLately(),
         "scan durable states",
         DurableStatesTable::changed,
         range.after(),
@@ -392,7 +397,7 @@ public final class KeyspaceReader implements AutoCloseable {
   public TableScan<StoredChunks> scanChunks(TokenRange range) {
     return scan(
         SnapshotChunksTable.SCAN_IDS,
-        new FirstPage(),
+        new LargestLately(),
         "scan the chunks of snapshots",
         StoredChunks::of,
         range.after(),
@@ -403,7 +408,7 @@ public final class KeyspaceReader implements AutoCloseable {
   public CompletionStage<Integer> countChunks(UUID snapshotId) {
     return scan(
             SnapshotChunksTable.SCAN,
-            new FirstPage(),
+            new LargestLately(),
             "read the chunks of snapshot " + snapshotId,
             row -> row.getInt("chunk_nr"),
             snapshotId)
@@ -429,7 +434,10 @@ public final class KeyspaceReader implements AutoCloseable {
   /** The same as {@link #readWriters}, with all that is stored about each writer. */
   public CompletionStage<List<WriterRow>> readWriterRows() {
     return scan(
-            WritersTable.SCAN, new FirstPage(), "read the list of writers", WritersTable::listed)
+            WritersTable.SCAN,
+            new LargestLately(),
+            "read the list of writers",
+            WritersTable::listed)
         .all()
         .thenApply(
             rows ->
