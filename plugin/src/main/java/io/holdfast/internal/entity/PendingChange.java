@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
+import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Stamp;
@@ -11,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 /** A change of the whole stream that waits for its turn. */
 record PendingChange(StreamCommand.Change command, @Nullable Stamp stamp)
     implements PendingCommands.Pending {
+  /** A change leaves no id, so its retry judges by the ticket whether its version was ever met. */
+  boolean needsConfirmedTicket() {
+    return stamp != null && command.expectedVersion() instanceof ExpectedVersion.Exactly;
+  }
+
   @Override
   public int bytes() {
     return 0;

@@ -331,22 +331,31 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private void next() {
     PendingCommands.Pending first = pending.peek();
+    if (first instanceof PendingChange change && change.needsConfirmedTicket() && !hasLookedAhead) {
+      lookAhead();
+      return;
+    }
     Admission.Verdict verdict = first == null ? Admission.Verdict.DECIDE : admit(first);
     if (verdict == Admission.Verdict.RETURN) {
+      hasLookedAhead = false;
       requireNonNull(pending.poll())
           .answer(new AttemptReply.Returned(admission.ticket(acknowledged)));
     } else if (verdict == Admission.Verdict.CREATE_STREAM) {
       send(ChangeInFlight.creation(stream));
     } else if (first != null && !hasLookedAhead && environment.local().isCutOff()) {
       // A stand-in may have the stream. A write would find that out too late for a definite answer.
-      send(group(append -> false));
-      hasLookedAhead = true;
+      lookAhead();
     } else if (first instanceof PendingChange change) {
       pending.poll();
       send(ChangeInFlight.of(change, stream));
     } else {
       append();
     }
+  }
+
+  private void lookAhead() {
+    send(group(append -> false));
+    hasLookedAhead = true;
   }
 
   private Admission.Verdict admit(PendingCommands.Pending command) {
@@ -551,7 +560,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
         inFlight.fail(reply);
       }
       isTakingBack = isTaken && !isTakingBack;
-      expectRetries();
+      if (isTaken || !nothingStored) {
+        expectRetries();
+      }
     }
     return forget();
   }

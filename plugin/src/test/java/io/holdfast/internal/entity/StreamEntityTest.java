@@ -264,6 +264,30 @@ class StreamEntityTest {
     }
   }
 
+  /** With an older version, a retry would take an earlier deletion for that of its call. */
+  @Test
+  void givesAChangeOnlyATicketWithAConfirmedVersion() throws Exception {
+    attempt(ExpectedVersion.any(), Ticket.NO_TERM, Unanswered.NONE);
+    answerWithVersion(request(OwnerRequest.Recover.class), 5);
+    reply(AttemptReply.Returned.class);
+
+    StreamCommand delete =
+        new StreamCommand.Change(
+            new StreamChange.Delete(), ExpectedVersion.exactly(5), client.unsafeUpcast());
+    for (int version = 7; version < 9; version++) {
+      stream
+          .unsafeUpcast()
+          .tell(new Attempt(delete, new Stamp(Ticket.NO_TERM, Unanswered.NONE, null)));
+      await().until(() -> !requests.isEmpty() || !replies.isEmpty());
+      assertThat(replies).isEmpty();
+      answerTaken(request(OwnerRequest.Confirm.class), Effect.NONE);
+      answerWithVersion(request(OwnerRequest.Recover.class), version);
+      OwnerRequest.Confirm confirm = request(OwnerRequest.Confirm.class);
+      answer(confirm, new OwnerAnswer.Confirmed(confirm.correlation()));
+      assertThat(reply(AttemptReply.Returned.class).ticket().version()).isEqualTo(version);
+    }
+  }
+
   /** Otherwise another node could create it with the first attempt. */
   @Test
   void createsABlankStreamBeforeItRefusesARetry() throws Exception {

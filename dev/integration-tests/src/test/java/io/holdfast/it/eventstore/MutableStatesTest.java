@@ -553,25 +553,49 @@ class MutableStatesTest {
     assertThat(get(carts.handle(CART, "a")).state()).isSameAs(Elsewhere.CLOSED);
   }
 
-  @Test
-  void reportsOnceThatItCannotCopyAState() {
+  private static List<String> warnings(Runnable commands) {
     Logger logger = (Logger) LoggerFactory.getLogger(StatePolicy.class);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     logger.addAppender(lines);
     try {
-      CommandService<String, StringJoiner, String> words =
-          service(() -> new StringJoiner(" "), StringJoiner::add);
-      get(words.handle(CART, "a"));
-      get(words.handle(CART, "b"));
+      commands.run();
     } finally {
       logger.detachAppender(lines);
     }
-    assertThat(lines.list)
-        .map(ILoggingEvent::getFormattedMessage)
+    return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+
+  private static List<String> warningsOf(CommandService<String, ?, String> service) {
+    return warnings(() -> List.of("a", "b", "c").forEach(item -> get(service.handle(CART, item))));
+  }
+
+  @Test
+  void reportsOnceThatItCannotCopyAState() {
+    assertThat(warningsOf(service(() -> new StringJoiner(" "), StringJoiner::add)))
         .singleElement()
         .asString()
         .contains("StringJoiner", "StatePolicy.copiedBy");
+  }
+
+  record Shelf(List<String> items) {}
+
+  /** Nothing shows that the application shares this object between streams. */
+  @Test
+  void reportsOnceThatAStateIsChangedInPlace() {
+    Shelf opened = new Shelf(new ArrayList<>());
+    assertThat(warningsOf(service(() -> new Shelf(List.of()), (shelf, item) -> opened))).isEmpty();
+    assertThat(
+            warningsOf(
+                service(
+                    () -> new Shelf(new ArrayList<>()),
+                    (shelf, item) -> {
+                      shelf.items().add(item);
+                      return opened;
+                    })))
+        .singleElement()
+        .asString()
+        .contains("Shelf", "changed in place", "StatePolicy.copiedBy");
   }
 
   @SuppressWarnings("ArrayRecordComponent")

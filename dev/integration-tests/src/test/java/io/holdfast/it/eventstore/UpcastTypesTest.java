@@ -22,6 +22,7 @@ import io.holdfast.eventstore.decider.ModelDecider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.serialization.CompositeEventSerializer;
 import io.holdfast.serialization.CompressingEventSerializer;
@@ -51,8 +52,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -352,7 +355,20 @@ class UpcastTypesTest {
       throws IOException {
     String key = Base64.getEncoder().encodeToString(new byte[32]);
     MasterKey master = MasterKey.ofFile(Files.writeString(folder.resolve("key"), key));
-    return get(erased(master, json, "Placed").readStream(STREAM)).events().size();
+    EventStore store = erased(master, json, "Placed");
+    int events = get(store.readStream(STREAM)).events().size();
+    ActorTestKit kit = ActorTestKit.create();
+    try {
+      assertThat(
+              get(
+                  store
+                      .readAll(FeedFilter.all(), FeedOffset.beginning())
+                      .runWith(Sink.seq(), kit.system())))
+          .hasSize(events);
+    } finally {
+      kit.shutdownTestKit();
+    }
+    return events;
   }
 
   @Test

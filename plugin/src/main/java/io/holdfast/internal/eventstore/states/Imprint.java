@@ -95,6 +95,10 @@ public final class Imprint {
     }
   }
 
+  void reportChanges() {
+    var unused = changed();
+  }
+
   /** Whether any object has other parts now. */
   public boolean hasChanged() {
     return nodes.stream().anyMatch(Imprint::isChanged);
@@ -104,10 +108,25 @@ public final class Imprint {
     return !Parts.areSame(node.parts(), Parts.of(node.object()));
   }
 
+  /**
+   * Finds the objects that were changed in place, and reports them, because others may share them.
+   */
+  private List<Node> changed() {
+    List<Node> changed =
+        isMutable
+            ? nodes.stream()
+                .filter(node -> Parts.isMutable(node.object()) && isChanged(node))
+                .toList()
+            : List.of();
+    if (!changed.isEmpty()) {
+      parts.reportChange(nodes.get(0).object().getClass());
+    }
+    return changed;
+  }
+
   /** An action that undoes the changes up to now. */
   Runnable undoing() {
-    List<Node> changed =
-        nodes.stream().filter(node -> Parts.isMutable(node.object()) && isChanged(node)).toList();
+    List<Node> changed = changed();
     return () -> {
       // Inner objects come first, because a set or a map needs their hash codes.
       for (int i = changed.size() - 1; i >= 0; i--) {

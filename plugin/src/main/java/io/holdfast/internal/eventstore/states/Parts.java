@@ -161,6 +161,15 @@ record Parts(Class<?> decider, Class<?> eventType) {
     }
   }
 
+  void reportChange(Class<?> state) {
+    if (REPORTED.add(decider.getName() + " changes " + state.getName())) {
+      LOG.warn(
+          "A state of {}, a {}, was changed in place. That is safe only if no other stream or thread shares the changed objects, which cannot be checked; return a new state, or declare StatePolicy.copiedBy(...)",
+          decider.getName(),
+          state.getName());
+    }
+  }
+
   static boolean isMutable(Object object) {
     return JdkParts.has(object)
         ? !JdkParts.isReadOnly(object)

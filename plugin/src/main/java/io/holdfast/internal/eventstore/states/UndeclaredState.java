@@ -91,6 +91,12 @@ final class UndeclaredState<S> implements HeldState<S> {
 
   @Override
   public <E> HeldState<S> after(List<E> events, BiFunction<S, E, S> evolve) {
+    HeldState<S> next = evolved(events, evolve);
+    contents().own().reportChanges();
+    return next;
+  }
+
+  private <E> HeldState<S> evolved(List<E> events, BiFunction<S, E, S> evolve) {
     S next = state;
     int guarded = 0;
     List<Object> borrowed = contents().borrowed();
@@ -117,7 +123,7 @@ final class UndeclaredState<S> implements HeldState<S> {
     List<E> copies =
         events.stream().map(event -> imprint(event).copy(event, part -> true)).toList();
     try {
-      return after(copies, evolve);
+      return evolved(copies, evolve);
     } finally {
       if (!isShareable()) {
         undo = isCopyable() ? contents().own().undoing() : () -> {};
