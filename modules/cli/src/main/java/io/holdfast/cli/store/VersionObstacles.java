@@ -40,7 +40,7 @@ final class VersionObstacles {
           found.isEmpty() ? writers.isEmpty() : System.nanoTime() - began > REMOVAL.toNanos();
       if (hasHeartbeat || isFinal) {
         writers.forEach(writer -> found.add(describe(writer)));
-        return found;
+        return found.isEmpty() ? builds.idleOutsider().stream().toList() : found;
       }
       Answers.get(Stages.after(PAUSE));
     }

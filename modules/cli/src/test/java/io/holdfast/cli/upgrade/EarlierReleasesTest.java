@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.cli.Tool;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.test.Release;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,6 +54,24 @@ class EarlierReleasesTest {
       old.stop();
       String replaced = nodes.migrate();
       assertThat(nodes.hasLatestVersion()).as(replaced).isTrue();
+    }
+  }
+
+  @Test
+  void anIdleNodeInAnotherClusterKeepsTheVersionButAnotherClientDoesNot(@TempDir Path folder)
+      throws Exception {
+    try (Deployment nodes = new Deployment(cassandra.contactPoint(), folder)) {
+      Node old = nodes.start(Release.latest()).run("ready");
+      nodes.startCurrent(OWN_CLUSTER).run("ready");
+      assertThat(nodes.migrate()).contains("an idle node of an earlier build");
+      assertThat(nodes.hasLatestVersion()).isFalse();
+
+      old.stop();
+      try (KeyspaceReader otherClient = nodes.tool().open()) {
+        assertThat(otherClient.settings()).isNotEmpty();
+        String replaced = nodes.migrate();
+        assertThat(nodes.hasLatestVersion()).as(replaced).isTrue();
+      }
     }
   }
 

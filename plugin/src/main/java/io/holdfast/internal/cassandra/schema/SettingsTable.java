@@ -30,8 +30,9 @@ public final class SettingsTable {
           WITH read_repair = 'BLOCKING'\
           """);
 
+  /** The alias distinguishes it from that of earlier builds, which a migration looks for. */
   private static final TableStatement SELECT =
-      DEFINITION.statement("SELECT value, now() FROM %s.settings WHERE name = ?");
+      DEFINITION.statement("SELECT value, now() AS server_time FROM %s.settings WHERE name = ?");
 
   /** The beginning of the comment on the table. */
   private static final String REPLICATION = "replication: ";

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,7 +31,8 @@ import java.util.TreeSet;
  * <p>Builds before version 9 leave nothing in the keyspace until they write, so an empty search
  * proves nothing. It counts only with one of two complete lists on which every entry belongs to a
  * node that has recorded its version: the members of the nodes' cluster, or, while no recording
- * node is in a cluster, the Java clients of Cassandra.
+ * node is in a cluster, the Java clients of Cassandra. Nodes outside the cluster show in {@link
+ * #idleOutsider}.
  */
 public final class EarlierBuilds implements AutoCloseable {
   private final KeyspaceSession keyspace;
@@ -60,26 +62,40 @@ public final class EarlierBuilds implements AutoCloseable {
     List<NodeRow> nodes = scan(NodesTable.SCAN).stream().map(NodesTable::node).toList();
     SortedSet<String> found = new TreeSet<>();
     Set<String> members = new HashSet<>();
-    Set<String> clients = new HashSet<>(Set.of(NodesTable.clientIdOf(session)));
     for (NodeRow node : nodes) {
       members.addAll(node.members());
-      clients.add(node.clientId());
       if (node.schemaVersion() < Schema.VERSION) {
         found.add(
             "node %s supports only version %s".formatted(node.address(), node.schemaVersion()));
       }
     }
     if (members.isEmpty()) {
-      session
-          .getMetadata()
-          .getNodes()
-          .values()
-          .forEach(server -> found.addAll(otherClients(server, clients)));
+      found.addAll(otherClients());
     }
     nodes.forEach(node -> members.remove(node.address()));
     members.forEach(
         member -> found.add("cluster member %s has recorded no version".formatted(member)));
     return found;
+  }
+
+  /** A sentence if a client without a record is, or may be, an idle node. May take 40 s. */
+  public Optional<String> idleOutsider() {
+    try {
+      return !otherClients().isEmpty() && new FormerProbe(keyspace).isSent()
+          ? Optional.of(
+              "an idle node of an earlier build, outside the cluster, reads this keyspace")
+          : Optional.empty();
+    } catch (DriverException e) {
+      return Optional.of("idle nodes outside the cluster cannot be looked for: " + e.getMessage());
+    }
+  }
+
+  private List<String> otherClients() {
+    Set<String> known = new HashSet<>(Set.of(NodesTable.clientIdOf(session)));
+    scan(NodesTable.SCAN).forEach(row -> known.add(NodesTable.node(row).clientId()));
+    return session.getMetadata().getNodes().values().stream()
+        .flatMap(server -> otherClients(server, known).stream())
+        .toList();
   }
 
   private List<String> otherClients(Node server, Set<String> known) {
