@@ -16,10 +16,14 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.metrics.HoldfastMetrics;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +31,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -124,6 +130,33 @@ class RolloutTest {
     try (TestCluster cluster = cluster(2, "")) {
       DurableSubscription subscription = get(start(cluster.node(1), "Booked"));
       get(subscription.awaitHandled(append(cluster.node(0), "Booked"), Patience.LIMIT));
+      assertThat(handled.all()).isEqualTo(upTo(1));
+    }
+  }
+
+  @Test
+  void waitsForANodeThatHasNotJoinedAndGoesOnWhenItIsGone() {
+    try (TestCluster cluster = cluster(1, "")) {
+      TestCluster.Node old = cluster.node(0);
+      SimpleMeterRegistry meters = new SimpleMeterRegistry();
+      HoldfastMetrics.get(old.system()).bindTo(meters);
+      DurableSubscription subscription = get(start(old, "Booked"));
+      ActorSystem<Void> joining =
+          ActorSystem.create(
+              Behaviors.empty(), "test", TestConfig.node(CASSANDRA, keyspace, SETTINGS));
+      try {
+        get(
+            start(
+                new TestCluster.Node(joining, EventStore.builder(joining).start()),
+                "Booked",
+                "Upgraded"));
+        append(old, "Booked");
+        await().until(() -> meters.get("holdfast.subscription.lag").gauge().value() > 1);
+        assertThat(handled.all()).isEmpty();
+      } finally {
+        Stages.end(joining);
+      }
+      get(subscription.awaitHandled("Trip|1", 1, Patience.LIMIT));
       assertThat(handled.all()).isEqualTo(upTo(1));
     }
   }
