@@ -80,14 +80,15 @@ public record Tables(
     GroupedWrites writes = new GroupedWrites(requests, settings);
     SnapshotsTable snapshots = new SnapshotsTable(requests, statements);
     SnapshotChunksTable chunks = new SnapshotChunksTable(requests, statements);
-    EventCopiesTable copies = new EventCopiesTable(requests, statements, settings);
     SchemaVersion version = SchemaVersion.of(stored);
+    EventCopiesTable copies =
+        new EventCopiesTable(requests, statements, settings, version.hasLanes());
     return new Tables(
         new EventsTable(requests, statements, settings, writes, reads),
         new StreamsTable(requests, statements, settings, writes, !version.hasBirths()),
         new RevocationsTable(requests, statements),
         new TransactionsTable(requests, statements),
-        new CommitLogTable(requests, statements),
+        new CommitLogTable(requests, statements, version.hasLanes()),
         copies,
         new CopyRemoval(requests, statements, new Partitions(settings.partitionSize()), copies),
         new UnloggedBatchesTable(requests, statements),

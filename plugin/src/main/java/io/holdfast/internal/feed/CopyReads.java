@@ -9,6 +9,7 @@ import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.log.CopyFormat;
+import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.StoredCopies;
 import io.holdfast.internal.cassandra.session.ReadBudget.Need;
 import io.holdfast.internal.cassandra.table.PageSize;
@@ -20,7 +21,6 @@ import io.holdfast.internal.writerlog.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +28,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +44,14 @@ final class CopyReads {
   /** Bounds a read whose copies are much larger than the previous ones. */
   private static final int MAX_COPIES = 2_500;
 
+  private record Key(CopyPlace place, Lanes lanes) {}
+
   private final CassandraStorage storage;
   private final Clocks clocks;
   private final Measurements measurements;
   private final IntSupplier readers;
-  private final SharedPages<CopyPlace, StoredCopies> pages;
+  private final Supplier<Lanes> lanesOfReaders;
+  private final SharedPages<Key, StoredCopies> pages;
 
   /** The average size of the copies that were read last. */
   private volatile long copyBytes = StoredCopies.MAX_COPY_BYTES;
@@ -60,11 +65,13 @@ final class CopyReads {
       Clocks clocks,
       Measurements measurements,
       IntSupplier readers,
+      Supplier<Lanes> lanesOfReaders,
       long maxBytes) {
     this.storage = storage;
     this.clocks = clocks;
     this.measurements = measurements;
     this.readers = readers;
+    this.lanesOfReaders = lanesOfReaders;
     this.pages = new SharedPages<>(clocks, maxBytes, StoredCopies::bytes);
   }
 
@@ -106,8 +113,8 @@ final class CopyReads {
    *
    * @param since when the reader began
    */
-  CompletionStage<Copied> read(List<WantedBatch> batches, Moment since) {
-    Lookup lookup = new Lookup(batches);
+  CompletionStage<Copied> read(List<WantedBatch> batches, Lanes lanes, Moment since) {
+    Lookup lookup = new Lookup(batches, lanes.with(lanesOfReaders.get()));
     return lookup
         .find(since)
         .thenCompose(first -> lookup.find(lookup.asked))
@@ -120,6 +127,7 @@ final class CopyReads {
 
   /** One reader's search for some batches. */
   private final class Lookup {
+    private final Lanes lanes;
     final Moment asked = clocks.now();
 
     /** For each batch, its entry as long as a read may find its copy. */
@@ -132,7 +140,8 @@ final class CopyReads {
     private long events;
     private long bytes;
 
-    Lookup(List<WantedBatch> batches) {
+    Lookup(List<WantedBatch> batches, Lanes lanes) {
+      this.lanes = lanes;
       for (WantedBatch batch : batches) {
         missing.add(batch.copies() > 0 ? batch.part().entry() : null);
         wanted += batch.copies() > 0 ? 1 : 0;
@@ -145,17 +154,17 @@ final class CopyReads {
      * were read: the batches of one place are acknowledged in several rounds.
      */
     CompletionStage<Void> find(Moment since) {
-      Set<CopyPlace> places = new LinkedHashSet<>();
+      Set<Key> places = new LinkedHashSet<>();
       for (LogEntry batch : missing) {
         if (batch != null) {
-          places.add(requireNonNull(batch.copy(), "place"));
+          places.add(keyOf(batch));
         }
       }
       if (places.isEmpty()) {
         return completedFuture(null);
       }
-      Map<CopyPlace, Page<StoredCopies>> mine =
-          pages.shareAll(places, since, CopyReads.this::readPlaces);
+      Map<Key, Page<StoredCopies>> mine =
+          pages.shareAll(places, since, unread -> readPlaces(unread, lanes));
       return CompletableFuture.allOf(
               mine.values().stream()
                   .map(page -> page.content().toCompletableFuture())
@@ -163,10 +172,14 @@ final class CopyReads {
           .thenRun(() -> take(mine));
     }
 
-    private void take(Map<CopyPlace, Page<StoredCopies>> arrived) {
+    private Key keyOf(LogEntry batch) {
+      return new Key(requireNonNull(batch.copy(), "place"), lanes);
+    }
+
+    private void take(Map<Key, Page<StoredCopies>> arrived) {
       for (int i = 0; i < missing.size(); i++) {
         LogEntry batch = missing.set(i, null);
-        Page<StoredCopies> page = batch == null ? null : arrived.get(batch.copy());
+        Page<StoredCopies> page = batch == null ? null : arrived.get(keyOf(batch));
         if (batch == null || page == null) {
           continue;
         }
@@ -192,15 +205,18 @@ final class CopyReads {
     }
   }
 
-  private CompletionStage<Map<CopyPlace, StoredCopies>> readPlaces(List<CopyPlace> places) {
+  private CompletionStage<Map<Key, StoredCopies>> readPlaces(List<Key> keys, Lanes lanes) {
     return storage
-        .with(tables -> tables.copies().read(places))
-        .exceptionally(failure -> new HashMap<>())
+        .with(tables -> tables.copies().read(keys.stream().map(Key::place).toList(), lanes))
+        .exceptionally(failure -> Map.of())
         .thenApply(
             all -> {
               count(all);
-              places.forEach(place -> all.computeIfAbsent(place, StoredCopies::none));
-              return all;
+              return keys.stream()
+                  .collect(
+                      Collectors.toMap(
+                          key -> key,
+                          key -> all.getOrDefault(key.place(), StoredCopies.none(key.place()))));
             });
   }
 

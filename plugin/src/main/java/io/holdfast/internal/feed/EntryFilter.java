@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.writerlog.LogEntry;
 
 /** Decides which entries of the logs a reader wants. */
@@ -12,4 +13,7 @@ interface EntryFilter {
    *     before it
    */
   boolean wants(LogEntry entry, long from);
+
+  /** The slices of all entries that it may want. */
+  FeedFilter.SliceRange slices();
 }

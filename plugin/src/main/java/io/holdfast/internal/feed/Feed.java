@@ -21,6 +21,7 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.StreamPlace;
+import io.holdfast.internal.fence.GroupCommit;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
 import java.time.Instant;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -65,6 +67,12 @@ public final class Feed {
   private final StateReads states;
   private final EntryReads reads;
   private final Measurements measurements;
+
+  /**
+   * Readers that begin together, such as those that count the lags of instances, share a snapshot.
+   */
+  private final GroupCommit<AtomicReference<FeedSnapshot>> snapshots =
+      new GroupCommit<>(1, Integer.MAX_VALUE, this::takeSnapshot);
 
   /** Sources may run in another actor system, where nothing else would end them with this one. */
   private final SharedKillSwitch systemEnd = KillSwitches.shared("holdfast-feed");
@@ -265,7 +273,13 @@ public final class Feed {
   }
 
   private CompletionStage<FeedSnapshot> snapshot() {
-    return FeedSnapshot.atPresent(storage, logs);
+    AtomicReference<FeedSnapshot> mine = new AtomicReference<>();
+    return snapshots.join(mine).thenApply(taken -> requireNonNull(mine.get()));
+  }
+
+  private CompletionStage<Void> takeSnapshot(List<AtomicReference<FeedSnapshot>> readers) {
+    return FeedSnapshot.atPresent(storage, logs)
+        .thenAccept(now -> readers.forEach(reader -> reader.set(now)));
   }
 
   /**

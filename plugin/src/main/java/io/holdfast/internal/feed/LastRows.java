@@ -7,10 +7,12 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.fence.LastRowResolver;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,8 +54,7 @@ final class LastRows {
     if (other != null) {
       return other;
     }
-    new LastRowResolver(storage)
-        .settle(row)
+    resolve(writer, row)
         .thenCompose(
             voided ->
                 voided.isPresent()
@@ -67,5 +68,18 @@ final class LastRows {
               Stages.complete(mine, voided, failure);
             });
     return mine;
+  }
+
+  /** Only a read of the whole row makes it durable, so that offsets may pass it. */
+  private CompletionStage<Optional<Set<Integer>>> resolve(UUID writer, LogRow row) {
+    CompletionStage<List<LogRow>> whole =
+        Lanes.ALL.areIn(List.of(row))
+            ? completedFuture(List.of(row))
+            : storage.readLog(writer, row.position());
+    return whole.thenCompose(
+        rows ->
+            rows.isEmpty()
+                ? completedFuture(Optional.<Set<Integer>>empty())
+                : new LastRowResolver(storage).settle(rows.get(0)));
   }
 }

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.writerlog.LogRow;
@@ -86,6 +89,7 @@ final class LogReader extends GraphStage<SourceShape<List<WantedRow>>> {
     private final RowSelection selection =
         new RowSelection(range.storeId(), filter, positions, clocks, measurements);
     private final UnsettledRows unsettled = new UnsettledRows(settings, clocks);
+    private final Lanes lanes = Lanes.ofSlices(filter.slices().min(), filter.slices().max());
     private final Moment began = clocks.now();
     private final AsyncCallback<Runnable> callback = createAsyncCallback(Runnable::run);
     private final Runnable listener = this::wake;
@@ -113,9 +117,12 @@ final class LogReader extends GraphStage<SourceShape<List<WantedRow>>> {
     @Override
     public void preStart() {
       // Listens before the first read, so that no later row is missed.
-      logs.listen(listener);
+      logs.listen(listener, lanes);
+      // The end of a range comes with the writers before it.
+      CompletionStage<?> listed =
+          range.end().isPresent() ? completedFuture(null) : logs.readWriters();
       then(
-          logs.readWriters().thenCompose(known -> logs.check(range.begin())),
+          listed.thenCompose(known -> logs.check(range.begin())),
           known ->
               opened =
                   new OpenLogs(
@@ -236,7 +243,7 @@ final class LogReader extends GraphStage<SourceShape<List<WantedRow>>> {
         return;
       }
       long next = open.nextToRead(id);
-      Optional<List<LogRow>> latest = logs.latest(id, next);
+      Optional<List<LogRow>> latest = logs.latest(id, next).filter(lanes::areIn);
       boolean isThere = next < Math.max(open.storedTo(id), logs.storedTo(id));
       if (latest.isPresent() && !(latest.get().isEmpty() && isThere)) {
         open.add(id, latest.get());
@@ -244,7 +251,7 @@ final class LogReader extends GraphStage<SourceShape<List<WantedRow>>> {
       }
       reading.add(id);
       then(
-          logs.readShared(id, next, isThere, began),
+          logs.readShared(id, next, isThere, began, lanes),
           rows -> {
             reading.remove(id);
             open.add(id, rows);

@@ -10,6 +10,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.metrics.Measurements;
@@ -79,6 +80,7 @@ final class Logs {
   private final Map<UUID, Long> storedTo = new ConcurrentHashMap<>();
 
   private final Listeners listeners;
+  private final Map<Runnable, Lanes> wantedLanes = new ConcurrentHashMap<>();
   private boolean receivesHints;
   private boolean polling;
   private Moment lastFullPoll;
@@ -99,7 +101,8 @@ final class Logs {
     long sharedBytes = Math.min(MAX_SHARED_BYTES, storage.maxReadBytes() / 8);
     this.pages = new SharedLogPages(clocks, sharedBytes);
     this.copies =
-        new CopyReads(storage, clocks, Measurements.get(system), listeners::size, sharedBytes);
+        new CopyReads(
+            storage, clocks, Measurements.get(system), listeners::size, this::lanes, sharedBytes);
     storage.onLogRow(this::written);
   }
 
@@ -109,7 +112,8 @@ final class Logs {
   }
 
   /** Calls the listener whenever there may be more to read, until {@link #forget} is called. */
-  void listen(Runnable listener) {
+  void listen(Runnable listener, Lanes lanes) {
+    wantedLanes.put(listener, lanes);
     listeners.add(listener);
     boolean begin;
     boolean isFirst;
@@ -129,6 +133,14 @@ final class Logs {
 
   void forget(Runnable listener) {
     listeners.remove(listener);
+    wantedLanes.remove(listener);
+  }
+
+  /**
+   * The lanes that any reader wants. Rows that were read before a reader came may lack its lanes.
+   */
+  private Lanes lanes() {
+    return wantedLanes.values().stream().reduce(Lanes.NONE, Lanes::with);
   }
 
   /** Reads the list of writers up to its present end. */
@@ -223,26 +235,7 @@ final class Logs {
           latest != null && latest.reading != null && (isThere || latest.readFrom != from);
       boolean mayBeDeleted = from < storedTo(writer);
       if (latest == null || latest.end() != from || isOther || mayBeDeleted) {
-        return readPage(writer, from)
-            .thenCompose(
-                page ->
-                    page.rows().isEmpty()
-                        ? storage
-                            .readLogBegin(writer)
-                            .thenApply(
-                                begin -> {
-                                  PositionChecks.requireKept(writer, from, begin.position());
-                                  return page;
-                                })
-                        : completedFuture(page))
-            .thenApply(
-                page -> {
-                  if (update(writer, from, page)) {
-                    listeners.wake();
-                  }
-                  followHints(writer);
-                  return page.rows();
-                });
+        return readAlone(writer, from);
       }
       joined = latest.reading;
       if (joined != null) {
@@ -255,16 +248,51 @@ final class Logs {
     return readOn(writer, from, joined);
   }
 
+  private CompletionStage<List<LogRow>> readAlone(UUID writer, long from) {
+    return readPage(writer, from)
+        .thenCompose(
+            page ->
+                page.rows().isEmpty()
+                    ? storage
+                        .readLogBegin(writer)
+                        .thenApply(
+                            begin -> {
+                              PositionChecks.requireKept(writer, from, begin.position());
+                              return page;
+                            })
+                    : completedFuture(page))
+        .thenApply(
+            page -> {
+              if (update(writer, from, page)) {
+                listeners.wake();
+              }
+              followHints(writer);
+              return page.rows();
+            });
+  }
+
   /**
    * Like {@link #read}, but uses rows that other readers have just read.
    *
    * @param since when the reader began
+   * @param lanes those with which it listens
    */
-  CompletionStage<List<LogRow>> readShared(UUID writer, long from, boolean isThere, Moment since) {
-    // A reader that begins later could not use these rows.
-    return listeners.size() <= 1
-        ? read(writer, from, isThere)
-        : pages.read(writer, from, since, () -> read(writer, from, isThere));
+  CompletionStage<List<LogRow>> readShared(
+      UUID writer, long from, boolean isThere, Moment since, Lanes lanes) {
+    boolean isKnownInPart = latest(writer, from).filter(rows -> !rows.isEmpty()).isPresent();
+    // A reader that begins later could not use the rows of a lone one.
+    CompletionStage<List<LogRow>> shared =
+        listeners.size() <= 1
+            ? read(writer, from, isThere)
+            : pages.read(writer, from, since, () -> read(writer, from, isThere));
+    return shared
+        .thenCompose(rows -> lanes.areIn(rows) ? completedFuture(rows) : readAlone(writer, from))
+        // The rest of the row has not reached a quorum yet, and the reader asks again immediately.
+        .thenCompose(
+            rows ->
+                rows.isEmpty() && isKnownInPart
+                    ? clocks.pause(settings.pollInterval()).thenApply(passed -> rows)
+                    : completedFuture(rows));
   }
 
   /**
@@ -278,7 +306,7 @@ final class Logs {
   /** Tells the readers if a row is missing, since they would wait for it for ever. */
   private CompletionStage<LogPage> readPage(UUID writer, long from) {
     return storage
-        .readLogPage(writer, from)
+        .with(tables -> tables.commitLog().read(writer, from, lanes()))
         .thenApply(
             page -> {
               if (page.storedTo() > Math.max(from + page.rows().size(), storedTo(writer))) {

@@ -38,6 +38,11 @@ final class SeenStreams {
   record UnseenEvents(FeedFilter filter, SeenStreams seen, Measurements measurements)
       implements EntryFilter {
     @Override
+    public FeedFilter.SliceRange slices() {
+      return filter.sliceRange();
+    }
+
+    @Override
     public boolean wants(LogEntry batch, long from) {
       if (from > batch.lastSequenceNr()
           || !filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags())) {

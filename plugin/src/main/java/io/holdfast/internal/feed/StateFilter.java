@@ -35,6 +35,11 @@ public record StateFilter(FeedFilter ids, @Nullable String tag) implements Entry
         && (tag == null || write.tags().isEmpty() || write.tags().contains(tag));
   }
 
+  @Override
+  public FeedFilter.SliceRange slices() {
+    return ids.sliceRange();
+  }
+
   boolean includes(DurableStateRow state) {
     return tag == null || tag.equals(state.tag());
   }

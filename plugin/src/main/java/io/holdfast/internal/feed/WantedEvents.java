@@ -8,6 +8,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRanges.Found;
+import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.session.PageCursor;
 import io.holdfast.internal.cassandra.session.ReadBudget.Need;
 import io.holdfast.internal.cassandra.session.ReadBudget.Reservation;
@@ -106,7 +107,7 @@ final class WantedEvents implements PageCursor<FeedRow> {
 
   private CompletionStage<List<FeedRow>> withCopies(List<WantedBatch> batches, Reservation room) {
     return copies
-        .read(batches, began)
+        .read(batches, Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max()), began)
         .thenCompose(
             copied -> {
               Window window = new Window(batches, copied.batches());

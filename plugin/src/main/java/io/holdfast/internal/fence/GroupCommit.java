@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * together. A round begins beside another one only if it has enough entries to be worth a request.
  * Thread-safe.
  */
-final class GroupCommit<E> {
+public final class GroupCommit<E> {
   private static final class Round<E> {
     final List<E> entries = new ArrayList<>();
     final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -43,7 +43,7 @@ final class GroupCommit<E> {
    * @param maxEntries the most entries in a round
    * @param request the request that a round sends for its entries
    */
-  GroupCommit(
+  public GroupCommit(
       int maxOverlapping, int maxEntries, Function<List<E>, CompletionStage<Void>> request) {
     this.maxOverlapping = maxOverlapping;
     this.maxEntries = maxEntries;
@@ -51,7 +51,7 @@ final class GroupCommit<E> {
   }
 
   /** Completes or fails with the round that takes the entry. */
-  CompletionStage<Void> join(E entry) {
+  public CompletionStage<Void> join(E entry) {
     Round<E> round = enter(entry);
     DeferredActions.defer(begin);
     return round.done;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
@@ -33,7 +34,7 @@ class EndedLogsTest {
               new CassandraStorage(reading.system()),
               FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast")),
               Clocks.system());
-      logs.listen(() -> {});
+      logs.listen(() -> {}, Lanes.ALL);
       UUID writer;
       try (JournalSystem ended = JournalSystem.start(CASSANDRA, keyspace, "")) {
         ended.store("a", 1, "x");

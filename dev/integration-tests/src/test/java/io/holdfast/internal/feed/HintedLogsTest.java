@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
@@ -48,7 +49,7 @@ class HintedLogsTest {
       UUID writer = get(logs.readWriters()).get(1).id();
       assertThat(get(logs.read(writer, 1, false))).isNotEmpty();
       assertThat(logs.latest(writer, 1)).isEmpty();
-      logs.listen(() -> {});
+      logs.listen(() -> {}, Lanes.ALL);
       assertThat(get(logs.read(writer, 1, false))).isNotEmpty();
       assertThat(logs.latest(writer, 1)).isPresent();
     }
@@ -69,7 +70,7 @@ class HintedLogsTest {
                     + "holdfast.advanced.feed.hinted-poll-interval = 1 hour\n")) {
       CassandraStorage storage = new CassandraStorage(writing.system());
       Logs logs = logs(reading);
-      logs.listen(() -> {});
+      logs.listen(() -> {}, Lanes.ALL);
       UUID writer = UUID.fromString("00000000-0000-1000-8000-000000000021");
       get(logs.find(writer));
       long next = 10_000; // in another partition than the row before it, so that there may be more
@@ -101,7 +102,7 @@ class HintedLogsTest {
                     + "holdfast.advanced.feed.hinted-poll-interval = 1 hour\n")) {
       CassandraStorage storage = new CassandraStorage(reading.system());
       Logs logs = logs(reading);
-      logs.listen(() -> {});
+      logs.listen(() -> {}, Lanes.ALL);
       UUID writer = UUID.fromString("00000000-0000-1000-8000-000000000022");
       get(logs.find(writer));
       get(storage.insertLogRow(writer, row(1)));
@@ -130,7 +131,7 @@ class HintedLogsTest {
       reading.store("a", 1, "x");
       elsewhere.store("b", 1, "x");
       Logs logs = logs(reading);
-      logs.listen(() -> {});
+      logs.listen(() -> {}, Lanes.ALL);
       KnownWriters writers = get(logs.readWriters());
       RegisteredWriter hinting = writers.get(1);
       RegisteredWriter silent = writers.get(2);

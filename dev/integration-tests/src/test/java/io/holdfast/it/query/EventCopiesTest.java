@@ -136,12 +136,12 @@ class EventCopiesTest {
   /** With the write time of a copy, so the greater value wins. */
   private void write(Row place, Map<Long, ByteBuffer> copies) {
     execute(
-        "UPDATE %s.event_copies USING TIMESTAMP 1 SET copies = copies + ? WHERE writer_id = ? AND bucket = ? AND position = ?",
+        "UPDATE %s.event_copies USING TIMESTAMP 1 SET lane_copies = lane_copies + ? WHERE writer_id = ? AND bucket = ? AND position = ?",
         copies, place.getUuid("writer_id"), place.getLong("bucket"), place.getLong("position"));
   }
 
   private static Map<Long, ByteBuffer> copies(Row row) {
-    return row.getMap("copies", Long.class, ByteBuffer.class);
+    return row.getMap("lane_copies", Long.class, ByteBuffer.class);
   }
 
   private void takePart(String id, Decision decision) {
@@ -306,6 +306,29 @@ class EventCopiesTest {
       earlier.deleteTo("seven-1", 2);
       assertThat(rowsWith("seven-1", "event_copies")).isEmpty();
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void copiesWithAndWithoutLanesAreReadAndRemovedTogether() {
+    String version = "UPDATE %s.settings SET value = ? WHERE name = 'schema-version' IF EXISTS";
+    execute(version, "8");
+    try (JournalSystem earlier = JournalSystem.start(CASSANDRA, keyspace, SETTINGS)) {
+      earlier.store("eight-1", 1, "one");
+      assertThat(copies(awaitCopies("eight-1", 1).get(0))).isEmpty();
+      execute(version, "9");
+      node.replay("eight-1");
+      node.store("eight-1", 2, "two");
+      awaitCopies("eight-1", 2);
+      assertThat(readAlike("eight", 2)).hasSize(2);
+
+      earlier.replay("eight-1");
+      earlier.deleteTo("eight-1", 2);
+
+      assertThat(rowsWith("eight-1", "event_copies")).isEmpty();
+    }
+    // The last test expects no copies of other writers.
+    get(new CassandraStorage(node.system()).with(tables -> tables.copies().truncate()));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
@@ -30,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code commit_log}: each writer's rows, in partitions of ten thousand. If the first
@@ -37,9 +39,10 @@ import java.util.concurrent.CompletionStage;
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class CommitLogTable {
-  private static final String COLUMNS =
+  private static final String HEAD_COLUMNS =
       "position, batch_entries, settled_to, voided, after, adopted_entries, deletable_to, logged_at,"
-          + " batches, adopted";
+          + " batches, adopted, entry_lanes, ";
+  private static final String COLUMNS = HEAD_COLUMNS + "lane_entries";
 
   public static final TableDefinition DEFINITION =
       new TableDefinition(
@@ -58,12 +61,16 @@ public final class CommitLogTable {
             batch_entries blob,
             adopted_entries blob,
             deletable_to bigint,
+            entry_lanes blob,
+            lane_entries map<bigint, blob>,
             PRIMARY KEY ((writer_id, bucket), position))
           WITH read_repair = 'BLOCKING'"""
               + TableDefinition.COMPACTION,
           "batch_entries blob",
           "adopted_entries blob",
-          "deletable_to bigint");
+          "deletable_to bigint",
+          "entry_lanes blob",
+          "lane_entries map<bigint, blob>");
 
   /**
    * Nodes only ever overwrite a row by itself, with the write time 1, except for the one at 0. See
@@ -72,8 +79,8 @@ public final class CommitLogTable {
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.commit_log (writer_id, bucket, position, batch_entries, settled_to, voided,"
-              + " after, adopted_entries, deletable_to, logged_at)"
-              + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) USING TIMESTAMP ?");
+              + " after, adopted_entries, deletable_to, logged_at, entry_lanes, lane_entries)"
+              + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) USING TIMESTAMP ?");
 
   private static final TableStatement DELETE =
       DEFINITION.statement(
@@ -87,6 +94,12 @@ public final class CommitLogTable {
 
   private static final TableStatement SELECT =
       DEFINITION.statement(SELECT_FROM + " AND position < ?");
+  private static final TableStatement SELECT_LANES =
+      DEFINITION.statement(
+          "SELECT "
+              + HEAD_COLUMNS
+              + Lanes.selectors("lane_entries")
+              + " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ? AND position < ?");
   private static final TableStatement SCAN = DEFINITION.scan(SELECT_FROM);
   private static final TableStatement SELECT_ONE =
       DEFINITION.statement(
@@ -111,11 +124,16 @@ public final class CommitLogTable {
   private static final int FORMER_ADOPTED = Columns.indexOf("adopted", COLUMNS);
   private static final int DELETABLE_TO = Columns.indexOf("deletable_to", COLUMNS);
   private static final int LOGGED_AT = Columns.indexOf("logged_at", COLUMNS);
+  private static final int ENTRY_LANES = Columns.indexOf("entry_lanes", COLUMNS);
+  private static final int LANE_ENTRIES = Columns.indexOf("lane_entries", COLUMNS);
 
   public static final long BUCKET_SIZE = 10_000;
 
   /** The position of the row that says where the log begins. */
   private static final long BEGIN = LogRow.FIRST_POSITION - 1;
+
+  /** From this row of a bucket on, the next bucket may have rows. */
+  private static final long ALMOST_FULL = 9_000;
 
   private static final int MAX_PAGE_ROWS = 100;
 
@@ -132,11 +150,16 @@ public final class CommitLogTable {
   private final TypeCodec<Map<UUID, Long>> afterType =
       TypeCodecs.mapOf(TypeCodecs.TIMEUUID, TypeCodecs.BIGINT);
 
+  private final TypeCodec<Map<Long, ByteBuffer>> cellsType =
+      TypeCodecs.mapOf(TypeCodecs.BIGINT, TypeCodecs.BLOB);
+
   private final Requests requests;
+  private final boolean writesLanes;
   private final Statements statements;
   private final LargestLately largestRow = new LargestLately();
 
-  public CommitLogTable(Requests requests, Statements statements) {
+  public CommitLogTable(Requests requests, Statements statements, boolean writesLanes) {
+    this.writesLanes = writesLanes;
     this.requests = requests;
     this.statements = statements;
   }
@@ -156,24 +179,30 @@ public final class CommitLogTable {
   }
 
   private CompletionStage<Void> insert(UUID writer, LogRow row, long writeTime) {
-    BoundStatement bound =
+    BoundStatementBuilder bound =
         statements
             .get(INSERT)
             .boundStatementBuilder()
             .setUuid("writer_id", writer)
             .setLong("bucket", row.position() / BUCKET_SIZE)
             .setLong("position", row.position())
-            .setByteBuffer("batch_entries", LogEntries.encode(row.entries(), row.position()))
             .setLong("settled_to", row.settledTo())
             .set("voided", row.voided(), voidedType)
             .set("after", row.after(), afterType)
             .setByteBuffer("adopted_entries", LogEntries.encode(row.adopted()))
             .setLong("deletable_to", row.deletableTo())
             .setInstant("logged_at", row.loggedAt())
-            .setLong("[timestamp]", writeTime)
-            .build();
+            .setLong("[timestamp]", writeTime);
+    if (writesLanes && !row.entries().isEmpty()) {
+      LaneEntries lanes = LaneEntries.encode(row);
+      bound
+          .setByteBuffer("entry_lanes", lanes.order())
+          .set("lane_entries", lanes.cells(), cellsType);
+    } else {
+      bound.setByteBuffer("batch_entries", LogEntries.encode(row.entries(), row.position()));
+    }
     return requests
-        .send(bound, "write row %d of the log of writer %s", row.position(), writer)
+        .send(bound.build(), "write row %d of the log of writer %s", row.position(), writer)
         .thenApply(stored -> null);
   }
 
@@ -183,23 +212,33 @@ public final class CommitLogTable {
    * long as it has not compacted them.
    */
   public CompletionStage<LogPage> read(UUID writer, long from) {
+    return read(writer, from, Lanes.ALL);
+  }
+
+  /**
+   * The same with only the entries of some lanes. This does not make a row with other entries
+   * durable: use it only when it is final.
+   */
+  public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
     long fitting = PAGE_BYTES / Math.max(1, largestRow.bytes());
     int rows = (int) Math.max(1, Math.min(MAX_PAGE_ROWS, fitting));
+    Object[] range = {writer, from / BUCKET_SIZE, from, from + rows};
     BoundStatement select =
-        statements
-            .get(SELECT)
-            .bind(writer, from / BUCKET_SIZE, from, from + rows)
+        (lanes.equals(Lanes.ALL)
+                ? statements.get(SELECT).bind(range)
+                : statements.get(SELECT_LANES).bind(lanes.values(range)))
             .setPageSize(rows);
     return requests
         .readPage(select, "read the log of writer %s", writer)
         .thenCompose(
             page -> {
-              LogPage first = page(writer, page.currentPage(), page.hasMorePages(), from, rows);
+              LogPage first =
+                  page(writer, page.currentPage(), page.hasMorePages(), from, rows, lanes);
               // After a gap at the start, the read would end without the rows that explain it.
               return first.rows().isEmpty() && page.hasMorePages()
                   ? requests
                       .readRest(page, () -> "read the log of writer " + writer)
-                      .thenApply(rest -> page(writer, rest, false, from, rows).storedTo())
+                      .thenApply(rest -> page(writer, rest, false, from, rows, lanes).storedTo())
                       .thenApply(to -> new LogPage(List.of(), true, Math.max(to, first.storedTo())))
                   : completedFuture(first);
             });
@@ -258,15 +297,16 @@ public final class CommitLogTable {
   }
 
   /** The rows of the first page, up to the first gap or the first incomplete row. */
-  private LogPage page(UUID writer, Iterable<Row> page, boolean hasMore, long from, int maxRows) {
+  private LogPage page(
+      UUID writer, Iterable<Row> page, boolean hasMore, long from, int maxRows, Lanes lanes) {
     List<LogRow> rows = new ArrayList<>();
     int largest = 0;
     long storedTo = 0;
     for (Row row : page) {
-      largest = Math.max(largest, sizeOf(row, ENTRIES) + sizeOf(row, ADOPTED));
-      if (row.getLong(POSITION) == from + rows.size() && isWhole(row)) {
+      largest = Math.max(largest, Columns.sizeOf(row));
+      if (row.getLong(POSITION) == from + rows.size() && isComplete(row, lanes)) {
         rows.add(row(writer, row));
-      } else if (isWhole(row)) {
+      } else if (isComplete(row, lanes)) {
         storedTo = Math.max(storedTo, row.getLong(SETTLED_TO));
       }
     }
@@ -274,11 +314,6 @@ public final class CommitLogTable {
     boolean isFull = rows.size() == maxRows || hasMore;
     boolean endsBucket = (from + rows.size()) % BUCKET_SIZE == 0;
     return new LogPage(rows, rows.isEmpty() || !(isFull || endsBucket), storedTo);
-  }
-
-  private static int sizeOf(Row row, int column) {
-    ByteBuffer bytes = row.getBytesUnsafe(column);
-    return bytes == null ? 0 : bytes.remaining();
   }
 
   public CompletionStage<LogBegin> readBegin(UUID writer) {
@@ -383,6 +418,36 @@ public final class CommitLogTable {
                         settledTo -> readToEnd(writer, Math.max(begin.position(), settledTo))));
   }
 
+  /**
+   * The same in one request if the log is idle.
+   *
+   * @param near a position that the log has recently had as its end
+   */
+  public CompletionStage<Long> readEnd(UUID writer, long near) {
+    return requests
+        .send(
+            statements.get(SELECT_LAST).bind(writer, near / BUCKET_SIZE, Long.MAX_VALUE),
+            "read the end of the log of writer %s",
+            writer)
+        .thenCompose(
+            page -> {
+              Row last = page.one();
+              long position = last == null ? BEGIN : last.getLong(POSITION);
+              if (last == null
+                  || position <= BEGIN
+                  || position % BUCKET_SIZE >= ALMOST_FULL
+                  || !isWhole(last)) {
+                return readEnd(writer);
+              }
+              long settledTo = last.getLong(SETTLED_TO);
+              return settledTo == position
+                  ? completedFuture(position + 1)
+                  : readBegin(writer)
+                      .thenCompose(
+                          begin -> readToEnd(writer, Math.max(begin.position(), settledTo)));
+            });
+  }
+
   private CompletionStage<Long> readToEnd(UUID writer, long from) {
     return read(writer, from)
         .thenCompose(
@@ -428,13 +493,30 @@ public final class CommitLogTable {
   /**
    * Whether the row is complete. A row that was stored at quorum is always read completely. For
    * other rows, builds before schema version 3 may have left a replica with only the position, or
-   * with only the columns that they knew. Every complete row has its entries and its adopted
-   * batches, in the columns of its build, even if they are empty.
+   * with only the columns that they knew. A read of some lanes may leave only these. Every complete
+   * row has its entries and its adopted batches, in the columns of its build, even if they are
+   * empty.
    */
   private static boolean isWhole(Row row) {
+    return isComplete(row, Lanes.ALL);
+  }
+
+  private static boolean isComplete(Row row, Lanes selected) {
+    ByteBuffer order = laneOrder(row);
     return !row.isNull(LOGGED_AT)
-        && !(row.isNull(ENTRIES) && row.isNull(FORMER_ENTRIES))
+        && (order == null
+            ? !(row.isNull(ENTRIES) && row.isNull(FORMER_ENTRIES))
+            : LaneEntries.isComplete(order, cells(row), selected))
         && !(row.isNull(ADOPTED) && row.isNull(FORMER_ADOPTED));
+  }
+
+  /** Null unless the row's entries are stored by lane. */
+  private static @Nullable ByteBuffer laneOrder(Row row) {
+    return row.isNull(ENTRIES) ? row.getBytesUnsafe(ENTRY_LANES) : null;
+  }
+
+  private static Cells cells(Row row) {
+    return Cells.of(row, LANE_ENTRIES, row.size());
   }
 
   private LogRow row(UUID writer, Row row) {
@@ -452,9 +534,12 @@ public final class CommitLogTable {
   /** Rows of earlier builds have the same bytes in a column of another type. */
   private static List<LogEntry> entries(UUID writer, Row row, int column, int formerColumn) {
     long position = row.getLong(POSITION);
+    ByteBuffer order = column == ENTRIES ? laneOrder(row) : null;
     try {
-      return LogEntries.decode(
-          row.getBytesUnsafe(row.isNull(column) ? formerColumn : column), writer, position);
+      return order != null
+          ? LaneEntries.decode(order, cells(row), writer, position)
+          : LogEntries.decode(
+              row.getBytesUnsafe(row.isNull(column) ? formerColumn : column), writer, position);
     } catch (BufferUnderflowException malformed) {
       throw new DamageException(
           null,

@@ -56,6 +56,10 @@ public final class CopyFormat {
     return key(batch.persistenceId(), batch.firstSequenceNr());
   }
 
+  static long laneKey(LogEntry batch) {
+    return Lanes.key(Lanes.of(batch.persistenceId()), key(batch));
+  }
+
   /** The copy; null if the batch gets none. */
   public static @Nullable ByteBuffer encode(Batch<EventRow> batch, LogEntry entry) {
     if (entry.lastSequenceNr() > MAX_SEQUENCE_NR || isTooLarge(batch)) {

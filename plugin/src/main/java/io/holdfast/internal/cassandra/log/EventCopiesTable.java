@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.ToLongFunction;
 
 /**
  * The table {@code event_copies}: copies of small batches, in the order of their writers' logs.
@@ -52,21 +53,30 @@ public final class EventCopiesTable {
             bucket bigint,
             position bigint,
             copies map<bigint, blob>,
+            lane_copies map<bigint, blob>,
             PRIMARY KEY ((writer_id, bucket), position))
           WITH read_repair = 'BLOCKING'"""
-              + TableDefinition.COMPACTION);
+              + TableDefinition.COMPACTION,
+          "lane_copies map<bigint, blob>");
 
   private static final String PARTITION = " WHERE writer_id = ? AND bucket = ?";
   private static final String SELECT_ROWS =
-      "SELECT writer_id, bucket, position, copies FROM %s.event_copies";
+      "SELECT writer_id, bucket, position, copies, lane_copies FROM %s.event_copies";
 
   private static final TableStatement UPDATE =
       DEFINITION.statement(
-          "UPDATE %s.event_copies USING TIMESTAMP ? SET copies = copies + ?"
+          "UPDATE %s.event_copies USING TIMESTAMP ? SET copies = copies + ?, lane_copies = lane_copies + ?"
               + PARTITION
               + " AND position = ?");
   private static final TableStatement SELECT =
       DEFINITION.statement(SELECT_ROWS + PARTITION + " AND position IN ?");
+  private static final TableStatement SELECT_LANES =
+      DEFINITION.statement(
+          "SELECT position, copies, "
+              + Lanes.selectors("lane_copies")
+              + " FROM %s.event_copies"
+              + PARTITION
+              + " AND position IN ?");
   private static final TableStatement DELETE =
       DEFINITION.statement(
           "DELETE FROM %s.event_copies USING TIMESTAMP 3" + PARTITION + " AND position < ?");
@@ -96,7 +106,7 @@ public final class EventCopiesTable {
   /** The cells of one request, which goes to one partition. */
   private static final class Write {
     final Partition partition;
-    final Map<Long, Map<Long, ByteBuffer>> byPosition = new HashMap<>();
+    final Map<Long, List<BatchCopy>> byPosition = new HashMap<>();
     int copies;
     int bytes;
 
@@ -112,9 +122,12 @@ public final class EventCopiesTable {
   private final Requests requests;
   private final Statements statements;
   private final CassandraSettings settings;
+  private final boolean writesLanes;
   private final AtomicLong bytesInFlight = new AtomicLong();
 
-  public EventCopiesTable(Requests requests, Statements statements, CassandraSettings settings) {
+  public EventCopiesTable(
+      Requests requests, Statements statements, CassandraSettings settings, boolean writesLanes) {
+    this.writesLanes = writesLanes;
     this.requests = requests;
     this.statements = statements;
     this.settings = settings;
@@ -166,10 +179,7 @@ public final class EventCopiesTable {
         latest.put(partition, write);
         writes.add(write);
       }
-      write
-          .byPosition
-          .computeIfAbsent(place.position(), first -> new HashMap<>())
-          .put(CopyFormat.key(copy.entry()), copy.bytes());
+      write.byPosition.computeIfAbsent(place.position(), first -> new ArrayList<>()).add(copy);
       write.copies++;
       write.bytes += copy.bytes().remaining();
     }
@@ -178,6 +188,8 @@ public final class EventCopiesTable {
 
   private CompletionStage<?> send(Write write, long writeTime, String operation) {
     List<BoundStatement> updates = new ArrayList<>();
+    // Other nodes may have written a copy in either form.
+    boolean isRemoval = writeTime == REMOVAL_TIME;
     write.byPosition.forEach(
         (position, copies) ->
             updates.add(
@@ -185,12 +197,25 @@ public final class EventCopiesTable {
                     .get(UPDATE)
                     .boundStatementBuilder()
                     .setLong(0, writeTime)
-                    .set(1, copies, copiesType)
-                    .setUuid(2, write.partition.writer())
-                    .setLong(3, write.partition.bucket())
-                    .setLong(4, position)
+                    .set(
+                        1,
+                        isRemoval || !writesLanes ? cells(copies, CopyFormat::key) : Map.of(),
+                        copiesType)
+                    .set(
+                        2,
+                        isRemoval || writesLanes ? cells(copies, CopyFormat::laneKey) : Map.of(),
+                        copiesType)
+                    .setUuid(3, write.partition.writer())
+                    .setLong(4, write.partition.bucket())
+                    .setLong(5, position)
                     .build()));
     return requests.send(updates.size() == 1 ? updates.get(0) : together(updates), () -> operation);
+  }
+
+  private static Map<Long, ByteBuffer> cells(List<BatchCopy> copies, ToLongFunction<LogEntry> key) {
+    Map<Long, ByteBuffer> cells = new HashMap<>();
+    copies.forEach(copy -> cells.put(key.applyAsLong(copy.entry()), copy.bytes()));
+    return cells;
   }
 
   private Statement<?> together(List<BoundStatement> updates) {
@@ -205,6 +230,12 @@ public final class EventCopiesTable {
 
   /** The copies at those of the places that have any. */
   public CompletionStage<Map<CopyPlace, StoredCopies>> read(Collection<CopyPlace> places) {
+    return read(places, Lanes.ALL);
+  }
+
+  /** The same with at least the copies of some lanes. */
+  public CompletionStage<Map<CopyPlace, StoredCopies>> read(
+      Collection<CopyPlace> places, Lanes lanes) {
     Map<Partition, List<Long>> wanted = new HashMap<>();
     for (CopyPlace place : places) {
       wanted.computeIfAbsent(Partition.of(place), first -> new ArrayList<>()).add(place.position());
@@ -215,23 +246,37 @@ public final class EventCopiesTable {
             part ->
                 requests
                     .readAll(
-                        statements
-                            .get(SELECT)
-                            .bind(part.getKey().writer(), part.getKey().bucket(), part.getValue())
+                        select(
+                                lanes,
+                                part.getKey().writer(),
+                                part.getKey().bucket(),
+                                part.getValue())
                             .setPageSize(part.getValue().size() + 1),
                         () -> "read copies of events")
                     .thenAccept(
                         rows ->
                             rows.stream()
-                                .map(this::copies)
+                                .map(row -> copies(part.getKey().writer(), row))
                                 .forEach(one -> found.put(one.place(), one))))
         .thenApply(done -> found);
   }
 
+  private BoundStatement select(Lanes lanes, Object... keys) {
+    return lanes.equals(Lanes.ALL)
+        ? statements.get(SELECT).bind(keys)
+        : statements.get(SELECT_LANES).bind(lanes.values(keys));
+  }
+
   public StoredCopies copies(Row row) {
+    return copies(requireNonNull(row.getUuid("writer_id")), row);
+  }
+
+  private static StoredCopies copies(UUID writer, Row row) {
+    int former = row.firstIndexOf("copies");
     return new StoredCopies(
-        new CopyPlace(requireNonNull(row.getUuid("writer_id")), row.getLong("position")),
-        row.getBytesUnsafe("copies"));
+        new CopyPlace(writer, row.getLong("position")),
+        Cells.of(row, former, former + 1),
+        Cells.of(row, former + 1, row.size()));
   }
 
   /** Deletes a writer's copies between two positions, the second one excluded. */

@@ -5,7 +5,6 @@ import io.holdfast.internal.writerlog.CopyPlace;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,45 +16,25 @@ public final class StoredCopies {
   /** The memory that a place takes in addition to its copies. */
   private static final int PLACE_BYTES = 256;
 
-  /** The memory that a copy takes in addition to its cell. */
-  private static final int INDEX_BYTES = Long.BYTES + Integer.BYTES;
-
   /** About the most memory that one copy takes. */
   public static final int MAX_COPY_BYTES = CopyFormat.MAX_BYTES + PLACE_BYTES;
 
   private final CopyPlace place;
-  private final ByteBuffer column;
-
-  /** In ascending order, in which Cassandra sends a map. */
-  private final long[] keys;
-
-  /** For each key, the index of its copy in the column. */
-  private final int[] starts;
+  private final Cells former;
+  private final Cells byLane;
 
   /**
-   * @param column a {@code map<bigint, blob>} of the native protocol: the number of cells, then
-   *     each key and value after its length; {@code null} for an empty map
+   * @param former the copies that were written before schema version 9
    */
-  StoredCopies(CopyPlace place, @Nullable ByteBuffer column) {
+  StoredCopies(CopyPlace place, Cells former, Cells byLane) {
     this.place = place;
-    this.column = column == null ? ByteBuffer.allocate(Integer.BYTES) : column.slice();
-    this.keys = new long[this.column.getInt(0)];
-    this.starts = new int[keys.length];
-    int cell = Integer.BYTES;
-    for (int i = 0; i < keys.length; i++) {
-      keys[i] = this.column.getLong(cell + Integer.BYTES);
-      starts[i] = cell + 2 * Integer.BYTES + Long.BYTES;
-      cell = starts[i] + length(i);
-    }
+    this.former = former;
+    this.byLane = byLane;
   }
 
   /** A place without copies. */
   public static StoredCopies none(CopyPlace place) {
-    return new StoredCopies(place, null);
-  }
-
-  private int length(int index) {
-    return Math.max(0, column.getInt(starts[index] - Integer.BYTES));
+    return new StoredCopies(place, Cells.NONE, Cells.NONE);
   }
 
   CopyPlace place() {
@@ -64,25 +43,26 @@ public final class StoredCopies {
 
   /** The number of copies, including removed ones. */
   public int size() {
-    return keys.length;
+    return former.size() + byLane.size();
   }
 
   /** The memory that the copies take. */
   public long bytes() {
-    return PLACE_BYTES + column.limit() + (long) INDEX_BYTES * keys.length;
+    return PLACE_BYTES + former.bytes() + byLane.bytes();
   }
 
   /** The batch's copy; null if it had not arrived, so that a later read may find it. */
   public @Nullable ByteBuffer find(LogEntry batch) {
-    int index = Arrays.binarySearch(keys, CopyFormat.key(batch));
-    return index < 0 ? null : column.slice(starts[index], length(index));
+    ByteBuffer copy = byLane.find(CopyFormat.laneKey(batch));
+    return copy == null ? former.find(CopyFormat.key(batch)) : copy;
   }
 
   /** The batches that have intact copies, with this place and without their types and tags. */
   public List<LogEntry> batches() {
     List<LogEntry> batches = new ArrayList<>();
-    for (int i = 0; i < keys.length; i++) {
-      LogEntry batch = CopyFormat.batchOf(column.slice(starts[i], length(i)));
+    for (int i = 0; i < size(); i++) {
+      LogEntry batch =
+          CopyFormat.batchOf(i < former.size() ? former.value(i) : byLane.value(i - former.size()));
       if (batch != null) {
         batches.add(batch.copiedAt(place));
       }

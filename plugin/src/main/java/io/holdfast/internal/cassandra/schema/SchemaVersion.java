@@ -40,6 +40,11 @@ public record SchemaVersion(int number) {
     return number >= 8;
   }
 
+  /** Entries of logs and copies are stored by lane: every node reads and removes them there. */
+  public boolean hasLanes() {
+    return number >= 9;
+  }
+
   /** Subscriptions may be rescaled: every node knows handovers and merged offsets. */
   public boolean rescales() {
     return number >= 8;
@@ -67,6 +72,9 @@ public record SchemaVersion(int number) {
     }
     if (!hasCopies()) {
       limits.add("the feed reads each event from its stream");
+    }
+    if (!hasLanes()) {
+      limits.add("each node reads the feed of all slices");
     }
     if (!rescales()) {
       limits.add("subscriptions cannot be rescaled");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.cassandra.events.EventOutlines;
 import io.holdfast.internal.cassandra.log.CommitLogTable;
+import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.io.IOException;
@@ -116,10 +117,13 @@ class SchemaTest {
   /**
    * The count of parked events and the keys of snapshots and of their chunks, after which
    * incomplete rows are known, the keys of deleted events, and the ids of durable states. {@link
-   * EventOutlines} reads only rows that some quorum has as a whole.
+   * EventOutlines} reads only rows that some quorum has as a whole. So do readers of lanes, as far
+   * as they use them.
    */
   private static boolean mayReadInPart(String cql) {
     return cql.contains("count(*)")
+        || cql.contains(Lanes.selectors("lane_entries"))
+        || cql.contains(Lanes.selectors("lane_copies"))
         || cql.contains("writetime(timestamp)")
         || cql.startsWith("SELECT seq_nr FROM")
         || cql.startsWith("SELECT " + EventOutlines.COLUMNS + " FROM")

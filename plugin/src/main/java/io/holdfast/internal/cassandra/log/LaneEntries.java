@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.log;
+
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/**
+ * The entries of a log row, stored by {@linkplain Lanes lane}. An entry whose lane was not read is
+ * replaced by one without events, which names that lane. So indexes, and with them offsets, are the
+ * same for all readers.
+ *
+ * @param order a byte for each entry: its lane
+ * @param cells the entries of each lane, as {@link LogEntries} encodes them
+ */
+record LaneEntries(ByteBuffer order, Map<Long, ByteBuffer> cells) {
+  private static final List<LogEntry> UNREAD =
+      IntStream.range(0, Lanes.COUNT)
+          .mapToObj(lane -> new LogEntry("", 1, -1L - lane, 0, Set.of(), Set.of()))
+          .toList();
+
+  /** The lane of an entry that was not read; negative for all others. */
+  static int unreadLane(LogEntry entry) {
+    return (int) Math.max(-1, -1 - entry.lastSequenceNr());
+  }
+
+  static LaneEntries encode(LogRow row) {
+    ByteBuffer order = ByteBuffer.allocate(row.entries().size());
+    Map<Integer, List<LogEntry>> byLane = new HashMap<>();
+    for (LogEntry entry : row.entries()) {
+      int lane = Lanes.of(entry.persistenceId());
+      order.put((byte) lane);
+      byLane.computeIfAbsent(lane, first -> new ArrayList<>()).add(entry);
+    }
+    Map<Long, ByteBuffer> cells = new TreeMap<>();
+    byLane.forEach(
+        (lane, entries) ->
+            cells.put(Lanes.key(lane, 0), LogEntries.encode(entries, row.position())));
+    return new LaneEntries(order.flip(), cells);
+  }
+
+  /** Whether each selected lane that has entries has its cell. */
+  static boolean isComplete(ByteBuffer order, Cells cells, Lanes selected) {
+    int used = 0;
+    for (int i = order.position(); i < order.limit(); i++) {
+      used |= 1 << order.get(i);
+    }
+    for (int left = used & selected.bits(); left != 0; left &= left - 1) {
+      if (cells.find(Lanes.key(Integer.numberOfTrailingZeros(left), 0)) == null) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * @throws BufferUnderflowException if a cell is malformed, or does not match the order
+   */
+  static List<LogEntry> decode(ByteBuffer order, Cells cells, UUID writer, long position) {
+    List<List<LogEntry>> byLane = new ArrayList<>(Lanes.COUNT);
+    for (int lane = 0; lane < Lanes.COUNT; lane++) {
+      ByteBuffer cell = cells.find(Lanes.key(lane, 0));
+      byLane.add(LogEntries.decode(cell, writer, position));
+      require(cell == null || !byLane.get(lane).isEmpty());
+    }
+    int[] taken = new int[Lanes.COUNT];
+    List<LogEntry> entries = new ArrayList<>(order.remaining());
+    for (int i = order.position(); i < order.limit(); i++) {
+      int lane = order.get(i);
+      require(lane >= 0 && lane < Lanes.COUNT);
+      List<LogEntry> read = byLane.get(lane);
+      require(read.isEmpty() || taken[lane] < read.size());
+      entries.add(read.isEmpty() ? UNREAD.get(lane) : read.get(taken[lane]++));
+    }
+    for (int lane = 0; lane < Lanes.COUNT; lane++) {
+      require(taken[lane] == byLane.get(lane).size());
+    }
+    return entries;
+  }
+
+  private static void require(boolean isWellFormed) {
+    if (!isWellFormed) {
+      throw new BufferUnderflowException();
+    }
+  }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.log;
+
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * A set of lanes. A lane is a fixed range of 32 slices. Entries of logs and copies are stored in
+ * maps whose keys begin with the lane, so that a node selects only the lanes of its readers, and a
+ * write is still one mutation.
+ *
+ * @param bits one for each lane
+ */
+public record Lanes(int bits) {
+  public static final Lanes ALL = new Lanes(-1);
+  public static final Lanes NONE = new Lanes(0);
+
+  static final int COUNT = 32;
+
+  /** The ranges of keys that one query selects. */
+  static final int RANGES = 8;
+
+  private static final int SLICES_PER_LANE = 32;
+  private static final int KEY_SHIFT = 58;
+
+  /** The lanes that have any of these slices, both inclusive. */
+  public static Lanes ofSlices(int min, int max) {
+    return new Lanes((int) ((2L << (max / SLICES_PER_LANE)) - (1L << (min / SLICES_PER_LANE))));
+  }
+
+  static int of(String persistenceId) {
+    return Math.abs(persistenceId.hashCode() % (COUNT * SLICES_PER_LANE)) / SLICES_PER_LANE;
+  }
+
+  /** A key in a lane, with the low bits of a number. */
+  static long key(int lane, long number) {
+    return ((long) lane << KEY_SHIFT) | (number & ((1L << KEY_SHIFT) - 1));
+  }
+
+  /** The part of a query that selects {@link #RANGES} ranges of a map. */
+  public static String selectors(String column) {
+    return String.join(", ", Collections.nCopies(RANGES, column + "[?..?]"));
+  }
+
+  public Lanes with(Lanes other) {
+    return new Lanes(bits | other.bits);
+  }
+
+  boolean has(int lane) {
+    return ((bits >>> lane) & 1) != 0;
+  }
+
+  /** Whether rows that may have been read in part have all their entries of these lanes. */
+  public boolean areIn(List<LogRow> rows) {
+    for (LogRow row : rows) {
+      for (LogEntry entry : row.entries()) {
+        int lane = LaneEntries.unreadLane(entry);
+        if (lane >= 0 && has(lane)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /**
+   * The values of a query with {@link #selectors}. If there are too many ranges, the smallest gaps
+   * are selected, too.
+   */
+  Object[] values(Object... others) {
+    // The first lane of each range, and the one after its last.
+    List<Integer> edges = new ArrayList<>();
+    for (int lane = 0; lane <= COUNT; lane++) {
+      if ((lane < COUNT && has(lane)) != (edges.size() % 2 == 1)) {
+        edges.add(lane);
+      }
+    }
+    while (edges.size() > 2 * RANGES) {
+      int gap = 1;
+      for (int i = 3; i < edges.size() - 1; i += 2) {
+        gap = edges.get(i + 1) - edges.get(i) < edges.get(gap + 1) - edges.get(gap) ? i : gap;
+      }
+      edges.subList(gap, gap + 2).clear();
+    }
+    List<Object> values = new ArrayList<>();
+    for (int i = 0; i < 2 * RANGES; i += 2) {
+      // No cell has a negative key.
+      values.add(i < edges.size() ? key(edges.get(i), 0) : -1L - i);
+      values.add(i < edges.size() ? key(edges.get(i + 1) - 1, -1) : -1L - i);
+    }
+    Collections.addAll(values, others);
+    return values.toArray();
+  }
+}
