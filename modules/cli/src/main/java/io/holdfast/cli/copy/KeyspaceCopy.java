@@ -16,7 +16,6 @@ import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
-import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
@@ -36,8 +35,6 @@ import java.util.function.Consumer;
  * actor. To be run once.
  */
 final class KeyspaceCopy {
-  /** The number of ranges of the ring that are copied one by one. */
-  private static final int RANGES = 256;
 
   private static final int ATTEMPTS = 3;
 
@@ -86,43 +83,42 @@ final class KeyspaceCopy {
       run(
           runner,
           to,
-          new Pass(
+          Pass.overRanges(
               "Keys of subjects",
-              RANGES,
-              index ->
+              source,
+              source.keyspace()::scanSubjectKeys,
+              range ->
                   source.forEachPage(
-                      source.keyspace().scanSubjectKeys(TokenRange.part(index, RANGES)),
-                      page -> page.forEach(key -> copyKey(to.node().subjectKeys(), key)))));
+                      range, page -> page.forEach(key -> copyKey(to.node().subjectKeys(), key)))));
       run(
           runner,
           to,
-          new Pass(
+          Pass.overRanges(
               "Streams",
-              RANGES,
-              index ->
-                  source.forEachPage(
-                      source.keyspace().scanStreams(TokenRange.part(index, RANGES)),
-                      page -> page.forEach(stream -> copy(copy, stream)))));
+              source,
+              source.keyspace()::scanStreams,
+              range ->
+                  source.forEachPage(range, page -> page.forEach(stream -> copy(copy, stream)))));
       run(
           runner,
           to,
-          new Pass(
+          Pass.overRanges(
               "Deleted snapshots",
-              RANGES,
-              index ->
+              target,
+              target.keyspace()::scanLatestSnapshots,
+              range ->
                   target.forEachPage(
-                      target.keyspace().scanLatestSnapshots(TokenRange.part(index, RANGES)),
-                      page -> page.forEach(copied -> deleteSnapshots(to, copied)))));
+                      range, page -> page.forEach(copied -> deleteSnapshots(to, copied)))));
       run(
           runner,
           to,
-          new Pass(
+          Pass.overRanges(
               "Snapshots",
-              RANGES,
-              index ->
+              source,
+              source.keyspace()::scanLatestSnapshots,
+              range ->
                   source.forEachPage(
-                      source.keyspace().scanLatestSnapshots(TokenRange.part(index, RANGES)),
-                      page -> page.forEach(latest -> copySnapshot(from, to, latest)))));
+                      range, page -> page.forEach(latest -> copySnapshot(from, to, latest)))));
     }
   }
 

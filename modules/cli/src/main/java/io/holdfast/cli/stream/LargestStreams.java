@@ -5,12 +5,10 @@ import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.stream.Ranking.Ranked;
 import io.holdfast.internal.cassandra.events.StoredStream;
-import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.List;
 
 /** Ranks all streams by the number of their events. Reads the end of each stream. */
 final class LargestStreams {
-  private static final int RANGES = 256;
 
   /** The most streams of a range whose ends are read at a time. */
   private static final int TOGETHER = 16;
@@ -24,12 +22,13 @@ final class LargestStreams {
   }
 
   Pass pass() {
-    return new Pass(
+    return Pass.overRanges(
         "Streams",
-        RANGES,
-        index ->
+        reads,
+        reads.keyspace()::scanStreams,
+        range ->
             reads.forEachPage(
-                reads.keyspace().scanStreams(TokenRange.part(index, RANGES)),
+                range,
                 page -> {
                   List<StoredStream> streams =
                       page.stream().filter(stream -> stream.owner().isPresent()).toList();

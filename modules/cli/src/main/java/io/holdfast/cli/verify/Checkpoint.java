@@ -18,7 +18,7 @@ import java.util.UUID;
 /** The file with which an interrupted verification goes on. It is replaced as a whole. */
 final class Checkpoint {
   /** Changes whenever the passes or their parts do. */
-  private static final int VERSION = 6;
+  private static final int VERSION = 7;
 
   /**
    * The content of the file.

@@ -17,7 +17,6 @@ import java.util.function.Function;
  * checksum, so no write in flight explains a difference.
  */
 record ChecksumPasses(Reads reads, Findings findings) {
-  private static final int RANGES = 16;
 
   Pass snapshots() {
     return pass("Contents of snapshots", reads.keyspace()::scanSnapshots, this::checkSnapshot);
@@ -33,12 +32,8 @@ record ChecksumPasses(Reads reads, Findings findings) {
   }
 
   private <T> Pass pass(String name, Function<TokenRange, TableScan<T>> scan, Consumer<T> check) {
-    return new Pass(
-        name,
-        RANGES,
-        index ->
-            reads.forEachPage(
-                scan.apply(TokenRange.part(index, RANGES)), page -> page.forEach(check)));
+    return Pass.overRanges(
+        name, reads, scan, range -> reads.forEachPage(range, page -> page.forEach(check)));
   }
 
   private void checkSnapshot(StoredSnapshot snapshot) {

@@ -35,14 +35,13 @@ final class ChunkPasses {
   }
 
   Pass note() {
-    return new Pass(
+    return Pass.overRanges(
         "Large snapshots",
-        EventPasses.RANGES,
-        index -> {
+        reads,
+        reads.keyspace()::scanSnapshots,
+        range -> {
           if (hasChunks()) {
-            reads.forEachPage(
-                reads.keyspace().scanSnapshots(TokenRange.part(index, EventPasses.RANGES)),
-                page -> page.forEach(this::note));
+            reads.forEachPage(range, page -> page.forEach(this::note));
           }
         });
   }
@@ -64,14 +63,15 @@ final class ChunkPasses {
   }
 
   Pass compare() {
-    return new Pass(
+    return Pass.overRanges(
         "Snapshot chunks",
-        EventPasses.RANGES,
-        index -> {
+        reads,
+        reads.keyspace()::scanChunks,
+        range -> {
           Instant latest = Instant.now().minus(MIN_AGE);
           List<StoredChunks> suspects = new ArrayList<>();
           reads.forEachPage(
-              reads.keyspace().scanChunks(TokenRange.part(index, EventPasses.RANGES)),
+              range,
               page -> {
                 for (StoredChunks chunks : page) {
                   if (chunks.savedAt().isBefore(latest)

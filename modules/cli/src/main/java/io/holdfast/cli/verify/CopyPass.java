@@ -3,7 +3,6 @@ package io.holdfast.cli.verify;
 
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
-import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.util.List;
 
@@ -12,16 +11,13 @@ import java.util.List;
  * readers take the stream instead.
  */
 record CopyPass(Reads reads, Knowledge knowledge) {
-  private static final int RANGES = 16;
 
   Pass copies() {
-    return new Pass(
+    return Pass.overRanges(
         "Copies of events",
-        RANGES,
-        index ->
-            reads.forEachPage(
-                reads.keyspace().scanCopies(TokenRange.part(index, RANGES)),
-                page -> page.forEach(this::check)));
+        reads,
+        reads.keyspace()::scanCopies,
+        range -> reads.forEachPage(range, page -> page.forEach(this::check)));
   }
 
   private void check(List<LogEntry> batches) {

@@ -8,7 +8,7 @@ import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.verify.Knowledge.Batch;
 import io.holdfast.cli.verify.StreamCheck.Place;
 import io.holdfast.internal.cassandra.events.StoredStream;
-import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.tool.StoredEvent;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.ArrayList;
@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads all events, and then all streams, by ranges of the ring. */
 final class EventPasses {
-  /** The number of ranges. Each is read again from its beginning if it was interrupted. */
-  static final int RANGES = 256;
 
   /** The most partitions that are looked at again together. */
   private static final int LOOKED_UP = 1_000;
@@ -41,7 +39,8 @@ final class EventPasses {
   }
 
   Pass events() {
-    return new Pass("Events", RANGES, index -> new RangeScan().run(TokenRange.part(index, RANGES)));
+    return Pass.overRanges(
+        "Events", reads, reads.keyspace()::scanEvents, range -> new RangeScan().run(range));
   }
 
   /** Reads one range. */
@@ -52,9 +51,9 @@ final class EventPasses {
     private @Nullable PartitionRows current;
     private long events;
 
-    void run(TokenRange range) {
+    void run(TableScan<StoredEvent> range) {
       reads.forEachPage(
-          reads.keyspace().scanEvents(range),
+          range,
           page -> {
             page.forEach(this::add);
             events += page.size();
@@ -158,14 +157,15 @@ final class EventPasses {
 
   /** Counts the streams, and finds those that have lost all their events. */
   Pass streams() {
-    return new Pass(
+    return Pass.overRanges(
         "Streams",
-        RANGES,
-        index -> {
+        reads,
+        reads.keyspace()::scanStreams,
+        range -> {
           List<String> suspects = new ArrayList<>();
           long[] streams = new long[1];
           reads.forEachPage(
-              reads.keyspace().scanStreams(TokenRange.part(index, RANGES)),
+              range,
               page -> {
                 for (StoredStream stream : page) {
                   streams[0] += stream.owner().isPresent() ? 1 : 0;

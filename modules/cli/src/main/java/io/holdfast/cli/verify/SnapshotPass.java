@@ -5,7 +5,6 @@ import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
-import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +22,14 @@ final class SnapshotPass {
   }
 
   Pass snapshots() {
-    return new Pass(
+    return Pass.overRanges(
         "Snapshots",
-        EventPasses.RANGES,
-        index -> {
+        reads,
+        reads.keyspace()::scanLatestSnapshots,
+        range -> {
           List<String> suspects = new ArrayList<>();
           reads.forEachPage(
-              reads.keyspace().scanLatestSnapshots(TokenRange.part(index, EventPasses.RANGES)),
+              range,
               page -> {
                 Map<String, StreamOwnership> owners =
                     reads.owners(page.stream().map(StoredSnapshot::persistenceId).toList());

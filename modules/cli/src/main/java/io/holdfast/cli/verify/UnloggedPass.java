@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides about the batches that seemed to be in no log. */
 final class UnloggedPass {
@@ -46,7 +48,10 @@ final class UnloggedPass {
     List<Batch> lastFirst =
         knowledge.unlogged().stream()
             .filter(batch -> !knowledge.findings().hasChangedEvents(batch.persistenceId()))
-            .filter(this::isHistory)
+            .collect(Collectors.groupingBy(Batch::persistenceId))
+            .entrySet()
+            .stream()
+            .flatMap(stream -> history(stream.getKey(), stream.getValue()))
             .sorted(Comparator.comparingLong(Batch::firstSequenceNr).reversed())
             .toList();
     List<Finding> found = new ArrayList<>();
@@ -55,8 +60,9 @@ final class UnloggedPass {
     for (Batch batch : lastFirst) {
       String id = batch.persistenceId();
       long after = batch.lastSequenceNr() + 1;
-      Optional<StoredEvent> next = read(batch, after, after);
-      boolean isAtEnd = unadopted.getOrDefault(id, 0L) == after || next.isEmpty();
+      Optional<StoredEvent> next =
+          unadopted.getOrDefault(id, 0L) == after ? Optional.empty() : read(batch, after, after);
+      boolean isAtEnd = next.isEmpty();
       if (isAtEnd) {
         unadopted.put(id, batch.firstSequenceNr());
       } else if (next.filter(row -> mayBeAdopted(batch, row)).isPresent()) {
@@ -73,21 +79,28 @@ final class UnloggedPass {
   }
 
   /**
-   * Whether the batch is a part of the stream. It may have been deleted since, or cleared by a
+   * The batches that are a part of their stream. One may have been deleted since, or cleared by a
    * claim, and other events may have taken its place. So its row is read after the owner. The last
    * batch may belong to a transaction that is not committed.
    */
-  private boolean isHistory(Batch batch) {
-    Optional<StreamOwnership> owner = reads.owner(batch.persistenceId());
-    return owner.isPresent()
-        && owner.get().deletedTo() < batch.lastSequenceNr()
-        && (batch.lastSequenceNr() <= owner.get().head() || owner.get().hasEpoch(batch.epoch()))
+  private Stream<Batch> history(String id, List<Batch> batches) {
+    Optional<StreamOwnership> found = reads.owner(id);
+    if (found.isEmpty()) {
+      return Stream.empty();
+    }
+    StreamOwnership owner = found.get();
+    List<Batch> stored = batches.stream().filter(batch -> isStored(batch, owner)).toList();
+    long highest =
+        stored.isEmpty() ? 0 : reads.get(keyspace -> keyspace.readHighestSequenceNr(id, owner));
+    return stored.stream().filter(batch -> batch.lastSequenceNr() <= highest);
+  }
+
+  private boolean isStored(Batch batch, StreamOwnership owner) {
+    return owner.deletedTo() < batch.lastSequenceNr()
+        && (batch.lastSequenceNr() <= owner.head() || owner.hasEpoch(batch.epoch()))
         && read(batch, batch.firstSequenceNr(), batch.lastSequenceNr())
             .filter(row -> row.epoch() == batch.epoch())
-            .isPresent()
-        && batch.lastSequenceNr()
-            <= reads.get(
-                keyspace -> keyspace.readHighestSequenceNr(batch.persistenceId(), owner.get()));
+            .isPresent();
   }
 
   /**

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.common;
+
+import io.holdfast.internal.cassandra.table.TableScan;
+import io.holdfast.internal.cassandra.table.TokenRange;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Finds the ranges of the ring in which a table may have rows. It looks at the whole ring, at its
+ * quarters, at their quarters and so on, each once. So a table without rows costs one request, and
+ * a large one at most 85 pages more than its scan. Thread-safe.
+ */
+final class TableRanges<T> {
+
+  /** A power of {@link #DIVISOR}. */
+  static final int PARTS = 256;
+
+  private static final int DIVISOR = 4;
+
+  private final Reads reads;
+  private final Function<TokenRange, TableScan<T>> scan;
+  private final Map<TokenRange, Boolean> empty = new HashMap<>();
+
+  TableRanges(Reads reads, Function<TokenRange, TableScan<T>> scan) {
+    this.reads = reads;
+    this.scan = scan;
+  }
+
+  /** Whether a larger range around one of the {@link #PARTS} has no rows. */
+  synchronized boolean isEmpty(int part) {
+    for (int size = PARTS; size > 1; size /= DIVISOR) {
+      int first = part - part % size;
+      TokenRange around =
+          new TokenRange(
+              TokenRange.part(first, PARTS).after(),
+              TokenRange.part(first + size - 1, PARTS).upTo());
+      if (empty.computeIfAbsent(around, this::look)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * A large range may have more tombstones than Cassandra reads. Its parts are then read anyway.
+   */
+  private boolean look(TokenRange range) {
+    return reads.get(
+        keyspace ->
+            scan.apply(range).next().handle((rows, failure) -> failure == null && rows.isEmpty()));
+  }
+}

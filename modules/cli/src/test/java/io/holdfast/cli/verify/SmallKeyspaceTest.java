@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.cli.Application;
+import io.holdfast.cli.Tool;
+import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.testkit.CassandraExtension;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The requests of a verification follow what the keyspace has. */
+@Tag("slow")
+class SmallKeyspaceTest {
+
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+
+  private long count(String view, String table) {
+    return CASSANDRA
+        .session()
+        .execute(
+            "SELECT * FROM system_views.%s WHERE keyspace_name = ?".formatted(view),
+            tool.keyspace())
+        .all()
+        .stream()
+        .filter(row -> String.valueOf(row.getString("table_name")).matches(table))
+        .mapToLong(row -> row.getLong("count"))
+        .sum();
+  }
+
+  private static Report verify(KeyspaceReader reader) {
+    return new Verification(
+            reader,
+            new Verification.Settings(2, 1_000_000, Duration.ZERO, 1 << 20, Optional.empty()),
+            line -> {})
+        .run();
+  }
+
+  @Test
+  void skipsEmptyRangesAndFindsTheEndOfAStreamOnce() throws Exception {
+    try (Application node = Application.start(CASSANDRA.config(), tool.keyspace())) {
+      for (int i = 0; i < 100; i++) {
+        node.append("Only", 1);
+      }
+    }
+    CASSANDRA.session().execute("TRUNCATE %s.commit_log".formatted(tool.keyspace()));
+    try (KeyspaceReader reader = tool.open()) {
+      long readsBefore = count("local_read_latency", "events");
+      Report report = verify(reader);
+
+      assertThat(report.events()).isEqualTo(100);
+      assertThat(report.findings()).extracting(Finding::kind).contains(FindingKind.UNADOPTED_BATCH);
+      assertThat(count("local_scan_latency", "snapshot.*|durable_states|subject_keys"))
+          .as("empty tables")
+          .isBetween(1L, 20L);
+      assertThat(count("local_read_latency", "events") - readsBefore).isBetween(100L, 200L);
+    }
+  }
+}
