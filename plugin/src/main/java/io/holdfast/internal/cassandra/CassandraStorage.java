@@ -26,6 +26,7 @@ import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.writerlog.BatchCopy;
+import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
@@ -37,6 +38,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -348,13 +350,33 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now) {
-    return with(tables -> tables.writers().heartbeat(writer, number, now));
+  public CompletionStage<Void> propose(UUID writer, long number, Instant now) {
+    return with(tables -> tables.writers().propose(writer, number, now));
+  }
+
+  @Override
+  public CompletionStage<Optional<List<Candidate>>> readCandidates(long number) {
+    return with(tables -> tables.writers().readCandidates(number));
+  }
+
+  @Override
+  public CompletionStage<Boolean> enterAll(List<Candidate> candidates, long first) {
+    return with(tables -> tables.writers().enterAll(candidates, first));
+  }
+
+  @Override
+  public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now, long idleAt) {
+    return with(tables -> tables.writers().heartbeat(writer, number, now, idleAt));
+  }
+
+  @Override
+  public CompletionStage<Boolean> closeLog(UUID writer, long number, long end, Instant now) {
+    return with(tables -> tables.writers().retire(writer, number, end, now, true));
   }
 
   @Override
   public CompletionStage<Boolean> retire(UUID writer, long number, long end, Instant now) {
-    return with(tables -> tables.writers().retire(writer, number, end, now));
+    return with(tables -> tables.writers().retire(writer, number, end, now, false));
   }
 
   @Override
@@ -363,6 +385,21 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
+  public CompletionStage<List<RegisteredWriter>> readEntries(Set<Long> numbers) {
+    return with(tables -> tables.writers().readEntries(numbers));
+  }
+
+  @Override
+  public CompletionStage<Void> writeSummary(List<RegisteredWriter> entries) {
+    return with(tables -> tables.writers().writeSummary(entries));
+  }
+
+  @Override
+  public CompletionStage<List<RegisteredWriter>> readSummary() {
+    return with(tables -> tables.writers().readSummary());
+  }
+
+  /** The entry with that number, if there is one. */
   public CompletionStage<Optional<RegisteredWriter>> readWriter(long number) {
     return with(tables -> tables.writers().readOne(number));
   }
@@ -388,6 +425,16 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
+  public CompletionStage<Void> limitLog(UUID writer, long position) {
+    return with(tables -> tables.commitLog().limit(writer, position));
+  }
+
+  @Override
+  public CompletionStage<Long> readLogLimit(UUID writer) {
+    return with(tables -> tables.commitLog().readLimit(writer));
+  }
+
+  @Override
   public CompletionStage<Void> beginLogAt(UUID writer, long position) {
     return with(tables -> tables.commitLog().beginAt(writer, position));
   }
@@ -404,6 +451,16 @@ public class CassandraStorage implements FenceStorage<EventRow> {
             batch.isState()
                 ? tables.durableStates().settle(batch, Use.byNode()).thenApply(settled -> null)
                 : tables.unloggedBatches().insert(batch));
+  }
+
+  @Override
+  public CompletionStage<List<StoredBatch>> readLastBatches(Map<String, StreamOwnership> streams) {
+    return with(tables -> tables.events().batches().readLastBatches(streams));
+  }
+
+  @Override
+  public CompletionStage<Set<String>> withUnloggedBatches(Set<String> persistenceIds) {
+    return with(tables -> tables.unloggedBatches().among(persistenceIds));
   }
 
   @Override

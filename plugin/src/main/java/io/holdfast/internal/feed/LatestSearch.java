@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogDeletion;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -65,6 +66,10 @@ final class LatestSearch {
 
   /** Empty if the whole feed has fewer events. */
   CompletionStage<Optional<Instant>> begin(KnownWriters writers) {
+    return new EarlierWriters(storage, writers).readAll().thenCompose(this::searchAll);
+  }
+
+  private CompletionStage<Optional<Instant>> searchAll(KnownWriters writers) {
     List<RegisteredWriter> latestFirst =
         LongStream.rangeClosed(RegisteredWriter.FIRST_NUMBER, writers.last())
             .mapToObj(writers::get)

@@ -15,6 +15,7 @@ import io.holdfast.internal.cassandra.log.LogPage;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.notifications.HintReceiver;
+import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
@@ -145,10 +146,7 @@ final class Logs {
 
   /** Reads the list of writers up to its present end. */
   CompletionStage<KnownWriters> readWriters() {
-    return writers
-        .readRetired()
-        .thenCompose(done -> writers.readNew())
-        .thenApply(done -> writers.known());
+    return writers.read().thenApply(done -> writers.known());
   }
 
   /** The failure of a reader that has begun before the stored list was replaced. */
@@ -194,6 +192,7 @@ final class Logs {
    */
   CompletionStage<KnownWriters> find(UUID writer) {
     return readWriters()
+        .thenCompose(known -> new EarlierWriters(storage, known).find(writer))
         .thenCompose(
             known -> {
               if (known.numberOf(writer).isPresent()) {
@@ -443,7 +442,7 @@ final class Logs {
     KnownWriters known = writers.known();
     if (clocks.remaining(RETIREMENT_INTERVAL, lastLookForRetired).isZero()) {
       lastLookForRetired = clocks.now();
-      reads.add(writers.readRetired());
+      reads.add(writers.read());
     }
     if (clocks.remaining(DELETION_INTERVAL, lastLookForDeleted).isZero()) {
       lastLookForDeleted = clocks.now();

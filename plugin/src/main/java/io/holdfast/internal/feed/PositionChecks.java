@@ -8,6 +8,7 @@ import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
@@ -38,7 +39,9 @@ final class PositionChecks {
   CompletionStage<KnownWriters> requireReachable(LogPositions positions) {
     long named = positions.nextWriter() - 1;
     KnownWriters writers = logs.writers();
-    return (named <= writers.last() ? completedFuture(writers) : logs.readWriters())
+    return (writers.last() > 0 && named <= writers.last()
+            ? completedFuture(writers)
+            : logs.readWriters())
         .thenCompose(
             known -> {
               if (named > known.last()) {
@@ -50,8 +53,18 @@ final class PositionChecks {
                         named,
                         known.last()));
               }
-              return requireRows(known, positions).thenApply(checked -> known);
+              return withNeeded(known, positions)
+                  .thenCompose(all -> requireRows(known, positions))
+                  .thenApply(checked -> known);
             });
+  }
+
+  /** A stream's last batch may lead a reader of the streams to any log. */
+  private CompletionStage<KnownWriters> withNeeded(KnownWriters known, LogPositions positions) {
+    EarlierWriters earlier = new EarlierWriters(storage, known);
+    return positions.streams() == null
+        ? earlier.read(positions.unfinished(known.last()))
+        : earlier.readAll();
   }
 
   private CompletionStage<Void> requireRows(KnownWriters known, LogPositions positions) {
@@ -112,15 +125,16 @@ final class PositionChecks {
    */
   CompletionStage<Void> requireKept(LogPositions positions) {
     return logs.readWriters()
+        .thenCompose(known -> withNeeded(known, positions))
         .thenCompose(
             known -> {
               CompletionStage<Void> checked = completedFuture(null);
               int unread = 0;
-              for (long number = LogPositions.FIRST_WRITER; number <= known.last(); number++) {
+              for (long number : positions.unfinished(known.last()).toArray()) {
                 RegisteredWriter writer = known.get(number);
                 long needed = positions.firstNeeded(number);
                 boolean isFirst = needed == LogRow.FIRST_POSITION && writer.end().isPresent();
-                if (needed < Long.MAX_VALUE && !(isFirst && unread++ >= CHECKED_UNREAD_LOGS)) {
+                if (!(isFirst && unread++ >= CHECKED_UNREAD_LOGS)) {
                   checked =
                       checked
                           .thenCompose(kept -> storage.readLogBegin(writer.id()))

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogDeletion;
 import io.holdfast.internal.writerlog.LogRow;
@@ -51,6 +52,10 @@ final class TimestampSearch {
   }
 
   CompletionStage<LogPositions> logPositions(KnownWriters writers) {
+    return new EarlierWriters(storage, writers).readAll().thenCompose(this::searchAll);
+  }
+
+  private CompletionStage<LogPositions> searchAll(KnownWriters writers) {
     long last = writers.last();
     return Source.range(1, (int) last)
         .map(writers::get)

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.writerlog.LogProof;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
@@ -19,6 +21,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +38,8 @@ public final class Adoption {
   /** A writer that is alive after all logs a batch in flight within this time. */
   private static final Duration SECOND_LOOK = Duration.ofMillis(500);
 
-  /** The most streams that are read or claimed at a time. */
-  private static final int PARALLELISM = 16;
+  /** The most streams that one request reads. */
+  private static final int GROUP = 16;
 
   private final FenceStorage<?> storage;
   private final Clocks clocks;
@@ -48,6 +51,7 @@ public final class Adoption {
   private final Map<String, Long> suspects = new ConcurrentHashMap<>();
 
   private final Queue<String> toClaim = new ConcurrentLinkedQueue<>();
+  private final Queue<LogProof.Result> toLog = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Throwable failure;
 
   /**
@@ -68,7 +72,48 @@ public final class Adoption {
 
   /** Inspects those of the streams that one of the writers may own. The stage never fails. */
   public CompletionStage<Void> inspect(Map<String, StreamOwnership> streams) {
-    return forEach(streams.entrySet(), stream -> suspect(stream.getKey(), stream.getValue()));
+    List<String> ids =
+        streams.entrySet().stream()
+            .filter(one -> isLeft(one.getValue()))
+            .map(Map.Entry::getKey)
+            .toList();
+    return forEachGroup(
+        ids,
+        group ->
+            forEachUnproved(
+                group.stream()
+                    .collect(Collectors.toMap(id -> id, id -> requireNonNull(streams.get(id)))),
+                this::suspect));
+  }
+
+  private boolean isLeft(StreamOwnership row) {
+    return row.owners().stream().map(Owner::writer).anyMatch(hasLeft);
+  }
+
+  /**
+   * Inspects the streams that others have claimed from a writer. Its unproved batches are logged
+   * without a claim, which would disturb the new owner. Fails if the writer's inbox cannot be read.
+   */
+  CompletionStage<Void> inspectLost(UUID writer) {
+    return storage
+        .readRevocations(writer)
+        .thenApply(
+            inbox ->
+                inbox.stream().flatMap(one -> one.streams().keySet().stream()).distinct().toList())
+        .thenCompose(ids -> forEachGroup(ids, group -> inspectLost(writer, group)));
+  }
+
+  private CompletionStage<Void> inspectLost(UUID writer, List<String> group) {
+    Map<String, StreamOwnership> rows = new ConcurrentHashMap<>();
+    return forEachRow(group, (id, row) -> completedFuture(rows.put(id, row)))
+        .thenCompose(
+            read ->
+                forEachUnproved(
+                    rows,
+                    (id, row) ->
+                        tails
+                            .proveHead(id, row, writer)
+                            .thenApply(proof -> !proof.unproved().isEmpty() && toLog.add(proof))));
   }
 
   /**
@@ -107,9 +152,7 @@ public final class Adoption {
   }
 
   private CompletionStage<Long> unloggedTail(String persistenceId, StreamOwnership row) {
-    return row.owners().stream().map(Owner::writer).anyMatch(hasLeft)
-        ? tails.find(persistenceId, row)
-        : completedFuture(0L);
+    return isLeft(row) ? tails.find(persistenceId, row) : completedFuture(0L);
   }
 
   /**
@@ -140,11 +183,12 @@ public final class Adoption {
 
   /** After a failure the writer is not retired, so that its own streams are inspected in turn. */
   private CompletionStage<Void> claim() {
-    if (toClaim.isEmpty()) {
+    if (toClaim.isEmpty() && toLog.isEmpty()) {
       return completedFuture(null);
     }
     Writer<?> writer = temporaryWriter.get();
     return forEach(toClaim, writer::recover)
+        .thenCompose(claimed -> forEach(toLog, writer::logAgain))
         .thenRun(writer::close)
         .thenCompose(
             done -> writer.end(doubts -> doubts.isEmpty() ? completedFuture(null) : outcome()));
@@ -172,20 +216,31 @@ public final class Adoption {
 
   private <T> CompletionStage<Void> forEach(
       Collection<T> items, Function<T, CompletionStage<?>> step) {
-    CompletableFuture<?>[] lanes = new CompletableFuture<?>[PARALLELISM];
-    Arrays.fill(lanes, completedFuture(null));
-    int lane = 0;
-    for (T item : items) {
-      lanes[lane] =
-          lanes[lane]
-              .thenCompose(done -> step.apply(item).thenAccept(result -> {}))
-              .exceptionally(
-                  failed -> {
-                    failure = failed;
-                    return null;
-                  });
-      lane = (lane + 1) % PARALLELISM;
+    return Parallel.forEach(items, step)
+        .exceptionally(
+            failed -> {
+              failure = failed;
+              return null;
+            });
+  }
+
+  /** One group after the other, because a group's rows may be large. */
+  private static CompletionStage<Void> forEachGroup(
+      List<String> ids, Function<List<String>, CompletionStage<Void>> step) {
+    CompletionStage<Void> all = completedFuture(null);
+    for (int from = 0; from < ids.size(); from += GROUP) {
+      List<String> group = ids.subList(from, Math.min(ids.size(), from + GROUP));
+      all = all.thenCompose(done -> step.apply(group));
     }
-    return CompletableFuture.allOf(lanes);
+    return all;
+  }
+
+  private CompletionStage<Void> forEachUnproved(
+      Map<String, StreamOwnership> group,
+      BiFunction<String, StreamOwnership, CompletionStage<?>> step) {
+    return tails
+        .withoutLogged(group)
+        .thenCompose(
+            rest -> forEach(rest.entrySet(), one -> step.apply(one.getKey(), one.getValue())));
   }
 }

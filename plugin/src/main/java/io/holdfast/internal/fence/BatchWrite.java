@@ -127,9 +127,17 @@ final class BatchWrite<R> {
             ? StorageException.withoutEffect(creation.create(stream))
             : completedFuture(stream.epoch);
     return epoch.thenCompose(
-        mine ->
-            insert(stream, batch, next, mine, acknowledgement)
-                .thenAccept(done -> stream.advance(mine, batch.lastSequenceNr())));
+        mine -> {
+          stream.writingEpoch = mine;
+          return insert(stream, batch, next, mine, acknowledgement)
+              .whenComplete(
+                  (done, failure) -> {
+                    stream.writingEpoch = Long.MAX_VALUE;
+                    if (failure == null) {
+                      stream.advance(mine, batch.lastSequenceNr());
+                    }
+                  });
+        });
   }
 
   private @Nullable BatchCopy copy(

@@ -57,6 +57,11 @@ final class CachedStream {
   /** The latest epoch in which another writer was seen to own the stream; 0 if none was. */
   private volatile long othersEpoch;
 
+  /**
+   * The epoch of the batch in flight; the highest number if there is none. Any thread may read it.
+   */
+  volatile long writingEpoch = Long.MAX_VALUE;
+
   /** The number of operations that wait or run. Guarded by {@link StreamCache}. */
   int operations;
 

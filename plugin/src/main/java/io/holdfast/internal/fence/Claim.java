@@ -214,7 +214,9 @@ final class Claim {
   private CompletionStage<LogProof.Result> prove(StreamOwnership previous, End end) {
     return logging && end.head() > 0
         ? proof
-            .search(new PreviousOwner(previous.owner(), previous.deletedTo()), end.last())
+            .search(
+                new PreviousOwner(previous.owner(), previous.deletedTo(), previous.head()),
+                end.last())
             .thenCompose(proved -> checkBeyond(previous, end, proved))
         : completedFuture(LogProof.Result.NOTHING);
   }

@@ -34,10 +34,13 @@ final class Fence {
   /** The interval at which an idle writer reads its inbox. */
   private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
 
+  private static final String LOG_CLOSED =
+      "other nodes have closed the log of this writer, because it was silent for minutes";
+
   private final Clocks clocks;
   private final WriterListener listener;
   private final RevocationInbox inbox;
-  private final GroupCommit<CachedStream> rounds;
+  private final GroupCommit<Object> rounds;
 
   /** When the latest of the completed reads began. */
   private Moment lastRead;
@@ -88,6 +91,24 @@ final class Fence {
         .handle((read, failure) -> failure == null && refusal(stream, epoch, since).isEmpty());
   }
 
+  /**
+   * Completes if no {@link LogClosing} had begun at the time of the call. Otherwise fails with
+   * effect {@code UNKNOWN}.
+   */
+  CompletionStage<Void> confirmLog() {
+    return StorageException.ofUnknownEffect(rounds.join(this))
+        .thenAccept(
+            read -> {
+              if (isLogClosed() || isExpired()) {
+                throw new StorageException(LOG_CLOSED + "; try again", Effect.UNKNOWN);
+              }
+            });
+  }
+
+  boolean isLogClosed() {
+    return inbox.isLogClosed();
+  }
+
   private void check(CachedStream stream, long epoch, Moment since) {
     Optional<String> refusal = refusal(stream, epoch, since);
     if (refusal.isEmpty()) {
@@ -109,6 +130,9 @@ final class Fence {
     if (stream.isLost(epoch)) {
       return Optional.of(
           "stream '%s' was taken by another writer meanwhile; recover it first".formatted(id));
+    }
+    if (isLogClosed()) {
+      return Optional.of("%s; recover stream '%s' first".formatted(LOG_CLOSED, id));
     }
     if (clocks.hasPassed(MAX_DELAY, since)) {
       return Optional.of(

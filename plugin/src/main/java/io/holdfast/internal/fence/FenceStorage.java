@@ -9,6 +9,7 @@ import io.holdfast.internal.writerlog.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -72,6 +73,17 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    * batch need not be readable.
    */
   CompletionStage<Long> epochAfter(String persistenceId, long head);
+
+  /**
+   * The last batches of streams, as their last rows describe them. Any stream may be left out. A
+   * batch may be incomplete, and its entry may lack types and tags.
+   */
+  CompletionStage<List<StoredBatch>> readLastBatches(Map<String, StreamOwnership> streams);
+
+  /**
+   * The streams among these of which any batch is {@linkplain #isUnlogged recorded as unlogged}.
+   */
+  CompletionStage<Set<String>> withUnloggedBatches(Set<String> persistenceIds);
 
   /**
    * Writes the rows atomically, with the epoch as their timestamp.

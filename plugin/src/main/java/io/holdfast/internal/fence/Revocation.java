@@ -28,4 +28,9 @@ public record Revocation(UUID id, Map<String, Long> streams) {
   boolean covers(String persistenceId, long epoch) {
     return streams.getOrDefault(persistenceId, 0L) >= epoch;
   }
+
+  /** A revocation without streams is the notice of a {@link LogClosing}. */
+  boolean closesLog() {
+    return streams.isEmpty();
+  }
 }

@@ -37,6 +37,7 @@ final class RevocationInbox {
   private final Map<UUID, Map<CachedStream, Long>> open = new HashMap<>();
 
   private int received;
+  private volatile boolean logClosed;
 
   RevocationInbox(FenceStorage<?> storage, UUID writer, StreamCache cache) {
     this.storage = storage;
@@ -50,6 +51,10 @@ final class RevocationInbox {
   }
 
   private synchronized void receive(Revocation revocation) {
+    if (revocation.closesLog()) {
+      logClosed = true;
+      return;
+    }
     if (open.containsKey(revocation.id())) {
       return;
     }
@@ -64,6 +69,11 @@ final class RevocationInbox {
             });
     open.put(revocation.id(), streams);
     received++;
+  }
+
+  /** Whether a read has found the notice of a {@link LogClosing}. It is never removed. */
+  boolean isLogClosed() {
+    return logClosed;
   }
 
   /** Whether so many revocations have arrived that the writer should get another inbox. */
@@ -102,6 +112,10 @@ final class RevocationInbox {
   }
 
   private CompletionStage<Void> settle(UUID revocation, CachedStream stream, long epoch) {
+    if (stream.writingEpoch <= epoch) {
+      // The batch may still be acknowledged, and a LogClosing finds it through the revocation.
+      return completedFuture(null);
+    }
     return storage
         .readOwnership(stream.persistenceId)
         .thenAccept(

@@ -7,8 +7,11 @@ import io.holdfast.internal.writerlog.LogProof;
 import io.holdfast.internal.writerlog.LogProof.PreviousOwner;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.StoredBatch;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +28,65 @@ final class UnloggedTails {
 
   UnloggedTails(FenceStorage<?> storage) {
     this.storage = storage;
+  }
+
+  /**
+   * Leaves out the streams whose last batch has a certain outcome, and which have no unlogged
+   * batch. This takes two requests for all of them. After a failure, no stream is left out.
+   */
+  CompletionStage<Map<String, StreamOwnership>> withoutLogged(
+      Map<String, StreamOwnership> streams) {
+    return storage
+        .readLastBatches(streams)
+        .thenCompose(this::certain)
+        .thenCompose(
+            certain ->
+                certain.isEmpty()
+                    ? completedFuture(streams)
+                    : storage
+                        .withUnloggedBatches(certain)
+                        .thenApply(
+                            unlogged -> {
+                              Map<String, StreamOwnership> rest = new HashMap<>(streams);
+                              rest.keySet()
+                                  .removeIf(id -> certain.contains(id) && !unlogged.contains(id));
+                              return rest;
+                            }))
+        .exceptionally(failure -> streams);
+  }
+
+  private CompletionStage<Set<String>> certain(List<StoredBatch> batches) {
+    Set<String> certain = ConcurrentHashMap.newKeySet();
+    return Parallel.forEach(
+            batches,
+            batch ->
+                certainTo(batch.writer())
+                    .thenApply(
+                        position ->
+                            batch.logPosition() < position
+                                && certain.add(batch.entry().persistenceId())))
+        .thenApply(done -> certain);
+  }
+
+  /**
+   * Searches the logs from the batch at the stream's head, if a certain writer has written it. An
+   * owner that has written since then has completed its claim, so nothing is unproved.
+   */
+  CompletionStage<LogProof.Result> proveHead(
+      String persistenceId, StreamOwnership row, UUID writer) {
+    return readBatch(persistenceId, row.head(), row)
+        .thenCompose(
+            head ->
+                head.isEmpty() || !head.get().writer().equals(writer)
+                    ? completedFuture(LogProof.Result.NOTHING)
+                    : storage
+                        .epochAfter(persistenceId, row.head())
+                        .thenCompose(
+                            epoch ->
+                                row.hasEpoch(epoch)
+                                    ? completedFuture(LogProof.Result.NOTHING)
+                                    : new LogProof(storage)
+                                        .search(new PreviousOwner(writer, row.deletedTo()), head)));
   }
 
   /**
@@ -71,15 +133,20 @@ final class UnloggedTails {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
       return completedFuture(false); // written without the feed
     }
-    return certainTo
-        .computeIfAbsent(batch.writer(), this::readCertainTo)
+    return certainTo(batch.writer())
         .thenCompose(
             position ->
                 batch.logPosition() < position
                     ? storage.isUnlogged(batch.entry())
                     : new LogProof(storage)
-                        .search(new PreviousOwner(row.owner(), row.deletedTo()), Optional.of(batch))
+                        .search(
+                            new PreviousOwner(row.owner(), row.deletedTo(), row.head()),
+                            Optional.of(batch))
                         .thenApply(proof -> !proof.unproved().isEmpty()));
+  }
+
+  private CompletionStage<Long> certainTo(UUID writer) {
+    return certainTo.computeIfAbsent(writer, this::readCertainTo);
   }
 
   private CompletionStage<Long> readCertainTo(UUID writer) {

@@ -12,6 +12,7 @@ import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.StreamTakenException;
 import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogProof;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -94,10 +95,13 @@ public final class Writer<R> {
     this.storage = storage;
     this.listener = listener;
     this.cache = new StreamCache(settings.maxRememberedStreams());
-    this.log = new CommitLog(storage, id, clocks, settings.maxOpenLogRows(), listener::logged);
+    this.fence = new Fence(storage, id, cache, clocks, settings, listener);
+    this.log =
+        new CommitLog(
+            storage, id, clocks, settings.maxOpenLogRows(), listener::logged, fence::confirmLog);
     this.claim = new Claim(storage, id, clocks, log, settings, listener);
     this.creation = new Creation(storage, id, clocks, claim);
-    this.fence = new Fence(storage, id, cache, clocks, settings, listener);
+
     this.streamChange = new StreamChange(storage, id, creation, fence, listener);
     this.batchWrite = new BatchWrite<>(storage, id, creation, streamChange, fence, log, settings);
   }
@@ -278,7 +282,8 @@ public final class Writer<R> {
     return log.issue(
         entry,
         position ->
-            StorageException.withoutEffect(log.append(entry, completedFuture(null)))
+            StorageException.withoutEffect(
+                    log.append(entry, completedFuture(null)).thenCompose(stored -> log.confirm()))
                 .thenCompose(logged -> write.get()));
   }
 
@@ -403,6 +408,20 @@ public final class Writer<R> {
    */
   public boolean isInboxFull() {
     return fence.isInboxFull();
+  }
+
+  /**
+   * Whether this writer has noticed a {@link LogClosing}, and so acknowledges nothing more. A new
+   * writer must take its place, with this one as its predecessor.
+   */
+  public boolean isLogClosed() {
+    return fence.isLogClosed();
+  }
+
+  /** Logs the unproved batches of a stream again, without a claim. They must be history. */
+  CompletionStage<Void> logAgain(LogProof.Result proof) {
+    log.addDependencies(proof.after());
+    return log.adopt(proof.unproved());
   }
 
   /** For tests. */

@@ -31,6 +31,9 @@ public final class CurrentWriter {
     int underWay;
     boolean replaced;
 
+    /** Whether ending the writer has failed, and no other node will sweep for it. */
+    boolean mustEndAgain;
+
     ActiveWriter(Writer<EventRow> writer) {
       this.writer = writer;
     }
@@ -90,13 +93,15 @@ public final class CurrentWriter {
       measurements.report(Problem.WRITER_EXPIRED, problem);
       current.writer.close();
       current = new ActiveWriter(next);
-    } else if (current.writer.isInboxFull()) {
+    } else if (current.writer.isInboxFull() || current.writer.isLogClosed()) {
       ActiveWriter worn = current;
       current = new ActiveWriter(factory.apply(worn.writer));
       LOG.info(
-          "Writer {} has lost streams so often that its inbox is slow to read; writer {} takes its"
-              + " place and takes its streams over as they are used",
+          "Writer {} {}; writer {} takes its place and takes its streams over as they are used",
           worn.writer.id(),
+          worn.writer.isLogClosed()
+              ? "was silent for so long that other nodes have closed its log"
+              : "has lost streams so often that its inbox is slow to read",
           current.writer.id());
       worn.replaced = true;
       former.add(worn);
@@ -118,20 +123,33 @@ public final class CurrentWriter {
           .whenComplete(
               (done, failure) -> {
                 if (failure != null) {
-                  // Other writers will retire it, after some days without a heartbeat.
+
                   LOG.info(
                       "Could not end the log of writer {}: {}",
                       used.writer.id(),
                       failure.toString());
                 }
-                used.writer.close();
-                forget(used);
+                ended(used, failure);
               });
     }
   }
 
-  private synchronized void forget(ActiveWriter ended) {
-    former.remove(ended);
+  /** After a failure the writer falls silent, and others sweep, unless they have closed its log. */
+  private synchronized void ended(ActiveWriter used, @Nullable Throwable failure) {
+    used.mustEndAgain = failure != null && used.writer.isLogClosed();
+    if (!used.mustEndAgain) {
+      used.writer.close();
+      former.remove(used);
+    }
+  }
+
+  private synchronized void endAgain() {
+    for (ActiveWriter used : List.copyOf(former)) {
+      if (used.mustEndAgain) {
+        used.mustEndAgain = false;
+        endIfIdle(used);
+      }
+    }
   }
 
   private synchronized List<ActiveWriter> all() {
@@ -141,6 +159,7 @@ public final class CurrentWriter {
   }
 
   public CompletionStage<Void> maintain() {
+    endAgain();
     return use(
         writer ->
             CompletableFuture.allOf(

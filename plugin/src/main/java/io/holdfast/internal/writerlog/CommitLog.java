@@ -70,6 +70,7 @@ public final class CommitLog {
   private final WriterRegistration registration;
   private final IssuedBatches issued;
   private final Consumer<LogRow> onRowStored;
+  private final Supplier<CompletionStage<Void>> confirmation;
 
   private final Backlog backlog = new Backlog();
   private final Deque<OpenRow> open = new ArrayDeque<>();
@@ -97,13 +98,16 @@ public final class CommitLog {
    * @param maxOpenRows the most rows that are in flight, or wait for the outcome of their batches,
    *     at a time; 0 for no log
    * @param onRowStored gets each stored row. Must be quick and must not throw
+   * @param confirmation completes if a read that begins after the call finds that nobody closes
+   *     this log
    */
   public CommitLog(
       WriterStorage storage,
       UUID writer,
       Clocks clocks,
       int maxOpenRows,
-      Consumer<LogRow> onRowStored) {
+      Consumer<LogRow> onRowStored,
+      Supplier<CompletionStage<Void>> confirmation) {
     this.enabled = maxOpenRows > 0;
     this.storage = storage;
     this.writer = writer;
@@ -112,6 +116,7 @@ public final class CommitLog {
     this.registration = new WriterRegistration(storage, writer, clocks);
     this.issued = new IssuedBatches(storage);
     this.onRowStored = onRowStored;
+    this.confirmation = confirmation;
   }
 
   /**
@@ -194,7 +199,16 @@ public final class CommitLog {
     }
     int fitting = Backlog.fitting(batches);
     List<LogEntry> rest = batches.subList(fitting, batches.size());
-    return adoptTogether(batches.subList(0, fitting)).thenCompose(done -> adopt(rest));
+    return adoptTogether(batches.subList(0, fitting))
+        .thenCompose(done -> rest.isEmpty() ? confirm() : adopt(rest));
+  }
+
+  /**
+   * Completes if readers will take all rows that are stored by now. A batch needs no such check:
+   * whoever closes the log finds the batch in its stream.
+   */
+  public CompletionStage<Void> confirm() {
+    return enabled ? confirmation.get() : completedFuture(null);
   }
 
   private CompletionStage<Void> adoptTogether(List<LogEntry> batches) {
@@ -291,6 +305,7 @@ public final class CommitLog {
             (stored, failure) -> {
               if (failure == null) {
                 onRowStored.accept(row.row);
+                registration.stored(row.row.position());
                 stored(row);
               } else if (isReplaced(row, failure)) {
                 fail(row.waiting, StorageException.ofUnknownEffect(failure));

@@ -10,16 +10,28 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
 
 /**
  * The list of all writers, as far as it has been read. It only grows; a writer in it stops being
- * living when its log ends. Apart from {@link #add}, no method iterates over it. Thread-safe.
+ * living when its log ends. If it was begun with a summary, it lacks finished entries until {@link
+ * EarlierWriters} reads them. Thread-safe.
  */
 public final class KnownWriters {
   private final Map<Long, RegisteredWriter> byNumber = new ConcurrentHashMap<>();
   private final Map<UUID, Long> numbers = new ConcurrentHashMap<>();
   private final NavigableSet<Long> living = new ConcurrentSkipListSet<>();
+  private final NavigableSet<Long> unfinished = new ConcurrentSkipListSet<>();
   private volatile long last = RegisteredWriter.FIRST_NUMBER - 1;
+
+  /** All entries from this number on are known; 0 before the list is begun. */
+  private volatile long completeFrom;
+
+  /** How many entries have become finished since the last summary. */
+  private int finished;
+
+  /** Readers that need the same earlier entries share one read. */
+  final OneByOne earlierReads = new OneByOne();
 
   /** The highest number, or 0 if there is no writer. */
   public long last() {
@@ -27,7 +39,7 @@ public final class KnownWriters {
   }
 
   /**
-   * @param number up to {@link #last}
+   * @param number of a known entry
    */
   public RegisteredWriter get(long number) {
     return requireNonNull(byNumber.get(number), () -> "writer " + number + " is not known");
@@ -63,23 +75,74 @@ public final class KnownWriters {
       long number = writer.number();
       boolean isNew = number == last + 1;
       boolean hasEnded = writer.end().isPresent();
-      if (!isNew && !living.contains(number)) {
-        continue;
+      if (isNew || living.contains(number)) {
+        put(writer);
+        last = Math.max(last, number);
+        changed |= isNew || hasEnded;
+      } else if (writer.isFinished() && unfinished.contains(number)) {
+        put(writer);
       }
-      byNumber.put(number, writer);
-      if (!isNew && !hasEnded) {
-        // Only its last heartbeat is news.
-        continue;
-      }
-      numbers.put(writer.id(), number);
-      if (hasEnded) {
-        living.remove(number);
-      } else {
-        living.add(number);
-      }
-      last = isNew ? number : last;
-      changed = true;
     }
     return changed;
+  }
+
+  private void put(RegisteredWriter writer) {
+    long number = writer.number();
+    byNumber.put(number, writer);
+    numbers.merge(writer.id(), number, Math::max);
+    if (writer.end().isEmpty()) {
+      living.add(number);
+    } else {
+      living.remove(number);
+    }
+    if (writer.isFinished()) {
+      unfinished.remove(number);
+      finished++;
+    } else {
+      unfinished.add(number);
+    }
+  }
+
+  /** The entries that are not {@linkplain RegisteredWriter#isFinished finished}. */
+  List<RegisteredWriter> unfinished() {
+    return unfinished.stream().map(this::get).toList();
+  }
+
+  boolean contains(long number) {
+    return byNumber.containsKey(number);
+  }
+
+  boolean isBegun() {
+    return completeFrom > 0;
+  }
+
+  long completeFrom() {
+    return completeFrom;
+  }
+
+  /** Begins with the entries of a summary, which may be empty. Only the first call counts. */
+  synchronized void begin(List<RegisteredWriter> summary) {
+    if (!isBegun()) {
+      summary.forEach(this::put);
+      last = summary.stream().mapToLong(RegisteredWriter::number).max().orElse(last);
+      completeFrom = Math.max(RegisteredWriter.FIRST_NUMBER, last);
+    }
+  }
+
+  /** Adds the entries that were missing from a number on. */
+  synchronized void addEarlier(long from, List<RegisteredWriter> entries) {
+    entries.forEach(this::put);
+    completeFrom = from;
+  }
+
+  /** A new summary; empty unless it saves a starting node this number of entries. */
+  synchronized List<RegisteredWriter> takeSummary(int leastSaving) {
+    if (finished < leastSaving) {
+      return List.of();
+    }
+    finished = 0;
+    return Stream.concat(unfinished.headSet(last).stream(), Stream.of(last))
+        .map(this::get)
+        .toList();
   }
 }

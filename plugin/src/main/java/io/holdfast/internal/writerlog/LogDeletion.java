@@ -51,10 +51,18 @@ public final class LogDeletion {
             begin ->
                 needed <= begin.position()
                     ? completedFuture(new Begin(begin.position(), false))
-                    : storage
-                        .readLogEnd(writer)
+                    : readEnd(writer)
                         .thenCompose(
                             end -> moveBegin(writer, begin.position(), end, needed, before)));
+  }
+
+  /**
+   * Rows from the limit on allow no deletion, because a claim would take their batches for logged.
+   */
+  private CompletionStage<Long> readEnd(UUID writer) {
+    return storage
+        .readLogEnd(writer)
+        .thenCompose(end -> storage.readLogLimit(writer).thenApply(limit -> Math.min(end, limit)));
   }
 
   private CompletionStage<Begin> moveBegin(

@@ -21,6 +21,8 @@ import java.util.concurrent.CompletionStage;
  * <p>If the row where the search for a batch begins was {@linkplain LogDeletion deleted}, the
  * outcome of the batch was certain before that: it is proved logged, unless it is recorded as
  * unlogged.
+ *
+ * <p>Rows from the {@linkplain LogStorage#readLogLimit limit} of a log on prove nothing.
  */
 public final class LogProof {
 
@@ -44,8 +46,15 @@ public final class LogProof {
    * The writer that owned the stream until now.
    *
    * @param deletedTo the stream's events up to this sequence number are deleted; 0 for none
+   * @param head the highest sequence number when its epoch began
    */
-  public record PreviousOwner(UUID writer, long deletedTo) {}
+  public record PreviousOwner(UUID writer, long deletedTo, long head) {
+
+    /** For a caller that does not know the head. */
+    public PreviousOwner(UUID writer, long deletedTo) {
+      this(writer, deletedTo, Long.MAX_VALUE);
+    }
+  }
 
   private final LogStorage storage;
   private final LogSearch logs;
@@ -78,12 +87,30 @@ public final class LogProof {
         .thenCompose(
             found ->
                 found.isPresent() && found.get().isAcknowledged()
-                    ? completedFuture(
-                        new Result(
-                            Map.of(batch.writer(), found.get().position() + 1),
-                            unproved,
-                            unproved.isEmpty() ? found.get().successor() : Optional.empty()))
+                    ? checkLimit(previous, batch, found.get(), unproved)
                     : searchDeleted(previous, batch, unproved));
+  }
+
+  /**
+   * A batch of the present epoch needs no check. Before a log ends without it, a sweep claims its
+   * stream.
+   */
+  private CompletionStage<Result> checkLimit(
+      PreviousOwner previous, StoredBatch batch, LogSearch.Found found, List<LogEntry> unproved) {
+    Result proved =
+        new Result(
+            Map.of(batch.writer(), found.position() + 1),
+            unproved,
+            unproved.isEmpty() ? found.successor() : Optional.empty());
+    return batch.entry().lastSequenceNr() > previous.head()
+        ? completedFuture(proved)
+        : storage
+            .readLogLimit(batch.writer())
+            .thenCompose(
+                limit ->
+                    found.position() < limit
+                        ? completedFuture(proved)
+                        : searchBefore(previous, batch.entry(), unproved));
   }
 
   private CompletionStage<Result> searchDeleted(

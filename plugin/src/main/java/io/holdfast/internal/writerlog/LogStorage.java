@@ -22,4 +22,13 @@ public interface LogStorage extends WriterStorage, LogReads {
    * @param to at most the {@linkplain #readLogBegin beginning} of the log
    */
   CompletionStage<Void> deleteLog(UUID writer, long to);
+
+  /** Stores the limit of a log that is being closed, unless it has a lower one. */
+  CompletionStage<Void> limitLog(UUID writer, long position);
+
+  /**
+   * The first position whose row readers may never take, because the log is being closed; {@link
+   * Long#MAX_VALUE} if it is not. The answer holds only for rows that were read before this call.
+   */
+  CompletionStage<Long> readLogLimit(UUID writer);
 }

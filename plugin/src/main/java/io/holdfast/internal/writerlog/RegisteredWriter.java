@@ -11,18 +11,25 @@ import java.util.UUID;
  * @param number 1, 2, 3, … without gaps, in the order in which the writers began
  * @param lastHeartbeat when the writer last reported that it is alive, by its clock; its start time
  *     if it never did
- * @param end set once the writer is retired: the first position of its log that has no row and
- *     never will
+ * @param end set once the writer is retired: the first position of its log that readers do not
+ *     need. Only a log that others have ended may have rows from there on
  * @param idleAt the end of the log, if the writer has reported that the log rests there; else 0
+ * @param isTrimmed whether the log has ended, and has no more rows that can be deleted
  */
 public record RegisteredWriter(
-    long number, UUID id, Instant lastHeartbeat, OptionalLong end, long idleAt) {
+    long number,
+    UUID id,
+    Instant lastHeartbeat,
+    OptionalLong end,
+    long idleAt,
+    Closing closing,
+    boolean isTrimmed) {
   /** The number of the list's first entry. */
   public static final long FIRST_NUMBER = 1;
 
   /** An entry as earlier builds make it. */
   public RegisteredWriter(long number, UUID id, Instant lastHeartbeat, OptionalLong end) {
-    this(number, id, lastHeartbeat, end, 0);
+    this(number, id, lastHeartbeat, end, 0, Closing.UNSUPPORTED, false);
   }
 
   /**
@@ -31,5 +38,10 @@ public record RegisteredWriter(
    */
   public boolean isIdleAt(long position) {
     return idleAt == position;
+  }
+
+  /** Whether the entry has an end, and needs no sweep. */
+  public boolean isFinished() {
+    return end.isPresent() && closing != Closing.CLOSED;
   }
 }

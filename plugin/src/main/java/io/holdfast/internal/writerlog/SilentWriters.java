@@ -7,18 +7,19 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
- * Watches the list of writers for those that are not retired and send no heartbeats. Silence is
- * measured with this node's monotonic clock, so other clocks do not matter. Thread-safe.
+ * Watches the list of writers for those that are not finished and send no heartbeats, and keeps the
+ * list's summary. Silence begins by this node's monotonic clock. It only says when to sweep and to
+ * close, both of which are safe at any time. Thread-safe.
  */
 public final class SilentWriters {
   /** A writer is silent if its heartbeat has not changed for this time. */
@@ -31,6 +32,12 @@ public final class SilentWriters {
   private static final List<Duration> STAGES =
       List.of(TIMEOUT, Duration.ofMinutes(3), Duration.ofHours(4));
 
+  /** Writers that die together have sent their last heartbeats within this time. */
+  private static final Duration TOGETHER = Duration.ofSeconds(12);
+
+  /** The number of finished entries that are worth a new summary. */
+  private static final int SUMMARY_STEP = 100;
+
   /** The most that counts between two looks. During an outage, nobody can send a heartbeat. */
   private static final Duration MAX_STEP = Duration.ofSeconds(10);
 
@@ -40,70 +47,118 @@ public final class SilentWriters {
    * @param heartbeat the writer's last one
    * @param stage from 1
    */
-  public record Silence(UUID writer, Instant heartbeat, int stage) {}
+  public record Silence(UUID writer, Instant heartbeat, int stage) {
 
-  private record Seen(Instant heartbeat, Duration silence) {}
+    /** Whether the writer is so probably dead that its log should be closed. */
+    public boolean isLong() {
+      return stage > 1;
+    }
+
+    public boolean isLast() {
+      return stage == STAGES.size();
+    }
+  }
+
+  private record Seen(RegisteredWriter entry, Duration silence) {}
 
   private final WriterStorage storage;
   private final Clocks clocks;
+  private final WriterListReader list;
   private Map<UUID, Seen> seen = Map.of();
   private Moment lastLook;
-
-  /** All writers before this number are retired. */
-  private long first = RegisteredWriter.FIRST_NUMBER;
 
   public SilentWriters(WriterStorage storage, Clocks clocks) {
     this.storage = storage;
     this.clocks = clocks;
+    this.list = new WriterListReader(storage);
     this.lastLook = clocks.now();
   }
 
   /** Reads the list. Must be called every few seconds, and not before the last call has ended. */
   public synchronized CompletionStage<Set<Silence>> look() {
-    return read(first, new ArrayList<>()).thenApply(this::compare);
+    return list.read()
+        .thenCompose(read -> summarize())
+        .thenApply(done -> compare(list.known().unfinished()));
+  }
+
+  /** Another node writes the summary if this one fails. */
+  private CompletionStage<Void> summarize() {
+    List<RegisteredWriter> summary = list.known().takeSummary(SUMMARY_STEP);
+    return summary.isEmpty()
+        ? completedFuture(null)
+        : storage.writeSummary(summary).exceptionally(failure -> null);
+  }
+
+  /** The writer's entry at the last look; empty if it is finished. */
+  public synchronized Optional<RegisteredWriter> entryOf(Silence silence) {
+    return Optional.ofNullable(seen.get(silence.writer())).map(Seen::entry);
+  }
+
+  /** Reads the entries of closed logs again, which a look leaves out. */
+  public CompletionStage<Void> readAgain(Set<Long> numbers) {
+    KnownWriters known = list.known();
+    return storage
+        .readEntries(numbers)
+        .thenAccept(
+            found ->
+                known.add(found.stream().filter(entry -> known.contains(entry.number())).toList()));
   }
 
   /** Whether the last look has found the writer's heartbeat unchanged. */
   public synchronized boolean lasts(Silence silence) {
     Seen now = seen.get(silence.writer());
-    return now != null && now.heartbeat().equals(silence.heartbeat());
-  }
-
-  private CompletionStage<List<RegisteredWriter>> read(long from, List<RegisteredWriter> all) {
-    return storage
-        .readWriters(from)
-        .thenCompose(
-            page -> {
-              all.addAll(page);
-              return page.isEmpty() ? completedFuture(all) : read(from + page.size(), all);
-            });
+    return now != null && now.entry().lastHeartbeat().equals(silence.heartbeat());
   }
 
   private synchronized Set<Silence> compare(List<RegisteredWriter> writers) {
     Duration step = Duration.ofNanos(Math.min(clocks.nanosSince(lastLook), MAX_STEP.toNanos()));
     lastLook = clocks.now();
     Map<UUID, Seen> now = new HashMap<>();
-    Set<Silence> silent = new HashSet<>();
-    // The last entry is always read again, so nothing is found only if the list was emptied.
-    first = RegisteredWriter.FIRST_NUMBER;
+    boolean stageBegins = false;
     for (RegisteredWriter writer : writers) {
-      first = now.isEmpty() ? writer.number() : first;
-      if (writer.end().isPresent()) {
-        continue;
-      }
-      Instant heartbeat = writer.lastHeartbeat();
       Seen before = seen.get(writer.id());
-      Duration silence =
-          before != null && before.heartbeat().equals(heartbeat)
-              ? before.silence().plus(step)
-              : Duration.ZERO;
-      now.put(writer.id(), new Seen(heartbeat, silence));
-      int stage = (int) STAGES.stream().filter(begin -> silence.compareTo(begin) >= 0).count();
-      if (stage > 0) {
-        silent.add(new Silence(writer.id(), heartbeat, stage));
+      Duration silence = Duration.ZERO;
+      if (before != null && before.entry().lastHeartbeat().equals(writer.lastHeartbeat())) {
+        silence = before.silence().plus(step);
+        stageBegins |= stage(silence) > stage(before.silence());
       }
+      now.put(writer.id(), new Seen(writer, silence));
+    }
+    if (stageBegins) {
+      now.replaceAll((id, writer) -> joinStage(writer));
     }
     seen = now;
-    return silent;
+    return now.values().stream()
+        .flatMap(writer -> silence(writer).stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static int stage(Duration silence) {
+    return (int) STAGES.stream().filter(begin -> silence.compareTo(begin) >= 0).count();
+  }
+
+  /** A writer that is about to begin a stage begins it now, so that it shares the sweep. */
+  private static Seen joinStage(Seen writer) {
+    int next = stage(writer.silence().plus(TOGETHER));
+    return next > stage(writer.silence()) ? new Seen(writer.entry(), STAGES.get(next - 1)) : writer;
+  }
+
+  /**
+   * Nodes may restart more often than a stage takes, so an old heartbeat skips stages. The last
+   * sweep must not come early: it allows for clocks that differ by days.
+   */
+  private Optional<Silence> silence(Seen writer) {
+    RegisteredWriter entry = writer.entry();
+    int stage = stage(writer.silence());
+    if (stage == 0) {
+      return Optional.empty();
+    }
+    Duration age = Duration.between(entry.lastHeartbeat(), clocks.wall().instant());
+    int byAge =
+        age.compareTo(WriterRegistration.MAX_SILENCE) > 0
+            ? STAGES.size()
+            : Math.min(stage(age), STAGES.size() - 1);
+    return Optional.of(new Silence(entry.id(), entry.lastHeartbeat(), Math.max(stage, byAge)))
+        .filter(silence -> entry.end().isEmpty() || silence.isLast());
   }
 }

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
+import io.holdfast.internal.Clocks;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The list of all writers. Each writer appends itself. Thread-safe.
+ * The list of all writers. Each writer appends itself, by a {@link Candidacy}. Thread-safe.
  *
  * <p>Plain reads only tell from which number on to try. A conditional update decides whether a
  * number is free, and a writer that tries a number has seen that others have taken all lower ones.
@@ -22,29 +21,13 @@ public final class WriterList {
   }
 
   /**
-   * Adds a writer at the end of the list. Registering the same writer again is harmless.
+   * Adds a writer at the first free number of the whole list. Registering the same writer again is
+   * harmless.
    *
    * @return the writer's number
    */
   public CompletionStage<Long> register(UUID writer, Instant now) {
-    return register(writer, now, RegisteredWriter.FIRST_NUMBER);
-  }
-
-  /** Searches for the end of the list, and for the writer on the way there. */
-  private CompletionStage<Long> register(UUID writer, Instant now, long from) {
-    return storage
-        .readWriters(from)
-        .thenCompose(
-            writers -> {
-              for (RegisteredWriter other : writers) {
-                if (other.id().equals(writer)) {
-                  return completedFuture(other.number());
-                }
-              }
-              return writers.isEmpty()
-                  ? enter(writer, now, from)
-                  : register(writer, now, from + writers.size());
-            });
+    return new Candidacy(storage, Clocks.system(), writer, now).run(RegisteredWriter.FIRST_NUMBER);
   }
 
   /**
@@ -57,13 +40,5 @@ public final class WriterList {
         .readLogEnd(dead.id())
         .thenCompose(end -> storage.retire(dead.id(), dead.number(), end, now))
         .thenApply(isThere -> null);
-  }
-
-  private CompletionStage<Long> enter(UUID writer, Instant now, long number) {
-    return storage
-        .enter(writer, number, now)
-        .thenCompose(
-            there ->
-                there.equals(writer) ? completedFuture(number) : enter(writer, now, number + 1));
   }
 }

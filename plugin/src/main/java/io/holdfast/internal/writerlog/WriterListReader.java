@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -13,7 +12,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** Reads the list of all writers, for all readers of an actor system. Thread-safe. */
+/**
+ * Follows the list of all writers. It begins with the stored summary, so that its cost does not
+ * grow with the finished writers. Thread-safe.
+ */
 public final class WriterListReader {
 
   private final WriterStorage storage;
@@ -36,14 +38,54 @@ public final class WriterListReader {
     this.onChanged = onChanged;
   }
 
+  WriterListReader(WriterStorage storage) {
+    this(storage, ended -> {}, () -> {}, () -> {});
+  }
+
   /** The writers that are known. It is another object if the stored list has been replaced. */
   public KnownWriters known() {
     return requireNonNull(writers.get());
   }
 
-  /** Reads the entries of the living writers and of new ones, and notices a replaced list. */
+  /**
+   * Reads the entries of the living writers and of new ones, and notices a replaced list. This is
+   * one request unless there are new writers.
+   */
   public CompletionStage<Void> read() {
-    return readRetired().thenCompose(done -> readNew());
+    KnownWriters known = known();
+    if (!known.isBegun()) {
+      return readNew(known);
+    }
+    long last = known.last();
+    Set<Long> numbers =
+        new TreeSet<>(List.of(Math.max(RegisteredWriter.FIRST_NUMBER, last), last + 1));
+    known
+        .living(RegisteredWriter.FIRST_NUMBER, last + 1)
+        .forEach(writer -> numbers.add(writer.number()));
+    return storage
+        .readEntries(numbers)
+        .thenCompose(
+            found -> {
+              List<RegisteredWriter> same =
+                  found.stream()
+                      .filter(
+                          one ->
+                              one.number() <= last && one.id().equals(known.get(one.number()).id()))
+                      .toList();
+              if (same.size() < numbers.size() - 1) {
+                replace(known);
+                return readNew();
+              }
+              add(known, same);
+              return found.size() > same.size() ? readNew(known) : completedFuture(null);
+            });
+  }
+
+  private void replace(KnownWriters known) {
+    if (writers.compareAndSet(known, new KnownWriters())) {
+      onReplaced.run();
+      onChanged.run();
+    }
   }
 
   /** Reads the entries after the known ones. */
@@ -52,6 +94,9 @@ public final class WriterListReader {
   }
 
   private CompletionStage<Void> readNew(KnownWriters known) {
+    if (!known.isBegun()) {
+      return storage.readSummary().thenAccept(known::begin).thenCompose(begun -> readNew(known));
+    }
     return storage
         .readWriters(known.last() + 1)
         .thenCompose(
@@ -62,36 +107,6 @@ public final class WriterListReader {
               add(known, found);
               return readNew(known);
             });
-  }
-
-  /** Finds out whether writers have retired or the list has been replaced. */
-  public CompletionStage<Void> readRetired() {
-    KnownWriters known = known();
-    Set<Long> numbers = new TreeSet<>();
-    known.living().forEach(writer -> numbers.add(writer.number()));
-    if (known.last() >= RegisteredWriter.FIRST_NUMBER) {
-      numbers.add(known.last());
-    }
-    CompletionStage<Void> all = completedFuture(null);
-    for (long number : numbers) {
-      all =
-          storage
-              .readWriter(number)
-              .thenAccept(found -> update(known, known.get(number), found))
-              .thenCombine(all, (one, others) -> null);
-    }
-    return all;
-  }
-
-  private void update(
-      KnownWriters known, RegisteredWriter writer, Optional<RegisteredWriter> found) {
-    if (found.filter(other -> other.id().equals(writer.id())).isPresent()) {
-      add(known, List.of(found.get()));
-    } else if (writers.compareAndSet(known, new KnownWriters())) {
-
-      onReplaced.run();
-      onChanged.run();
-    }
   }
 
   private void add(KnownWriters known, List<RegisteredWriter> found) {

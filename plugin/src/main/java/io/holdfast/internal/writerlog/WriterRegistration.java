@@ -29,7 +29,9 @@ final class WriterRegistration {
   /** The time without a heartbeat after which this writer itself logs nothing more. */
   private static final Duration MAX_OWN_SILENCE = Duration.ofDays(1);
 
-  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
+  /** A little less than two calls of {@link #maintain}. */
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(9);
+
   private static final Duration SEARCH_INTERVAL = Duration.ofHours(1);
 
   private final WriterStorage storage;
@@ -49,6 +51,20 @@ final class WriterRegistration {
 
   /** The latest time that this writer has put into its entry. */
   private Instant reported = Instant.MIN;
+
+  /** An earlier report must not overtake a later one. */
+  private final OneByOne heartbeats = new OneByOne();
+
+  /** This writer has no entry below this number; 0 before its first attempt to register. */
+  private volatile long searchFrom;
+
+  /** The position after the last stored row, now and at the last call of {@link #maintain}. */
+  private long storedTo = LogRow.FIRST_POSITION;
+
+  private long storedToBefore;
+
+  /** See {@link RegisteredWriter#idleAt}. */
+  private volatile long idleAt;
 
   WriterRegistration(WriterStorage storage, UUID writer, Clocks clocks) {
     this.storage = storage;
@@ -77,10 +93,39 @@ final class WriterRegistration {
       number = registered;
     }
     CompletableFuture<Long> result = registered;
-    new WriterList(storage)
-        .register(writer, report())
+    searchFrom()
+        .thenCompose(new Candidacy(storage, clocks, writer, report())::run)
         .whenComplete((known, failure) -> Stages.complete(result, known, failure));
     return result;
+  }
+
+  private CompletionStage<Long> searchFrom() {
+    return searchFrom > 0
+        ? completedFuture(searchFrom)
+        : storage
+            .readSummary()
+            .thenApply(
+                entries -> {
+                  searchFrom =
+                      entries.isEmpty()
+                          ? RegisteredWriter.FIRST_NUMBER
+                          : entries.get(entries.size() - 1).number();
+                  return searchFrom;
+                });
+  }
+
+  /** Notes a stored row. If readers take the log for idle, they are told at once. */
+  void stored(long position) {
+    CompletableFuture<Long> registered;
+    synchronized (this) {
+      storedTo = Math.max(storedTo, position + 1);
+      registered = idleAt > 0 ? number : null;
+      idleAt = 0;
+    }
+    if (registered != null) {
+      // After a failure, the next heartbeat tells them.
+      heartbeat(registered);
+    }
   }
 
   /**
@@ -119,7 +164,12 @@ final class WriterRegistration {
       if (registered == null || !registered.isDone()) {
         return completedFuture(null);
       }
-      isDue = clocks.hasPassed(HEARTBEAT_INTERVAL, lastHeartbeat) && !isExpired();
+      boolean becomesIdle = idleAt == 0 && storedTo == storedToBefore;
+      storedToBefore = storedTo;
+      if (becomesIdle) {
+        idleAt = storedTo;
+      }
+      isDue = (becomesIdle || clocks.hasPassed(HEARTBEAT_INTERVAL, lastHeartbeat)) && !isExpired();
       searches = clocks.hasPassed(SEARCH_INTERVAL, lastSearch);
       lastHeartbeat = isDue ? clocks.now() : lastHeartbeat;
       lastSearch = searches ? clocks.now() : lastSearch;
@@ -128,15 +178,13 @@ final class WriterRegistration {
       return number().thenAccept(known -> {});
     }
     CompletionStage<Void> recorded = isDue ? heartbeat(registered) : completedFuture(null);
-    return searches
-        ? recorded.thenCompose(done -> retireDead(RegisteredWriter.FIRST_NUMBER))
-        : recorded;
+    return searches ? recorded.thenCompose(done -> retireDead()) : recorded;
   }
 
   private CompletionStage<Void> heartbeat(CompletableFuture<Long> registered) {
     Moment began = clocks.now();
-    return storage
-        .heartbeat(writer, registered.join(), report())
+    return registered
+        .thenCompose(own -> heartbeats.run(() -> storage.heartbeat(writer, own, report(), idleAt)))
         .thenCompose(
             isThere -> {
               if (isThere) {
@@ -155,33 +203,31 @@ final class WriterRegistration {
     synchronized (this) {
       if (number == former) {
         number = null;
+        searchFrom = RegisteredWriter.FIRST_NUMBER;
       }
     }
     return number();
   }
 
-  private CompletionStage<Void> retireDead(long from) {
-    return storage
-        .readWriters(from)
+  private CompletionStage<Void> retireDead() {
+    WriterListReader list = new WriterListReader(storage);
+    return list.read()
         .thenCompose(
-            writers -> {
+            read -> {
               CompletionStage<Void> all = completedFuture(null);
-              for (RegisteredWriter other : writers) {
+              for (RegisteredWriter other : list.known().living()) {
                 if (isDead(other)) {
                   all =
                       all.thenCompose(
                           done -> new WriterList(storage).end(other, clocks.wall().instant()));
                 }
               }
-              return writers.isEmpty()
-                  ? all
-                  : all.thenCompose(done -> retireDead(from + writers.size()));
+              return all;
             });
   }
 
   private boolean isDead(RegisteredWriter other) {
-    return other.end().isEmpty()
-        && !other.id().equals(writer)
+    return !other.id().equals(writer)
         && Duration.between(other.lastHeartbeat(), clocks.wall().instant()).compareTo(MAX_SILENCE)
             > 0;
   }

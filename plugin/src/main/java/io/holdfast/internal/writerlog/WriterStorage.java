@@ -2,9 +2,7 @@
 package io.holdfast.internal.writerlog;
 
 import io.holdfast.internal.StorageException;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
@@ -13,40 +11,7 @@ import java.util.concurrent.CompletionStage;
  * writers. They are at quorum, like all others. Stages fail with a {@link StorageException}.
  * Thread-safe; no method blocks.
  */
-public interface WriterStorage {
-  /**
-   * Adds a writer's entry to the {@linkplain WriterList list of all writers} at a number, unless
-   * that number has an entry already.
-   *
-   * @return the writer whose entry has that number now
-   */
-  CompletionStage<UUID> enter(UUID writer, long number, Instant now);
-
-  /**
-   * Records that a writer is alive.
-   *
-   * @return whether the writer's entry exists; nothing is recorded if it does not
-   */
-  CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now);
-
-  /**
-   * Records that no more rows will follow in a writer's log. The first recorded end counts.
-   *
-   * @param end the first position that has no row
-   * @return whether the writer's entry exists; nothing is recorded if it does not
-   */
-  CompletionStage<Boolean> retire(UUID writer, long number, long end, Instant now);
-
-  /**
-   * Entries of the list of writers from a number on, ascending and without gaps. The result may be
-   * a part of them. It is empty only if the first one does not exist.
-   */
-  CompletionStage<List<RegisteredWriter>> readWriters(long from);
-
-  /** The entry with that number, if there is one. */
-  default CompletionStage<Optional<RegisteredWriter>> readWriter(long number) {
-    return readWriters(number).thenApply(found -> found.stream().findFirst());
-  }
+public interface WriterStorage extends WriterListStorage {
 
   /** The first position of a log that has no row. The rows below it stay readable. */
   CompletionStage<Long> readLogEnd(UUID writer);

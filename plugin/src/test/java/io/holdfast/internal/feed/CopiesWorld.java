@@ -387,6 +387,7 @@ final class CopiesWorld {
     @SuppressWarnings("unchecked")
     private @Nullable Object now(String method, Object[] a) {
       switch (method) {
+        case "propose" -> {}
         case "insertLogRow" -> log.add((LogRow) a[1]);
         case "revoke" ->
             node(a[0])
@@ -410,7 +411,9 @@ final class CopiesWorld {
     private Object answer(String method, Object[] a) {
       return switch (method) {
         case "enter" -> id;
-        case "readWriters" -> List.of();
+        case "readWriters", "readSummary" -> List.of();
+        case "readCandidates" -> Optional.of(List.of());
+        case "readLogLimit" -> Long.MAX_VALUE;
         case "readOwnership" -> Optional.ofNullable(owner);
         case "announce" -> {
           owner = owner == null ? StreamOwnership.unclaimed(List.of((Owner) a[1])) : owner;

@@ -42,6 +42,7 @@ final class Bounds {
   private boolean stoppedClocks;
   private boolean amnesia;
   private boolean sweep;
+  private boolean closing;
   private boolean damage;
   private boolean snapshots;
 
@@ -95,6 +96,7 @@ final class Bounds {
     copy.stoppedClocks = stoppedClocks;
     copy.snapshots = snapshots;
     copy.sweep = sweep;
+    copy.closing = closing;
     copy.damage = damage;
     copy.amnesia = amnesia;
     change.accept(copy);
@@ -265,6 +267,15 @@ final class Bounds {
   /** All writers may die, and leave their last batches to a sweep. Needs a feed. */
   Bounds withSweep() {
     return with("a sweep", copy -> copy.sweep = true);
+  }
+
+  /** Some node may close the log of one writer, whatever that writer does. Needs a feed. */
+  Bounds withClosing() {
+    return with("a closing", copy -> copy.closing = true);
+  }
+
+  boolean closing() {
+    return closing;
   }
 
   boolean sweep() {

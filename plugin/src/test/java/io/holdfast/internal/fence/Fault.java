@@ -117,6 +117,22 @@ enum Fault {
   LISTED_WITH_FIRST_ROW,
   /** A sweep looks only for batches of the stream's present epoch. */
   SWEEP_STOPS_AT_HEAD,
+  /** A writer is not told that its log is closed. */
+  CLOSED_WITHOUT_NOTICE,
+  /** A log is closed without a look at its writer's streams. */
+  CLOSED_WITHOUT_SWEEP,
+  /** A log is closed without a look at the streams that its writer has lost. */
+  LOST_STREAMS_NOT_INSPECTED,
+  /** A closed log ends where it did before the sweep. */
+  END_READ_BEFORE_SWEEP,
+  /** A claim trusts rows after the limit of a log. */
+  CLAIM_IGNORES_LIMIT,
+  /** Rows after the limit of a log say which rows may be deleted. */
+  DELETION_IGNORES_LIMIT,
+  /** A claim does not look whether the row with its adoption is in a closed log. */
+  ADOPTION_NOT_CONFIRMED,
+  /** A writer removes a revocation while it may still acknowledge a batch of that epoch. */
+  REVOCATION_REMOVED_DURING_BATCH,
   /** An incomplete last batch is cleared without a look at the log. */
   DAMAGE_TAKEN_FOR_UNACKNOWLEDGED,
   /** Nobody asks the log about last rows that have lost their headers. */

@@ -113,6 +113,22 @@ class FencingSearchTest {
     findsNoViolation(bounds);
   }
 
+  private static Bounds closing(int writers, int activations, int writes) {
+    return Bounds.of(writers, activations, writes).withFeed(1).withClosing();
+  }
+
+  static List<Bounds> closingBounds() {
+    return List.of(
+        closing(1, 1, 2), closing(1, 1, 1).withParts(1), closing(2, 1, 1).withQuietWriter());
+  }
+
+  @ParameterizedTest
+  @MethodSource("closingBounds")
+  @Tag("slow")
+  void aClosedLogLosesNothing(Bounds bounds) {
+    findsNoViolation(bounds);
+  }
+
   private static Bounds damaged() {
     return Bounds.of(2, 1, 2).withQuietWriter().withFeed(1).withDamage();
   }
@@ -292,6 +308,16 @@ class FencingSearchTest {
             once.withFeed(1).withQuietWriter().withNewcomer().withLogDeletions(1)),
         Arguments.of(Fault.LISTED_WITH_FIRST_ROW, Bounds.of(1, 1, 1).withFeed(1).withSweep()),
         Arguments.of(Fault.SWEEP_STOPS_AT_HEAD, once.withFeed(1).withQuietWriter().withSweep()),
+        Arguments.of(Fault.CLOSED_WITHOUT_NOTICE, closing(1, 1, 1)),
+        Arguments.of(Fault.CLOSED_WITHOUT_SWEEP, closing(1, 1, 1)),
+        Arguments.of(Fault.END_READ_BEFORE_SWEEP, closing(1, 1, 1)),
+        Arguments.of(Fault.LOST_STREAMS_NOT_INSPECTED, closing(2, 1, 1).withQuietWriter()),
+        Arguments.of(Fault.ADOPTION_NOT_CONFIRMED, closing(2, 1, 1).withQuietWriter()),
+        Arguments.of(
+            Fault.REVOCATION_REMOVED_DURING_BATCH,
+            closing(2, 1, 1).withQuietWriter().withCleanUps(1)),
+        Arguments.of(Fault.CLAIM_IGNORES_LIMIT, closing(2, 1, 1)),
+        Arguments.of(Fault.DELETION_IGNORES_LIMIT, closing(1, 1, 1).withLogDeletions(1)),
         Arguments.of(Fault.DAMAGE_TAKEN_FOR_UNACKNOWLEDGED, damaged()),
         Arguments.of(Fault.HEADERLESS_ROWS_IGNORED, damaged()),
         Arguments.of(Fault.LATE_BATCH_TAKEN_FOR_DAMAGED, damaged()),

@@ -162,7 +162,11 @@ final class ModelActor {
     if (bounds.logDeletions() > 0 && hasFailed() && !world.storage.isRecording(index)) {
       choices.add(choice("records what has failed", () -> writer.log().maintain()));
     }
-    if (cleanUps > 0 && !writer.openRevocations().isEmpty()) {
+    if (bounds.closing()) {
+      if (cleanUps > 0 && state == State.WRITING && hasLostStream()) {
+        choices.add(choice("reads its inbox and cleans up", this::cleanUpDuringBatch));
+      }
+    } else if (cleanUps > 0 && !writer.openRevocations().isEmpty()) {
       choices.add(choice("cleans up", this::cleanUp));
     }
   }
@@ -484,6 +488,23 @@ final class ModelActor {
         });
   }
 
+  private boolean hasLostStream() {
+    StreamOwnership row = world.storage.ownership();
+    return row != null && row.isClaimed() && !row.isOwnedBy(writer.id());
+  }
+
+  /** Fence reads for other streams go on while a batch waits for its log row. */
+  private void cleanUpDuringBatch() {
+    CachedStream stream = writer.cache().find(World.STREAM);
+    if (fault == Fault.REVOCATION_REMOVED_DURING_BATCH && stream != null) {
+      stream.writingEpoch = Long.MAX_VALUE;
+    }
+    view.immediate = true;
+    writer.log().confirm();
+    cleanUp();
+    view.immediate = false;
+  }
+
   private void cleanUp() {
     cleanUps--;
     answers.add("clean up");
@@ -563,6 +584,7 @@ final class ModelActor {
         .append(epoch);
     text.append(state == State.RECOVERING ? toRecover : 0);
     text.append(answers).append(identities).append(writer.isExpired());
+    text.append(writer.isLogClosed() ? "closed" : "");
     if (bounds.earlyBirthsOf(index) && (activations > 0 || state == State.RECOVERING)) {
       text.append(writer.creation());
     }

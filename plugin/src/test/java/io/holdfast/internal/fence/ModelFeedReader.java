@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +86,7 @@ final class ModelFeedReader {
     }
     Progress slowest = free == null ? eager : free;
     long needed = slowest.positions.getOrDefault(writer, LogRow.FIRST_POSITION);
+    needed = needed >= storage.closedAt(writer) ? Long.MAX_VALUE : needed;
     return newcomer == null ? needed : Math.min(needed, newcomer.needed(writer));
   }
 
@@ -170,12 +172,26 @@ final class ModelFeedReader {
     Step() {
       StreamOwnership row = storage.ownership();
       deletedTo = row == null ? 0 : row.deletedTo();
-      writers.forEach(writer -> logs.put(writer, storage.log(writer, storage.firstRow(writer))));
+      writers.forEach(
+          writer ->
+              logs.put(
+                  writer,
+                  storage.log(writer, storage.firstRow(writer)).stream()
+                      .filter(one -> one.position() < storage.closedAt(writer))
+                      .toList()));
     }
 
     MergedLogs.@Nullable Taken next(Progress reader, UUID writer) {
-      MergedLogs merged = new MergedLogs();
+      Predicate<UUID> isFinished =
+          log -> reader.positions.getOrDefault(log, LogRow.FIRST_POSITION) >= storage.closedAt(log);
+      if (isFinished.test(writer)) {
+        return null;
+      }
+      MergedLogs merged = new MergedLogs(isFinished);
       for (UUID log : writers) {
+        if (isFinished.test(log)) {
+          continue;
+        }
         long position = reader.positions.getOrDefault(log, LogRow.FIRST_POSITION);
         long begin = storage.firstRow(log);
         if (position < begin && fault != Fault.DELETED_ROWS_SKIPPED) {

@@ -4,6 +4,7 @@ package io.holdfast.internal.fence;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.fence.ModelEvents.Clearing;
@@ -14,6 +15,7 @@ import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LoneWriterStorage;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.time.Duration;
@@ -260,6 +262,7 @@ final class ModelStorage {
   private final boolean pages;
   private final boolean logDeletions;
   private final boolean sweep;
+  private final boolean closing;
   private final boolean damage;
   private final Fault fault;
 
@@ -288,6 +291,8 @@ final class ModelStorage {
   /** The list of writers, if a sweep needs it. */
   private final TreeSet<UUID> listed = new TreeSet<>();
 
+  private final TreeMap<UUID, Long> limits = new TreeMap<>();
+  private final TreeMap<UUID, Long> closedAt = new TreeMap<>();
   private final List<Request> requests = new ArrayList<>();
   private final List<Request> orphans = new ArrayList<>();
 
@@ -300,6 +305,7 @@ final class ModelStorage {
     this.pages = bounds.pages();
     this.logDeletions = bounds.logDeletions() > 0;
     this.sweep = bounds.sweep();
+    this.closing = bounds.closing();
     this.damage = bounds.damage();
     this.cleanUps = bounds.cleanUps() > 0;
     this.fault = fault;
@@ -439,7 +445,7 @@ final class ModelStorage {
   }
 
   /** Forgets what nobody can see any more, and who can do nothing any more. */
-  private void prune() {
+  void prune() {
     orphans.removeIf(Request::isSpent);
   }
 
@@ -821,6 +827,15 @@ final class ModelStorage {
         .anyMatch(request -> request.writer == writer && request.label.startsWith(UNLOGGED));
   }
 
+  List<UUID> listed() {
+    return List.copyOf(listed);
+  }
+
+  /** The end of a closed log; the highest number for any other. */
+  long closedAt(UUID writer) {
+    return closedAt.getOrDefault(writer, Long.MAX_VALUE);
+  }
+
   boolean isListed(UUID writer) {
     return fault == Fault.LISTED_WITH_FIRST_ROW
         ? !logs.getOrDefault(writer, new TreeMap<>()).isEmpty()
@@ -940,6 +955,9 @@ final class ModelStorage {
           state.append(']');
         });
     listed.forEach(writer -> state.append(shortened(writer)).append('!'));
+    if (closing) {
+      state.append(limits).append(closedAt);
+    }
     inboxes.forEach((writer, all) -> state.append(shortened(writer)).append(all));
     if (logDeletions) {
       logBegins.forEach(
@@ -1001,7 +1019,7 @@ final class ModelStorage {
   }
 
   /** Storage as one writer, or the reader, sees it. */
-  final class View implements FenceStorage<String> {
+  class View implements FenceStorage<String>, LoneWriterStorage {
     private final int writer;
     private final List<Object> answers;
     private long takenEpoch;
@@ -1040,6 +1058,12 @@ final class ModelStorage {
 
     /** Whether this is a node that deletes rows of logs. */
     boolean deleting;
+
+    /**
+     * Whether the next fence read is left out: without a closing, an adoption learns nothing from
+     * it.
+     */
+    private boolean skipsConfirmation;
 
     /** The acknowledged batches whose entries were deleted before the last claim began. */
     private Set<String> deletedBefore = Set.of();
@@ -1440,15 +1464,44 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<UUID> enter(UUID logger, long number, Instant now) {
-      if (sweep) {
+      if (sweep || closing) {
         listed.add(logger);
       }
       return completedFuture(logger);
     }
 
     @Override
-    public CompletionStage<Boolean> heartbeat(UUID logger, long number, Instant now) {
+    public CompletionStage<Boolean> closeLog(UUID logger, long number, long end, Instant now) {
+      closedAt.put(
+          logger, fault == Fault.END_READ_BEFORE_SWEEP ? limits.getOrDefault(logger, end) : end);
       return completedFuture(true);
+    }
+
+    @Override
+    public CompletionStage<Void> limitLog(UUID logger, long position) {
+      limits.merge(logger, position, Math::min);
+      return completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<Long> readLogLimit(UUID logger) {
+      boolean ignored =
+          fault == (deleting ? Fault.DELETION_IGNORES_LIMIT : Fault.CLAIM_IGNORES_LIMIT);
+      return !closing || ignored
+          ? completedFuture(Long.MAX_VALUE)
+          : atOnce("limit", limits.getOrDefault(logger, Long.MAX_VALUE));
+    }
+
+    @Override
+    public CompletionStage<List<StoredBatch>> readLastBatches(
+        Map<String, StreamOwnership> streams) {
+      return read(
+          "last batches", () -> settled().isEmpty() ? List.of() : lastBatch().stream().toList());
+    }
+
+    @Override
+    public CompletionStage<Set<String>> withUnloggedBatches(Set<String> persistenceIds) {
+      return read("any unlogged", () -> unlogged.isEmpty() ? Set.of() : persistenceIds);
     }
 
     @Override
@@ -1473,17 +1526,32 @@ final class ModelStorage {
               adopted(row.adopted()),
               deletableTo(row),
               row.loggedAt());
-      return done(
-          unnoted(
-              LOG + shortened(logger) + " " + shortened(logged),
-              true,
-              new Log(
-                  logger,
-                  logged,
-                  logged.adopted().stream()
-                      .filter(batch -> deletedBefore.contains(shortened(batch)))
-                      .findFirst()
-                      .orElse(null))));
+      CompletionStage<Void> stored =
+          done(
+              unnoted(
+                  LOG + shortened(logger) + " " + shortened(logged),
+                  true,
+                  new Log(
+                      logger,
+                      logged,
+                      logged.adopted().stream()
+                          .filter(batch -> deletedBefore.contains(shortened(batch)))
+                          .findFirst()
+                          .orElse(null))));
+      return row.adopted().isEmpty() || (closing && fault != Fault.ADOPTION_NOT_CONFIRMED)
+          ? stored
+          : withoutConfirmation(stored);
+    }
+
+    private CompletionStage<Void> withoutConfirmation(CompletionStage<Void> stored) {
+      CompletableFuture<Void> answer = new CompletableFuture<>();
+      stored.whenComplete(
+          (done, failure) -> {
+            skipsConfirmation = true;
+            Stages.complete(answer, null, failure);
+            skipsConfirmation = false;
+          });
+      return answer;
     }
 
     private long deletableTo(LogRow row) {
@@ -1527,6 +1595,9 @@ final class ModelStorage {
     @SuppressWarnings("unchecked")
     private CompletionStage<Boolean> unnoted(
         String label, boolean write, Effectful<Boolean> effect) {
+      if (immediate && closing) {
+        return completedFuture(effect.takeEffect());
+      }
       Request request = new Request(writer, label, write, false, effect);
       requests.add(request);
       return (CompletionStage<Boolean>) (CompletionStage<?>) request.future;
@@ -1634,7 +1705,7 @@ final class ModelStorage {
         return completedFuture(null);
       }
       // Without clean-ups, nobody can tell two revocations of the same content apart.
-      long number = cleanUps ? ++revocations : requireNonNull(streams.get(World.STREAM));
+      long number = cleanUps ? ++revocations : streams.getOrDefault(World.STREAM, 0L);
       Revoke revoke =
           new Revoke(owner, new UUID(cleanUps ? writer : Long.MAX_VALUE, number), streams);
       if (fault == Fault.REVOCATION_AFTER_TAKING) {
@@ -1647,6 +1718,10 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<List<Revocation>> readRevocations(UUID writerId) {
+      if (skipsConfirmation) {
+        skipsConfirmation = false;
+        return completedFuture(List.of());
+      }
       boolean ofPart = fault == Fault.PREPARED_WITHOUT_FENCE && last.startsWith("insert [t");
       if (ofPart || fault == Fault.NO_FENCE_READ || (fault == Fault.MEMORY_TRUSTED && recovering)) {
         return completedFuture(List.of());

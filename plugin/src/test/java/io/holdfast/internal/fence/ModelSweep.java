@@ -4,6 +4,7 @@ package io.holdfast.internal.fence;
 import io.holdfast.internal.fence.ModelStorage.Violation;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.ArrayList;
+import java.util.Map;
 
 /**
  * All writers may die in any state. If the feed then lacks an event that a query shows, the sweep
@@ -38,7 +39,11 @@ final class ModelSweep {
     if (shown.sequenceNr() <= Math.max(delivered, shown.deletedTo()) || !shown.complete()) {
       return;
     }
-    long found = new UnloggedTails(view).find(World.STREAM, row).toCompletableFuture().join();
+    UnloggedTails tails = new UnloggedTails(view);
+    long found =
+        tails.withoutLogged(Map.of(World.STREAM, row)).toCompletableFuture().join().isEmpty()
+            ? 0
+            : tails.find(World.STREAM, row).toCompletableFuture().join();
     if (found == 0 || (fault == Fault.SWEEP_STOPS_AT_HEAD && found <= row.head())) {
       throw new Violation(
           "the feed ends at " + delivered + ", and a sweep finds nothing in " + row);

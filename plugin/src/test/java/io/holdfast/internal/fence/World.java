@@ -34,6 +34,7 @@ final class World {
   private final List<ModelActor> actors = new ArrayList<>();
   private final @Nullable ModelReader reader;
   private final @Nullable ModelFeedReader feed;
+  private final @Nullable ModelCloser closer;
 
   /** The acknowledged events, by sequence number less one. */
   private final List<@Nullable String> acknowledged = new ArrayList<>();
@@ -67,6 +68,7 @@ final class World {
     }
     this.reader = bounds.reader() ? new ModelReader(storage, this, bounds, fault) : null;
     this.feed = bounds.openLogRows() > 0 ? new ModelFeedReader(storage, this, bounds, fault) : null;
+    this.closer = bounds.closing() ? new ModelCloser(this, bounds, fault) : null;
     this.weeks = bounds.weeks();
     this.replacements = bounds.replacements();
     this.partReads = bounds.partReads();
@@ -135,6 +137,9 @@ final class World {
       }
     }
     transactions.addChoices(choices);
+    if (closer != null) {
+      closer.addChoices(choices);
+    }
     addReplicasChoices(choices, replicas);
     if (choices.size() <= index) {
       addReadersChoices(choices);
@@ -321,6 +326,9 @@ final class World {
       return;
     }
     checkDeletion();
+    if (closer != null) {
+      closer.check();
+    }
     if (feed != null && bounds.sweep()) {
       new ModelSweep(storage, bounds, fault).check(feed.delivered());
     }
@@ -461,6 +469,9 @@ final class World {
     state.append(requestedDeletion).append(acknowledgedDeletion).append(snapshots);
     state.append(hasForgotten ? "forgotten" : "");
     transactions.describe(state);
+    if (closer != null) {
+      closer.describe(state);
+    }
     actors.forEach(actor -> actor.describe(state));
     if (reader != null) {
       reader.describe(state);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Which batches share a row, and what happens to later rows while one has no answer. */
 class CommitLogTest {
   /** Answers when the test does. */
-  private static final class Storage implements WriterStorage {
+  private static final class Storage implements LoneWriterStorage {
     final List<LogRow> sent = new ArrayList<>();
     final Deque<CompletableFuture<Void>> answers = new ArrayDeque<>();
     final List<RegisteredWriter> writers = new ArrayList<>();
@@ -39,6 +39,7 @@ class CommitLogTest {
     final List<LogEntry> unlogged = new ArrayList<>();
     CompletableFuture<Void> recorded = completedFuture(null);
     int heartbeats;
+    long reportedIdleAt;
     boolean isListed = true;
 
     @Override
@@ -47,8 +48,9 @@ class CommitLogTest {
     }
 
     @Override
-    public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now) {
+    public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now, long idleAt) {
       heartbeats++;
+      reportedIdleAt = idleAt;
       return completedFuture(isListed);
     }
 
@@ -64,6 +66,12 @@ class CommitLogTest {
     public CompletionStage<List<RegisteredWriter>> readWriters(long from) {
       return completedFuture(
           writers.stream().filter(writer -> writer.number() >= from).limit(1).toList());
+    }
+
+    @Override
+    public CompletionStage<List<RegisteredWriter>> readEntries(Set<Long> numbers) {
+      return completedFuture(
+          writers.stream().filter(one -> numbers.contains(one.number())).toList());
     }
 
     @Override
@@ -107,7 +115,8 @@ class CommitLogTest {
               return pause;
             }),
         maxOpenRows,
-        row -> {});
+        row -> {},
+        () -> completedFuture(null));
   }
 
   private static LogEntry entry(String persistenceId) {
@@ -537,6 +546,36 @@ class CommitLogTest {
     storage.writers.set(1, writer(2, future.plusMillis(1), OptionalLong.empty()));
     assertThat(look(writers, 1, 5)).isEmpty();
     assertThat(writers.lasts(first)).isFalse();
+  }
+
+  @Test
+  void writersThatDieBetweenTwoHeartbeatsFallSilentTogether() {
+    SilentWriters writers =
+        new SilentWriters(
+            storage, new Clocks(() -> Instant.EPOCH, time::get, pause -> completedFuture(null)));
+    for (int number = 1; number <= 3; number++) {
+      storage.writers.add(writer(number, Instant.EPOCH, OptionalLong.empty()));
+      assertThat(look(writers, 2, 5)).isEmpty();
+    }
+    assertThat(look(writers, 1, 5))
+        .extracting(Silence::writer)
+        .containsExactlyInAnyOrder(storage.writers.get(0).id(), storage.writers.get(1).id());
+  }
+
+  @Test
+  void reportsThatItRestsUntilTheNextRowIsStored() {
+    append("a");
+    answer();
+    log.maintain();
+    assertThat(storage.reportedIdleAt).isZero();
+    log.maintain();
+    assertThat(storage.reportedIdleAt).isEqualTo(2);
+    append("b");
+    answer();
+    assertThat(storage.reportedIdleAt).isZero();
+    append("c");
+    answer();
+    assertThat(storage.heartbeats).isEqualTo(2);
   }
 
   @Test

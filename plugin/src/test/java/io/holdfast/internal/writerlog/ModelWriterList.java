@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -30,6 +32,14 @@ import org.jspecify.annotations.Nullable;
  * two replicas that it uses. Plain reads merge what two replicas have, and repair what they select.
  */
 final class ModelWriterList {
+  enum Bug {
+    NONE,
+    /** The reader that looks for ends selects nothing else. */
+    ENDS_READ_IN_PART,
+    /** A writer enters candidates that have not seen all lower numbers taken by others. */
+    CANDIDATES_OF_ANY_NUMBER
+  }
+
   /** One of the events that may happen next. */
   record Choice(String label, Runnable action) {}
 
@@ -72,6 +82,7 @@ final class ModelWriterList {
     }
 
     void lose() {
+      losses--;
       requests.remove(this);
       orphans.add(this);
       answer.completeExceptionally(new StorageException("no answer", Effect.UNKNOWN));
@@ -81,18 +92,14 @@ final class ModelWriterList {
   private final class Actor {
     final UUID id;
     final WriterRegistration registration;
-    private final int maxAttempts;
-    private int attempts;
+
     @Nullable CompletableFuture<Long> number;
     @Nullable CompletableFuture<Void> retired;
 
     Actor(int index) {
       this.id = new UUID(0, index + 1L);
-      // One that tries again is enough.
-      this.maxAttempts = index == 0 ? 2 : 1;
-      this.registration =
-          new WriterRegistration(
-              new View(index + 1), id, Clocks.of(InstantSource.fixed(Instant.EPOCH)));
+      View view = new View(index + 1);
+      this.registration = new WriterRegistration(view, id, view.clocks());
     }
 
     boolean isRegistered() {
@@ -104,7 +111,7 @@ final class ModelWriterList {
     }
 
     void addChoices(List<Choice> choices) {
-      if (attempts < maxAttempts && (number == null || number.isCompletedExceptionally())) {
+      if (number == null) {
         choices.add(new Choice(id.getLeastSignificantBits() + " registers", this::register));
       }
       if (isRegistered() && retired == null) {
@@ -113,7 +120,7 @@ final class ModelWriterList {
     }
 
     private void register() {
-      attempts++;
+
       number = registration.number().toCompletableFuture();
     }
 
@@ -125,14 +132,17 @@ final class ModelWriterList {
     public String toString() {
       CompletableFuture<Long> known = number;
       String end = retired == null ? "" : isRetired() ? " retired" : " retires";
-      return attempts + (known != null && isRegistered() ? " number " + known.join() : "") + end;
+      return (known != null)
+          + (known != null && isRegistered() ? " number " + known.join() : "")
+          + end;
     }
   }
 
   private static final long END = 5;
   private static final int[][] PAIRS = {{0, 1}, {0, 2}, {1, 2}};
 
-  private final boolean readsInPart;
+  private final Bug bug;
+  private final Map<Long, TreeSet<UUID>> candidates = new TreeMap<>();
   private final List<Actor> actors = new ArrayList<>();
   private final TreeMap<Long, Cells> decided = new TreeMap<>();
   private final List<TreeMap<Long, Cells>> replicas = new ArrayList<>();
@@ -144,14 +154,16 @@ final class ModelWriterList {
   private final List<RegisteredWriter> seen = new ArrayList<>();
 
   private int looks;
+  private int losses;
   private @Nullable String violation;
 
   /**
-   * @param readsInPart whether the reader that looks for ends selects nothing else
+   * @param losses how many conditional updates may get no answer
    */
-  ModelWriterList(int writers, int looks, boolean readsInPart) {
+  ModelWriterList(int writers, int looks, int losses, Bug bug) {
+    this.losses = losses;
     this.looks = looks;
-    this.readsInPart = readsInPart;
+    this.bug = bug;
     for (int i = 0; i < 3; i++) {
       replicas.add(new TreeMap<>());
     }
@@ -166,7 +178,7 @@ final class ModelWriterList {
       for (int[] pair : PAIRS) {
         choices.add(new Choice(request.label + on(pair), () -> request.succeed(pair)));
       }
-      if (request.conditional) {
+      if (request.conditional && losses > 0) {
         choices.add(new Choice(request.label + ": no answer", request::lose));
       }
     }
@@ -194,7 +206,7 @@ final class ModelWriterList {
     if (looks > 0) {
       for (int[] pair : PAIRS) {
         choices.add(new Choice("a reader lists" + on(pair), () -> list(pair)));
-        if (readsInPart) {
+        if (bug == Bug.ENDS_READ_IN_PART) {
           choices.add(new Choice("a reader looks for ends" + on(pair), () -> lookForEnds(pair)));
         }
       }
@@ -309,7 +321,13 @@ final class ModelWriterList {
 
   String describe() {
     StringBuilder state = new StringBuilder();
-    state.append(decided).append(actors).append(seen).append(looks);
+    state
+        .append(decided)
+        .append(actors)
+        .append(seen)
+        .append(looks)
+        .append(losses)
+        .append(candidates);
     // The replicas' order makes no difference.
     List<String> parts = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -340,8 +358,12 @@ final class ModelWriterList {
     commits.add(commit);
   }
 
-  private final class View implements WriterStorage {
+  private final class View implements LoneWriterStorage {
     private final int writer;
+    private long nanos;
+
+    /** The previous step, which tells what the writer does with the next answer. */
+    private String previous = "";
 
     View(int writer) {
       this.writer = writer;
@@ -350,7 +372,9 @@ final class ModelWriterList {
     @SuppressWarnings("unchecked")
     private <T> CompletionStage<T> request(
         String label, boolean conditional, Function<int[], Object> effect) {
-      Request request = new Request(label, conditional, effect);
+      Request request =
+          new Request(conditional ? label : label + " after " + previous, conditional, effect);
+      previous = label;
       requests.add(request);
       return (CompletionStage<T>) request.answer;
     }
@@ -374,7 +398,7 @@ final class ModelWriterList {
     public CompletionStage<Boolean> retire(UUID writer, long number, long end, Instant now) {
       return request(
           writer.getLeastSignificantBits() + " ends " + number,
-          true,
+          false,
           pair -> {
             Cells there = decided.get(number);
             boolean mine = there != null && writer.equals(there.id);
@@ -391,8 +415,53 @@ final class ModelWriterList {
     }
 
     @Override
-    public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now) {
-      return completedFuture(true);
+    public CompletionStage<Void> propose(UUID writer, long number, Instant now) {
+      candidates.computeIfAbsent(place(number), first -> new TreeSet<>()).add(writer);
+      return completedFuture(null);
+    }
+
+    private long place(long number) {
+      return bug == Bug.CANDIDATES_OF_ANY_NUMBER ? 0 : number;
+    }
+
+    @Override
+    public CompletionStage<Optional<List<Candidate>>> readCandidates(long number) {
+      return request(
+          writer + " reads the candidates for " + number,
+          false,
+          pair ->
+              read(pair, number).isEmpty()
+                  ? Optional.of(
+                      requireNonNull(candidates.get(place(number))).stream()
+                          .map(id -> new Candidate(id, Instant.EPOCH, "", 0))
+                          .toList())
+                  : Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<Boolean> enterAll(List<Candidate> all, long first) {
+      return request(
+          writer + " enters " + all.size() + " from " + first,
+          true,
+          pair -> {
+            boolean isFree = decided.subMap(first, first + all.size()).isEmpty();
+            for (int i = 0; isFree && i < all.size(); i++) {
+              commit(first + i, new Cells(all.get(i).id(), null), pair);
+            }
+            return isFree;
+          });
+    }
+
+    /** Each pause is longer than any candidate waits. */
+    Clocks clocks() {
+      return new Clocks(
+          InstantSource.fixed(Instant.EPOCH),
+          () -> nanos,
+          time -> {
+            nanos += Duration.ofHours(1).toNanos();
+            previous = "a pause";
+            return completedFuture(null);
+          });
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.holdfast.internal.writerlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.internal.writerlog.ModelWriterList.Bug;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -61,21 +62,28 @@ class WriterListSearchTest {
   @Test
   @Tag("slow")
   void findsNoViolation() {
-    assertThat(search(() -> new ModelWriterList(2, 0, false))).isEmpty();
-    assertThat(search(() -> new ModelWriterList(1, 2, false))).isEmpty();
+    assertThat(search(() -> new ModelWriterList(2, 0, 1, Bug.NONE))).isEmpty();
+    assertThat(search(() -> new ModelWriterList(1, 2, 2, Bug.NONE))).isEmpty();
   }
 
   @Test
   @Tag("exhaustive")
   void findsNoViolationWithinLargerBounds() {
-    assertThat(search(() -> new ModelWriterList(2, 2, false))).isEmpty();
+    assertThat(search(() -> new ModelWriterList(2, 1, 2, Bug.NONE))).isEmpty();
   }
 
   /** A look for ends that selects nothing else leaves a row without the writer's id. */
   @Test
   void findsAPartialRow() {
-    Optional<String> violation = search(() -> new ModelWriterList(1, 2, true));
+    Optional<String> violation = search(() -> new ModelWriterList(1, 2, 1, Bug.ENDS_READ_IN_PART));
     System.out.println(violation.orElse("nothing found"));
     assertThat(violation).isPresent();
+  }
+
+  @Test
+  void findsACandidateThatIsListedTwice() {
+    assertThat(
+            search(() -> new ModelWriterList(2, 0, 0, Bug.CANDIDATES_OF_ANY_NUMBER)).orElseThrow())
+        .contains("listed twice");
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.failure;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,8 +17,10 @@ import io.holdfast.embedded.EmbeddedCassandraCluster;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
@@ -30,7 +33,9 @@ import io.holdfast.testkit.CassandraExtension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -595,5 +600,33 @@ class ThreeReplicasTest {
               .setConsistencyLevel(ConsistencyLevel.ALL);
       assertThatThrownBy(() -> session.execute(write)).isInstanceOf(WriteTimeoutException.class);
     }
+  }
+
+  @Test
+  void thirtyWritersRegisterAndRetireAtOnce() throws Exception {
+    owner.store("before the writers", 1, "1");
+    CassandraStorage storage = new CassandraStorage(owner.cluster.node(0).system());
+    Map<UUID, CommitLog> logs = new HashMap<>();
+    for (int i = 0; i < 30; i++) {
+      UUID id = CassandraStorage.newWriterId();
+      logs.put(
+          id,
+          new CommitLog(storage, id, Clocks.system(), 1, row -> {}, () -> completedFuture(null)));
+    }
+    get(
+        CompletableFuture.allOf(
+            logs.values().stream()
+                .map(log -> log.register().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new)));
+    get(
+        CompletableFuture.allOf(
+            logs.values().stream()
+                .map(log -> log.end().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new)));
+
+    assertThat(get(storage.readWriters(1)))
+        .filteredOn(writer -> logs.containsKey(writer.id()))
+        .hasSize(30)
+        .allMatch(writer -> writer.end().isPresent());
   }
 }

@@ -90,13 +90,13 @@ class DeletedWritersTest {
       List<RegisteredWriter> before = writers(second);
       CassandraStorage storage = new CassandraStorage(first.system());
       truncate();
-      assertThat(get(storage.heartbeat(before.get(0).id(), 1, Instant.now()))).isFalse();
+      assertThat(get(storage.heartbeat(before.get(0).id(), 1, Instant.now(), 0))).isFalse();
       assertThat(get(storage.retire(before.get(0).id(), 1, 5, Instant.now()))).isFalse();
       assertThat(rows()).isEmpty();
 
       second.store("b", 1, "x");
       // The number is another's now.
-      assertThat(get(storage.heartbeat(before.get(0).id(), 1, Instant.now()))).isFalse();
+      assertThat(get(storage.heartbeat(before.get(0).id(), 1, Instant.now(), 0))).isFalse();
       assertThat(get(storage.retire(before.get(0).id(), 1, 5, Instant.now()))).isFalse();
       letHeartbeatsBeDue();
       await().until(() -> writers(second).size() == 2);

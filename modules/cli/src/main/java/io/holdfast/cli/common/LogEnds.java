@@ -26,4 +26,14 @@ public final class LogEnds {
         ? writer.end().getAsLong()
         : reads.get(keyspace -> keyspace.readLogEnd(writer.id()));
   }
+
+  /**
+   * The same, but with the rows after the end of a closed log. Offsets and events may name them.
+   */
+  public static long readStored(Reads reads, RegisteredWriter writer) {
+    long end = read(reads, writer);
+    return writer.closing().isClosed()
+        ? Math.max(end, reads.get(keyspace -> keyspace.readLogEnd(writer.id())))
+        : end;
+  }
 }

@@ -78,7 +78,9 @@ final class Target implements AutoCloseable {
 
   private static boolean hasEndedItself(WriterRow writer) {
     Instant ended = writer.endedAt();
-    return ended != null && ended.isBefore(writer.entry().lastHeartbeat().plus(OWN_END));
+    return ended != null
+        && !writer.entry().closing().isClosed()
+        && ended.isBefore(writer.entry().lastHeartbeat().plus(OWN_END));
   }
 
   WritingNode node() {

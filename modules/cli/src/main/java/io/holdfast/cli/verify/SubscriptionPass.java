@@ -98,7 +98,7 @@ final class SubscriptionPass {
 
     private long readEnd(long number) {
       RegisteredWriter writer = writers.get(number);
-      return writer == null ? 0 : LogEnds.read(reads, writer);
+      return writer == null ? 0 : LogEnds.readStored(reads, writer);
     }
   }
 }

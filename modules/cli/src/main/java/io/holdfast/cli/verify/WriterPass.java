@@ -75,7 +75,7 @@ final class WriterPass {
     if (named == null) {
       return Optional.empty();
     }
-    long end = LogEnds.read(reads, writer);
+    long end = LogEnds.readStored(reads, writer);
     return named - end > WriterSettings.MOST_OPEN_LOG_ROWS
         ? Optional.of(
             new Finding(FindingKind.MISSING_LOG_ROWS, writer.id().toString(), end, named - 1))

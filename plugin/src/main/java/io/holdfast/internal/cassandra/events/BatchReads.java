@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
+import static java.util.Objects.requireNonNull;
+
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.writerlog.StoredBatch;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -80,6 +86,66 @@ public final class BatchReads {
     long sequenceNr = EventRows.sequenceNr(row);
     return new Tail(
         header.batchFirstSequenceNr(), Math.max(sequenceNr, header.batchLastSequenceNr()));
+  }
+
+  /**
+   * Reads the last rows of streams together, from the partitions after their heads. Streams that do
+   * not end there are left out.
+   */
+  public CompletionStage<List<StoredBatch>> readLastBatches(Map<String, StreamOwnership> streams) {
+    Map<Long, Map<String, StreamOwnership>> partitions = new HashMap<>();
+    streams.forEach(
+        (id, row) ->
+            partitions
+                .computeIfAbsent(
+                    table.partitions().after(Math.max(row.head(), row.deletedTo())),
+                    nr -> new HashMap<>())
+                .put(id, row));
+    List<StoredBatch> found = new ArrayList<>();
+    CompletionStage<?> all = CompletableFuture.completedFuture(null);
+    for (Map.Entry<Long, Map<String, StreamOwnership>> partition : partitions.entrySet()) {
+      all =
+          all.thenCompose(done -> readLastBatches(partition.getKey(), partition.getValue()))
+              .thenApply(found::addAll);
+    }
+    return all.thenApply(done -> found);
+  }
+
+  /** Cassandra orders several partitions only if the limit is not above the size of a page. */
+  private CompletionStage<List<StoredBatch>> readLastBatches(
+      long partitionNr, Map<String, StreamOwnership> streams) {
+    int count = streams.size();
+    long deletedTo =
+        streams.values().stream().mapToLong(StreamOwnership::deletedTo).min().orElse(0);
+    return table
+        .read(
+            "find the ends of %s streams".formatted(count),
+            count * table.largestRow(),
+            statements
+                .get(EventsTable.SELECT_LAST_ROWS)
+                .bind(List.copyOf(streams.keySet()), partitionNr, deletedTo, count)
+                .setPageSize(Integer.MAX_VALUE))
+        .thenApply(
+            rows ->
+                rows.stream()
+                    .filter(HeaderColumns::isIn)
+                    .flatMap(row -> lastBatch(row, partitionNr, streams).stream())
+                    .toList());
+  }
+
+  private Optional<StoredBatch> lastBatch(
+      Row row, long partitionNr, Map<String, StreamOwnership> streams) {
+    String id = requireNonNull(row.getString("persistence_id"), "persistence_id");
+    StreamOwnership owner = requireNonNull(streams.get(id));
+    Tail tail = batchOf(row, id);
+    BatchRows batch = new BatchRows(id, tail);
+    batch.add(row);
+    long last = tail.sequenceNr();
+    return last >= owner.head()
+            && last > owner.deletedTo()
+            && table.partitions().after(last) <= partitionNr
+        ? batch.stored()
+        : Optional.empty();
   }
 
   public CompletionStage<Optional<StoredBatch>> settleTail(

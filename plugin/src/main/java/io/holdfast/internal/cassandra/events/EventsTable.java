@@ -119,6 +119,13 @@ public final class EventsTable {
   static final TableStatement SELECT_LAST =
       DEFINITION.statement(
           SELECT_ROWS + " AND seq_nr > ? AND seq_nr < ? ORDER BY seq_nr DESC LIMIT 1");
+  static final TableStatement SELECT_LAST_ROWS =
+      DEFINITION.statement(
+          "SELECT "
+              + COLUMNS
+              + ", writetime(header), writetime(batch_first_seq_nr), persistence_id FROM %s.events"
+              + " WHERE persistence_id IN ? AND partition_nr = ? AND seq_nr > ?"
+              + " ORDER BY seq_nr DESC PER PARTITION LIMIT 1 LIMIT ?");
   static final TableStatement SELECT_BATCH =
       DEFINITION.statement(SELECT_ROWS_WITH_EPOCHS + " AND seq_nr >= ? AND seq_nr <= ?");
   static final TableStatement SELECT_EPOCH =

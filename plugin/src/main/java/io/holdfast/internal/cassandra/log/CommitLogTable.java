@@ -135,6 +135,9 @@ public final class CommitLogTable {
   /** From this row of a bucket on, the next bucket may have rows. */
   private static final long ALMOST_FULL = 9_000;
 
+  /** The position of the row with the limit of a closed log. It is alone in its partition. */
+  private static final long LIMIT = -BUCKET_SIZE;
+
   private static final int MAX_PAGE_ROWS = 100;
 
   /** The most bytes in a page, if its rows are like the largest ones that were read recently. */
@@ -260,6 +263,19 @@ public final class CommitLogTable {
   /** Whether any node has called {@link #recordSwept}. */
   public CompletionStage<Boolean> isSwept(Silence silence, int part) {
     return contains(silence.writer(), sweptPosition(silence, part));
+  }
+
+  /** The write time falls as the limit rises, so that the lowest one remains. */
+  public CompletionStage<Void> limit(UUID writer, long position) {
+    return insert(
+        writer,
+        new LogRow(LIMIT, List.of(), position, Map.of(), Map.of(), List.of(), 0, Instant.EPOCH),
+        1_000_000_000_000_000L - position);
+  }
+
+  public CompletionStage<Long> readLimit(UUID writer) {
+    return readOne(writer, LIMIT)
+        .thenApply(row -> row.map(LogRow::settledTo).orElse(Long.MAX_VALUE));
   }
 
   /** Each silence has a negative bucket of its own. */

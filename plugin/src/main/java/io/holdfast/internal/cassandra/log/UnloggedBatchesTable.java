@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.writerlog.LogEntry;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * The table {@code unlogged_batches}: batches that may be stored, and that their writer's log does
@@ -32,6 +37,10 @@ public final class UnloggedBatchesTable {
   private static final TableStatement SELECT =
       DEFINITION.statement(
           "SELECT first_seq_nr FROM %s.unlogged_batches WHERE persistence_id = ? AND epoch = ?");
+
+  private static final TableStatement SELECT_SEVERAL =
+      DEFINITION.statement(
+          "SELECT persistence_id, epoch, first_seq_nr FROM %s.unlogged_batches WHERE persistence_id IN ? PER PARTITION LIMIT 1 LIMIT ?");
 
   private final Requests requests;
   private final Statements statements;
@@ -60,5 +69,22 @@ public final class UnloggedBatchesTable {
             batch.persistenceId())
         .thenApply(page -> page.one())
         .thenApply(row -> row != null && row.getLong("first_seq_nr") == batch.firstSequenceNr());
+  }
+
+  /** The streams among these that have a row. */
+  public CompletionStage<Set<String>> among(Set<String> persistenceIds) {
+    int streams = persistenceIds.size();
+    return requests
+        .readAll(
+            statements
+                .get(SELECT_SEVERAL)
+                .bind(List.copyOf(persistenceIds), streams)
+                .setPageSize(streams),
+            () -> "read whether the batches of %s streams are logged".formatted(streams))
+        .thenApply(
+            rows ->
+                rows.stream()
+                    .map(row -> requireNonNull(row.getString(0), "persistence_id"))
+                    .collect(Collectors.toSet()));
   }
 }

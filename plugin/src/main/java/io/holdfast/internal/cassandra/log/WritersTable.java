@@ -3,28 +3,49 @@ package io.holdfast.internal.cassandra.log;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BatchStatement;
+import com.datastax.oss.driver.api.core.cql.BatchType;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.data.TupleValue;
+import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.writerlog.Candidate;
+import io.holdfast.internal.writerlog.Closing;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code writers}: a list that only grows. Each writer appends itself with a conditional
- * insert, so the numbers have no gaps and no two writers have the same number.
+ * insert, so the numbers have no gaps and no two writers have the same number. All later changes of
+ * an entry are plain writes, which do not compete.
  */
 public final class WritersTable {
+
+  /** The columns of an entry. Candidates and the summary are no part of it. */
+  private static final String COLUMNS =
+      "number, writer_id, started_at, heartbeat, log_end, retired_at, address, schema_version,"
+          + " idle_at, closed, swept, trimmed, writetime(writer_id) AS entered, writetime(log_end) AS ended";
+
   public static final TableDefinition DEFINITION =
       new TableDefinition(
           "writers",
@@ -39,9 +60,21 @@ public final class WritersTable {
             retired_at timestamp,
             log_end bigint,
             schema_version int,
+            idle_at bigint,
+            closed boolean,
+            swept boolean,
+            trimmed boolean,
+            candidates map<timeuuid, frozen<tuple<timestamp, text, int>>>,
+            summary frozen<map<bigint, timeuuid>>,
             PRIMARY KEY (bucket, number))
           WITH read_repair = 'BLOCKING'""",
-          "schema_version int");
+          "schema_version int",
+          "idle_at bigint",
+          "closed boolean",
+          "swept boolean",
+          "trimmed boolean",
+          "candidates map<timeuuid, frozen<tuple<timestamp, text, int>>>",
+          "summary frozen<map<bigint, timeuuid>>");
 
   /** Creates the row, or completes a row of which only a part is left. */
   private static final TableStatement INSERT =
@@ -51,25 +84,39 @@ public final class WritersTable {
 
   private static final TableStatement SELECT_FROM =
       DEFINITION.statement(
-          "SELECT number, writer_id, started_at, heartbeat, log_end, retired_at, address, schema_version"
-              + " FROM %s.writers WHERE bucket = ? AND number >= ?");
+          "SELECT " + COLUMNS + " FROM %s.writers WHERE bucket = ? AND number >= ?");
   private static final TableStatement SELECT_ONE =
       DEFINITION.statement(
-          "SELECT number, writer_id, started_at, heartbeat, log_end, retired_at, address, schema_version"
+          "SELECT "
+              + COLUMNS
+              + ", writetime(heartbeat), now() AS cassandra_time"
               + " FROM %s.writers WHERE bucket = ? AND number = ?");
+  private static final TableStatement SELECT_SEVERAL =
+      DEFINITION.statement(
+          "SELECT " + COLUMNS + " FROM %s.writers WHERE bucket = ? AND number IN ?");
+  private static final TableStatement SELECT_CANDIDATES =
+      DEFINITION.statement(
+          "SELECT " + COLUMNS + ", candidates FROM %s.writers WHERE bucket = ? AND number = ?");
+  private static final TableStatement SELECT_SUMMARY =
+      DEFINITION.statement("SELECT summary FROM %s.writers WHERE bucket = 0 AND number = 0");
   public static final TableStatement SCAN =
-      DEFINITION.scan(
-          "SELECT bucket, number, writer_id, started_at, heartbeat, log_end, retired_at, address, schema_version"
-              + " FROM %s.writers");
-  private static final TableStatement UPDATE_HEARTBEAT =
+      DEFINITION.scan("SELECT bucket, " + COLUMNS + " FROM %s.writers");
+  private static final TableStatement PROPOSE =
       DEFINITION.statement(
-          "UPDATE %s.writers SET heartbeat = ? WHERE bucket = ? AND number = ? IF writer_id = ?");
-  private static final TableStatement RETIRE =
-      DEFINITION.statement(
-          "UPDATE %s.writers SET retired_at = ?, log_end = ? WHERE bucket = ? AND number = ?"
-              + " IF writer_id = ? AND log_end = null");
+          "UPDATE %s.writers SET candidates[?] = (?, ?, ?) WHERE bucket = ? AND number = ?");
+  private static final TableStatement UPDATE_SUMMARY =
+      DEFINITION.statement("UPDATE %s.writers SET summary = ? WHERE bucket = 0 AND number = 0");
+  private static final TableStatement UPDATE_HEARTBEAT = change("heartbeat = ?, idle_at = ?");
+  private static final TableStatement RETIRE = change("retired_at = ?, log_end = ?, closed = ?");
+  private static final TableStatement UPDATE_SWEPT = change("swept = true");
+  private static final TableStatement UPDATE_TRIMMED = change("trimmed = true");
 
   static final long BUCKET_SIZE = 10_000;
+
+  private static final int MAX_NAMED = 1_000;
+
+  /** Builds from this schema version on notice that their logs are closed. */
+  private static final int CLOSABLE_VERSION = 9;
 
   private final Requests requests;
   private final Statements statements;
@@ -85,6 +132,87 @@ public final class WritersTable {
     this.statements = statements;
     this.address = address;
     this.schemaVersion = schemaVersion;
+  }
+
+  private static TableStatement change(String assignments) {
+    return DEFINITION.statement(
+        "UPDATE %s.writers USING TIMESTAMP ? SET "
+            + assignments
+            + " WHERE bucket = ? AND number = ?");
+  }
+
+  public CompletionStage<Void> propose(UUID writer, long number, Instant now) {
+    return send(
+            "register writer " + writer,
+            PROPOSE,
+            writer,
+            now,
+            address,
+            schemaVersion,
+            number / BUCKET_SIZE,
+            number)
+        .thenApply(stored -> null);
+  }
+
+  public CompletionStage<Optional<List<Candidate>>> readCandidates(long number) {
+    return send(
+            "read the candidates for number " + number,
+            SELECT_CANDIDATES,
+            number / BUCKET_SIZE,
+            number)
+        .thenApply(
+            page -> {
+              Row row = page.one();
+              return row != null && isEntry(row)
+                  ? Optional.empty()
+                  : Optional.of(row == null ? List.of() : candidates(row));
+            });
+  }
+
+  private static List<Candidate> candidates(Row row) {
+    List<Candidate> candidates = new ArrayList<>();
+    requireNonNull(row.getMap("candidates", UUID.class, TupleValue.class), "candidates")
+        .forEach(
+            (id, values) ->
+                candidates.add(
+                    new Candidate(
+                        id,
+                        requireNonNull(values.getInstant(0)),
+                        requireNonNullElse(values.getString(1), ""),
+                        values.getInt(2))));
+    return candidates;
+  }
+
+  /** Leaves out the candidates whose numbers would be in the next partition. */
+  public CompletionStage<Boolean> enterAll(List<Candidate> candidates, long first) {
+    long bucket = first / BUCKET_SIZE;
+    List<BoundStatement> entries = new ArrayList<>();
+    for (Candidate next : candidates) {
+      long number = first + entries.size();
+      if (number / BUCKET_SIZE == bucket) {
+        entries.add(
+            statements
+                .get(INSERT)
+                .bind(
+                    next.id(),
+                    next.address(),
+                    next.startedAt(),
+                    next.schemaVersion(),
+                    bucket,
+                    number));
+      }
+    }
+    BoundStatement one = entries.get(0);
+    BatchStatement batch =
+        BatchStatement.newInstance(BatchType.UNLOGGED)
+            .addAll(entries)
+            .setExecutionProfileName(one.getExecutionProfileName())
+            .setConsistencyLevel(one.getConsistencyLevel())
+            .setSerialConsistencyLevel(one.getSerialConsistencyLevel())
+            .setIdempotent(false);
+    return requests
+        .send(batch, "register %s writers", entries.size())
+        .thenApply(AsyncResultSet::wasApplied);
   }
 
   public CompletionStage<UUID> enter(UUID writer, long number, Instant now) {
@@ -113,20 +241,134 @@ public final class WritersTable {
     return found.getColumnDefinitions().contains("writer_id") ? found.getUuid("writer_id") : null;
   }
 
-  public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now) {
-    return send(
-            "write the heartbeat of writer " + number,
-            UPDATE_HEARTBEAT,
-            now,
-            number / BUCKET_SIZE,
-            number,
-            writer)
-        .thenApply(AsyncResultSet::wasApplied);
+  public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now, long idleAt) {
+    return update(
+        "write the heartbeat of",
+        writer,
+        number,
+        entry -> entry.end().isEmpty(),
+        UPDATE_HEARTBEAT,
+        now,
+        idleAt);
   }
 
-  public CompletionStage<Boolean> retire(UUID writer, long number, long end, Instant now) {
-    return send("retire writer " + number, RETIRE, now, end, number / BUCKET_SIZE, number, writer)
-        .thenApply(result -> result.wasApplied() || writer.equals(entryFound(result)));
+  /**
+   * Ends a log.
+   *
+   * @param closed whether the writer may still be alive
+   */
+  public CompletionStage<Boolean> retire(
+      UUID writer, long number, long end, Instant now, boolean closed) {
+    return update(
+        "retire", writer, number, entry -> entry.end().isEmpty(), RETIRE, now, end, closed);
+  }
+
+  /** Records the last sweep for a closed log. Does nothing for other logs. */
+  public CompletionStage<Boolean> recordSwept(RegisteredWriter writer) {
+    return update(
+        "record the last sweep for",
+        writer.id(),
+        writer.number(),
+        entry -> entry.closing() == Closing.CLOSED,
+        UPDATE_SWEPT);
+  }
+
+  /** See {@link RegisteredWriter#isTrimmed}. */
+  public CompletionStage<Boolean> recordTrimmed(RegisteredWriter writer) {
+    return update(
+        "record the deletion of the log of",
+        writer.id(),
+        writer.number(),
+        entry -> !entry.isTrimmed(),
+        UPDATE_TRIMMED);
+  }
+
+  /**
+   * Reads a writer's entry, and changes it with a plain write. The write time comes from that read,
+   * so this node's clock does not matter.
+   *
+   * @return whether the entry exists
+   */
+  private CompletionStage<Boolean> update(
+      String verb,
+      UUID writer,
+      long number,
+      Predicate<RegisteredWriter> isNeeded,
+      TableStatement statement,
+      Object... values) {
+    String operation = verb + " writer " + number;
+    return send(operation, SELECT_ONE, number / BUCKET_SIZE, number)
+        .thenCompose(
+            page -> {
+              Row row = page.one();
+              if (row == null || !writer.equals(row.getUuid("writer_id"))) {
+                return completedFuture(false);
+              }
+              if (!isNeeded.test(writer(row))) {
+                return completedFuture(true);
+              }
+              List<Object> bound = new ArrayList<>();
+              bound.add(nextWriteTime(row));
+              bound.addAll(List.of(values));
+              bound.addAll(List.of(number / BUCKET_SIZE, number));
+              return send(operation, statement, bound.toArray()).thenApply(stored -> true);
+            });
+  }
+
+  private static long nextWriteTime(Row row) {
+    long now = 1_000 * Uuids.unixTimestamp(requireNonNull(row.getUuid("cassandra_time"), "now()"));
+    return Math.max(now, 1 + Math.max(row.getLong("entered"), row.getLong("writetime(heartbeat)")));
+  }
+
+  /** One request for each partition and each thousand numbers, in ascending order. */
+  public CompletionStage<List<RegisteredWriter>> readEntries(Set<Long> numbers) {
+    return readEntries(new TreeSet<>(numbers), new ArrayList<>());
+  }
+
+  private CompletionStage<List<RegisteredWriter>> readEntries(
+      NavigableSet<Long> numbers, List<RegisteredWriter> found) {
+    if (numbers.isEmpty()) {
+      return completedFuture(found);
+    }
+    long bucket = numbers.first() / BUCKET_SIZE;
+    List<Long> first =
+        numbers.stream()
+            .takeWhile(number -> number / BUCKET_SIZE == bucket)
+            .limit(MAX_NAMED)
+            .toList();
+    return requests
+        .readAll(
+            statements.get(SELECT_SEVERAL).bind(bucket, first), () -> "read the list of writers")
+        .thenCompose(
+            rows -> {
+              rows.forEach(row -> entry(row).ifPresent(found::add));
+              return readEntries(numbers.tailSet(first.get(first.size() - 1), false), found);
+            });
+  }
+
+  public CompletionStage<Void> writeSummary(List<RegisteredWriter> entries) {
+    return send("write the summary of the writers", UPDATE_SUMMARY, idsOf(entries))
+        .thenApply(stored -> null);
+  }
+
+  public CompletionStage<List<RegisteredWriter>> readSummary() {
+    return send("read the summary of the writers", SELECT_SUMMARY)
+        .thenCompose(
+            page -> {
+              Row row = page.one();
+              Map<Long, UUID> ids =
+                  row == null
+                      ? Map.of()
+                      : requireNonNull(row.getMap(0, Long.class, UUID.class), "summary");
+              return readEntries(ids.keySet())
+                  .thenApply(entries -> idsOf(entries).equals(ids) ? entries : List.of());
+            });
+  }
+
+  private static Map<Long, UUID> idsOf(List<RegisteredWriter> entries) {
+    Map<Long, UUID> ids = new TreeMap<>();
+    entries.forEach(entry -> ids.put(entry.number(), entry.id()));
+    return ids;
   }
 
   /** The entries of the first page from that number on, up to the first gap. */
@@ -176,9 +418,8 @@ public final class WritersTable {
   }
 
   /**
-   * Whether the row is an entry. A row that has only a heartbeat is not: an earlier build wrote the
-   * heartbeat after the row had been deleted. The list ends before such a row, and the next writer
-   * completes the row.
+   * Whether the row is an entry. It may have only candidates, or a heartbeat that was written after
+   * the row had been deleted. The list ends before such a row, and the next writer completes it.
    */
   private static boolean isEntry(Row row) {
     return !row.isNull("writer_id");
@@ -187,12 +428,24 @@ public final class WritersTable {
   private static RegisteredWriter writer(Row row) {
     Instant started = requireNonNull(row.getInstant("started_at"), "started_at");
     Instant heartbeat = row.getInstant("heartbeat");
+    // An older end is left from an earlier entry.
+    boolean hasEnded = !row.isNull("log_end") && row.getLong("ended") >= row.getLong("entered");
     return new RegisteredWriter(
         row.getLong("number"),
         requireNonNull(row.getUuid("writer_id"), "writer_id"),
         // The heartbeat may be left from an earlier entry.
         heartbeat == null || heartbeat.isBefore(started) ? started : heartbeat,
-        row.isNull("log_end") ? OptionalLong.empty() : OptionalLong.of(row.getLong("log_end")));
+        hasEnded ? OptionalLong.of(row.getLong("log_end")) : OptionalLong.empty(),
+        row.getLong("idle_at"),
+        closing(row, hasEnded),
+        hasEnded && row.getBoolean("trimmed"));
+  }
+
+  private static Closing closing(Row row, boolean hasEnded) {
+    if (hasEnded && row.getBoolean("closed")) {
+      return row.getBoolean("swept") ? Closing.SWEPT : Closing.CLOSED;
+    }
+    return schemaVersion(row) >= CLOSABLE_VERSION ? Closing.POSSIBLE : Closing.UNSUPPORTED;
   }
 
   private CompletionStage<AsyncResultSet> send(

@@ -55,6 +55,11 @@ public record SchemaVersion(int number) {
     return number >= 8;
   }
 
+  /** The logs of silent writers may be closed: every claim knows their limits. */
+  public boolean closesLogs() {
+    return number >= 9;
+  }
+
   /** The disadvantages of a version below {@link Schema#VERSION}, for people. */
   public String limits() {
     List<String> limits = new ArrayList<>();
@@ -78,6 +83,9 @@ public record SchemaVersion(int number) {
     }
     if (!rescales()) {
       limits.add("subscriptions cannot be rescaled");
+    }
+    if (!closesLogs()) {
+      limits.add("readers follow the log of a crashed node for three days");
     }
     limits.add("nodes of earlier builds can still start");
     return String.join(", and ", limits);

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,21 @@ public record LogPositions(
     return writer >= nextWriter || unread.contains(writer)
         ? LogRow.FIRST_POSITION
         : positions.getOrDefault(writer, Long.MAX_VALUE);
+  }
+
+  /** The numbers of the writers, up to the last one, whose logs are not finished; ascending. */
+  public LongStream unfinished(long lastWriter) {
+    return Stream.of(
+            positions.keySet().stream().mapToLong(Long::longValue),
+            unread.ranges().entrySet().stream()
+                .flatMapToLong(
+                    range ->
+                        LongStream.rangeClosed(
+                            range.getKey(), Math.min(lastWriter, range.getValue()))),
+            LongStream.rangeClosed(nextWriter, lastWriter))
+        .flatMapToLong(numbers -> numbers)
+        .filter(number -> number <= lastWriter)
+        .sorted();
   }
 
   public LogPositions at(UsedPart event) {

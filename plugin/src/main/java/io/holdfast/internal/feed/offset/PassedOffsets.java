@@ -49,11 +49,7 @@ public final class PassedOffsets {
           && reading.persistenceId().equals(read.persistenceId())
           && reading.sequenceNr() >= read.sequenceNr();
     }
-    LongStream open =
-        LongStream.concat(
-            reader.positions().keySet().stream().mapToLong(Long::longValue),
-            reader.unread().ranges().entrySet().stream()
-                .flatMapToLong(range -> LongStream.rangeClosed(range.getKey(), range.getValue())));
+    LongStream open = reader.unfinished(reader.nextWriter() - 1);
     return reader.nextWriter() >= event.nextWriter()
         && open.allMatch(writer -> reader.firstNeeded(writer) >= event.firstNeeded(writer))
         && hasUsedPart(reader, event);

@@ -25,7 +25,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -66,9 +65,6 @@ public final class LogRetention {
 
   /** Where each log began after the last run. */
   private final Map<UUID, Long> begins = new ConcurrentHashMap<>();
-
-  /** Logs that have ended, and of which no more can be deleted. */
-  private final Set<UUID> done = ConcurrentHashMap.newKeySet();
 
   private boolean running;
 
@@ -205,7 +201,7 @@ public final class LogRetention {
     CompletionStage<Void> all = completedFuture(null);
     for (RegisteredWriter writer : writers) {
       Long first = needed.remove(writer.id());
-      if (first != null && !done.contains(writer.id())) {
+      if (first != null && !writer.isTrimmed()) {
         all = all.thenCompose(deleted -> delete(writer, first, before));
       }
     }
@@ -229,14 +225,17 @@ public final class LogRetention {
     Long last = begins.get(id);
     return (last == null ? completedFuture(null) : deletion.delete(id, last, needed))
         .thenCompose(deleted -> deletion.moveBegin(id, needed, before))
-        .thenAccept(
+        .thenCompose(
             begin -> {
               begins.put(id, begin.position());
               boolean isDeleted = last != null && last == begin.position() && needed > last;
               if (isDeleted && begin.isLast() && writer.end().isPresent()) {
                 begins.remove(id);
-                done.add(id);
+                return storage
+                    .with(tables -> tables.writers().recordTrimmed(writer))
+                    .thenAccept(isListed -> {});
               }
+              return completedFuture(null);
             });
   }
 }

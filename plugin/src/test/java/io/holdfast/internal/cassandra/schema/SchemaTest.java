@@ -100,6 +100,10 @@ class SchemaTest {
   @MethodSource("tables")
   void readsSelectAllColumns(TableDefinition table) {
     Set<String> columns = table.columns().keySet();
+    if (table.name().equals("writers")) {
+      // Each of these cells stands for itself, and is no part of an entry.
+      columns.removeAll(Set.of("candidates", "summary"));
+    }
     assertThat(columns).isNotEmpty();
     List<TableStatement> statements = new ArrayList<>(table.statements());
     statements.addAll(table.scans());
@@ -124,6 +128,7 @@ class SchemaTest {
     return cql.contains("count(*)")
         || cql.contains(Lanes.selectors("lane_entries"))
         || cql.contains(Lanes.selectors("lane_copies"))
+        || cql.startsWith("SELECT summary FROM")
         || cql.contains("writetime(timestamp)")
         || cql.startsWith("SELECT seq_nr FROM")
         || cql.startsWith("SELECT " + EventOutlines.COLUMNS + " FROM")

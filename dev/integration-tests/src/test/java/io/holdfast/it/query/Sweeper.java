@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.query;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.fence.Adoption;
+import io.holdfast.internal.fence.Writer;
+import io.holdfast.internal.fence.WriterListener;
+import io.holdfast.internal.fence.WriterSettings;
+import io.holdfast.internal.journal.StreamSweep;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The sweeps of a node for which ten seconds pass between two looks at the list of writers. */
+final class Sweeper {
+
+  private Sweeper() {}
+
+  /**
+   * Sweeps until a condition holds.
+   *
+   * @param ahead how much older heartbeats seem to be
+   */
+  static void sweepUntil(CassandraStorage storage, Duration ahead, Callable<Boolean> isDone) {
+    AtomicLong nanos = new AtomicLong();
+    Clocks clocks =
+        new Clocks(() -> Instant.now().plus(ahead), nanos::get, pause -> completedFuture(null));
+    StreamSweep sweep =
+        new StreamSweep(
+            storage, clocks, from -> new Adoption(storage, clocks, () -> newWriter(storage), from));
+    await()
+        .until(
+            () -> {
+              nanos.addAndGet(Duration.ofSeconds(10).toNanos());
+              sweep.maintain();
+              return isDone.call();
+            });
+    sweep.close();
+  }
+
+  static Writer<EventRow> newWriter(CassandraStorage storage) {
+    return new Writer<>(
+        CassandraStorage.newWriterId(),
+        storage,
+        Clocks.system(),
+        new WriterSettings(1, 1, 100, 1_000),
+        WriterListener.NONE);
+  }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.fence;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.util.Collection;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Ends the logs of writers that may be alive. Any node may do this at any time, also several at
+ * once.
+ *
+ * <p>A writer stores a batch's log row beside its fence read, so a batch may be acknowledged in a
+ * row after any end. But that batch is in its stream before the fence read begins. So:
+ *
+ * <ol>
+ *   <li>Put a notice into the writer's inbox. Every batch that the writer can still acknowledge is
+ *       now stored.
+ *   <li>Store the log's present end as its limit. Claims log a batch again whose entry is not below
+ *       it.
+ *   <li>Sweep the streams that the writer owns.
+ *   <li>Inspect the streams that it has lost. Their claimers may not have adopted its batches yet.
+ *   <li>Read the log's end again, and record it. It includes each row that steps 3 and 4, or a
+ *       claim that saw no limit, have relied on.
+ * </ol>
+ */
+public record LogClosing(FenceStorage<?> storage, Clocks clocks) {
+
+  /**
+   * Closes the logs. After a failure, begin again.
+   *
+   * @param sweep passes all streams of these writers to an {@link Adoption}, and finishes it
+   * @param lost a new adoption, for step 4
+   */
+  public CompletionStage<Void> run(
+      Collection<RegisteredWriter> writers, Supplier<CompletionStage<Void>> sweep, Adoption lost) {
+    return Parallel.forEach(writers, writer -> begin(writer.id()))
+        .thenCompose(begun -> sweep.get())
+        .thenCompose(swept -> Parallel.forEach(writers, writer -> lost.inspectLost(writer.id())))
+        .thenCompose(inspected -> lost.finish())
+        .thenCompose(adopted -> Parallel.forEach(writers, this::end));
+  }
+
+  private CompletionStage<Void> begin(UUID writer) {
+    return storage
+        .revoke(writer, Map.of())
+        .thenCompose(told -> storage.readLogEnd(writer))
+        .thenCompose(end -> storage.limitLog(writer, end));
+  }
+
+  private CompletionStage<Boolean> end(RegisteredWriter writer) {
+    return storage
+        .readLogEnd(writer.id())
+        .thenCompose(
+            end -> storage.closeLog(writer.id(), writer.number(), end, clocks.wall().instant()));
+  }
+}
