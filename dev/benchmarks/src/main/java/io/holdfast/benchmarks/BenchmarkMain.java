@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
       FencingCommand.class,
       FeedCommand.class,
       DeletionsCommand.class,
+      ScaleCommand.class,
       AccordCommand.class,
       HttpCommand.class,
       CassandraCommand.class,
