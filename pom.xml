@@ -40,6 +40,7 @@
     <module>modules/embedded-cassandra</module>
     <module>plugin</module>
     <module>modules/testkit</module>
+    <module>modules/jdbc</module>
     <module>modules/spring-boot-starter</module>
     <module>modules/cli</module>
     <module>modules/testkit-in-memory</module>
@@ -179,6 +180,11 @@
       </dependency>
       <dependency>
         <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
         <artifactId>holdfast-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -196,6 +202,11 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>4.0.3</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
@@ -426,6 +437,11 @@
       <dependency>
         <groupId>org.springframework</groupId>
         <artifactId>spring-test</artifactId>
+        <version>${spring.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-jdbc</artifactId>
         <version>${spring.version}</version>
       </dependency>
       <dependency>

@@ -46,6 +46,22 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+    </dependency>
     <!-- What Holdfast is measured against. It runs in a process of its own, and what it brings is on that one's class path only. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -62,11 +78,6 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
       <scope>provided</scope>
     </dependency>
 

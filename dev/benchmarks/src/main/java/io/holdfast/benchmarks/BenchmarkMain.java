@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
       PageCommand.class,
       FencingCommand.class,
       FeedCommand.class,
+      ReadModelCommand.class,
       DeletionsCommand.class,
       ScaleCommand.class,
       AccordCommand.class,

@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.spring.EventSubscription;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +46,7 @@ class ExecutorsTest {
                             EventStore.class,
                             InMemoryEventStore.class,
                             EmbeddedCassandra.class,
+                            JdbcReadModel.class,
                             EventSubscription.class)
                         .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                         .toList());

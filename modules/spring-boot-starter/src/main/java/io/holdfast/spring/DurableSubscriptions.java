@@ -7,49 +7,86 @@ import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.springframework.beans.factory.ObjectProvider;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
 
 /**
- * The durable subscriptions that the application's {@link EventSubscription} beans are. Inject it
- * to read the status of a subscription, to pause or reset it, or to handle its parked events again.
- * Thread-safe.
+ * The durable subscriptions that the application's {@link EventSubscription} and {@code
+ * JdbcReadModel} beans are. Inject it to read the status of a subscription, to pause or reset it,
+ * or to handle its parked events again. Thread-safe.
  */
 public final class DurableSubscriptions {
+  private static final Logger LOG = LoggerFactory.getLogger(DurableSubscriptions.class);
+  private static final long START_SECONDS = 30;
+
   private final ActorSystem<?> system;
   private final EventStore store;
-  private final ObjectProvider<EventSubscription> beans;
+  private final ApplicationContext context;
   private final Map<String, DurableSubscription> started = new ConcurrentHashMap<>();
 
-  DurableSubscriptions(
-      ActorSystem<?> system, EventStore store, ObjectProvider<EventSubscription> beans) {
+  DurableSubscriptions(ActorSystem<?> system, EventStore store, ApplicationContext context) {
     this.system = system;
     this.store = store;
-    this.beans = beans;
+    this.context = context;
   }
 
   /**
    * Starts all of them, once.
    *
-   * @throws IllegalStateException if two beans have one name
+   * @throws IllegalStateException if two beans have one name, or if a start is refused
    * @throws IllegalArgumentException if a name or a number of instances is out of range
    */
   void start() {
     Set<String> names = new HashSet<>();
-    for (EventSubscription bean : beans) {
+    for (EventSubscription bean : context.getBeanProvider(EventSubscription.class)) {
       String name = bean.name();
       DurableSubscriptionBuilder subscription =
           DurableSubscription.named(name)
               .filter(bean.filter())
               .from(bean.from())
-              .instances(bean.instances());
+              .instances(bean.instances())
+              .onFailure(bean.onFailure());
+      bean.handlerTimeout().ifPresent(subscription::handlerTimeout);
       if (!names.add(name)) {
         throw new IllegalStateException(
             "two beans are the subscription '%s', one of them a %s: give each a name of its own"
                 .formatted(name, bean.getClass().getName()));
       }
       started.put(name, subscription.start(system, store, bean));
+    }
+    if (ClassUtils.isPresent("io.holdfast.jdbc.JdbcReadModel", context.getClassLoader())) {
+      ReadModels.start(context, system).forEach(model -> started.put(model.name(), model));
+    }
+    awaitStarted();
+  }
+
+  /**
+   * In a rollout, a new filter must count before the web server lets requests append events for it.
+   */
+  private void awaitStarted() {
+    try {
+      CompletableFuture.allOf(
+              started.values().stream()
+                  .map(one -> one.started().toCompletableFuture())
+                  .toArray(CompletableFuture[]::new))
+          .get(START_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a subscription is not started: " + e.getMessage(), e);
+    } catch (TimeoutException e) {
+      LOG.warn(
+          "Not all of the subscriptions {} have started within {} s. The application starts, and they keep trying",
+          started.keySet(),
+          START_SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

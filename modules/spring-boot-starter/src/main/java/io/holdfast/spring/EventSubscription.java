@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
+import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Handles events as a durable subscription. Each bean of this type is started with the application,
@@ -50,5 +53,18 @@ public interface EventSubscription extends FeedEventHandler {
    */
   default int instances() {
     return 1;
+  }
+
+  /**
+   * The reaction to a handler that keeps failing. By default the event is parked, and later events
+   * of its stream overtake it; most handlers need {@link FailurePolicy#parkStream()}.
+   */
+  default FailurePolicy onFailure() {
+    return FailurePolicy.parkEvent();
+  }
+
+  /** The time after which a call of the handler counts as failed; by default there is no limit. */
+  default Optional<Duration> handlerTimeout() {
+    return Optional.empty();
   }
 }

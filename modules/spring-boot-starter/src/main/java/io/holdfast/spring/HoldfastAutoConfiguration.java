@@ -3,6 +3,7 @@ package io.holdfast.spring;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import io.holdfast.cassandra.SessionSetup;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
@@ -51,6 +52,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 public final class HoldfastAutoConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(HoldfastAutoConfiguration.class);
 
+  private static final String SERVICE = "holdfast.subscription.service";
   private static final String DRIVER = "datastax-java-driver";
 
   /** Accepts each spelling of the value, like the binder of properties. */
@@ -102,6 +104,14 @@ public final class HoldfastAutoConfiguration {
     TestStores.check(properties.store(), loader);
     Config given = EnvironmentSettings.read(environment, KnownSettings.in(loader));
     Config config = ActorSystemConfig.create(properties.store(), given, loader);
+    if (config.getString(SERVICE).isEmpty()) {
+      // The actor systems of all applications have the same name by default.
+      config =
+          config.withValue(
+              SERVICE,
+              ConfigValueFactory.fromAnyRef(
+                  environment.getProperty("spring.application.name", "")));
+    }
     ActorSystemSetup setup =
         ActorSystemSetup.create(BootstrapSetup.create(config).withClassloader(loader));
     if (properties.store() != StoreType.CASSANDRA || ActorSystemConfig.hasContactPoints(config)) {
@@ -214,8 +224,8 @@ public final class HoldfastAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   DurableSubscriptions durableSubscriptions(
-      ActorSystem<?> system, EventStore store, ObjectProvider<EventSubscription> beans) {
-    return new DurableSubscriptions(system, store, beans);
+      ActorSystem<?> system, EventStore store, ApplicationContext context) {
+    return new DurableSubscriptions(system, store, context);
   }
 
   @Bean

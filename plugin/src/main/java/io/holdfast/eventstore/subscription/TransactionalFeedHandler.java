@@ -10,8 +10,10 @@ import java.util.concurrent.CompletionStage;
  * once, whichever node fails. The subscription asks the handler for the offset, and relies on no
  * other one.
  *
- * <p>Both methods are called on threads of the actor system and must not block: run blocking code,
- * such as JDBC, on an executor. An instance makes one call at a time.
+ * <p>For a SQL database, use {@code JdbcReadModel} of the module {@code holdfast-jdbc} instead.
+ *
+ * <p>Both methods are called on threads of their own, and may block. An instance makes one call at
+ * a time.
  */
 public interface TransactionalFeedHandler {
   /**

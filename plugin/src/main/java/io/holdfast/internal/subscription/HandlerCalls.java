@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.subscription.FeedBatch;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.SharedThreads;
@@ -97,17 +98,43 @@ public final class HandlerCalls {
 
   /** A handler whose transactions and reads go through {@link #call}. */
   TransactionalFeedHandler around(TransactionalFeedHandler handler) {
-    return new TransactionalFeedHandler() {
-      @Override
-      public CompletionStage<Optional<String>> offset(int instance) {
-        return call(() -> handler.offset(instance));
-      }
+    return handler instanceof LedgerHandler ledger
+        ? new AroundLedger(ledger)
+        : new Around<>(handler);
+  }
 
-      @Override
-      public CompletionStage<?> handle(FeedBatch batch) {
-        return HandlerCalls.this.<Object>call(() -> handler.handle(batch));
-      }
-    };
+  private class Around<H extends TransactionalFeedHandler> implements TransactionalFeedHandler {
+    final H handler;
+
+    Around(H handler) {
+      this.handler = handler;
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> offset(int instance) {
+      return call(() -> handler.offset(instance));
+    }
+
+    @Override
+    public CompletionStage<?> handle(FeedBatch batch) {
+      return HandlerCalls.this.<Object>call(() -> handler.handle(batch));
+    }
+  }
+
+  private final class AroundLedger extends Around<LedgerHandler> implements LedgerHandler {
+    AroundLedger(LedgerHandler handler) {
+      super(handler);
+    }
+
+    @Override
+    public void attach(LocalSubscription local) {
+      handler.attach(local);
+    }
+
+    @Override
+    public CompletionStage<?> park(OffsetChange change, List<Delivery> parked) {
+      return HandlerCalls.this.<Object>call(() -> handler.park(change, parked));
+    }
   }
 
   private final class Call<T> {

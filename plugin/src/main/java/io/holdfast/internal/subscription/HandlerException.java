@@ -18,10 +18,13 @@ public final class HandlerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final boolean demandsParking;
+  private final boolean isOfDatabase;
 
-  private HandlerException(String text, @Nullable Throwable cause, boolean demandsParking) {
+  private HandlerException(
+      String text, @Nullable Throwable cause, boolean demandsParking, boolean isOfDatabase) {
     super(text, cause, false, false);
     this.demandsParking = demandsParking;
+    this.isOfDatabase = isOfDatabase;
   }
 
   public static HandlerException of(Throwable failure) {
@@ -31,11 +34,15 @@ public final class HandlerException extends RuntimeException {
     }
     try {
       return new HandlerException(
-          String.valueOf(cause.toString()), cause, cause instanceof ParkEventException);
+          String.valueOf(cause.toString()),
+          cause,
+          cause instanceof ParkEventException,
+          cause instanceof LedgerHandler.DatabaseException);
     } catch (RuntimeException | StackOverflowError e) {
       return new HandlerException(
           cause.getClass().getName() + ", whose message cannot be had: " + e.getClass().getName(),
           null,
+          false,
           false);
     }
   }
@@ -48,12 +55,20 @@ public final class HandlerException extends RuntimeException {
     }
     Throwable thrown = whole.getCause();
     return new HandlerException(
-        WithheldFailures.describe(thrown == null ? whole : thrown), null, whole.demandsParking);
+        WithheldFailures.describe(thrown == null ? whole : thrown),
+        null,
+        whole.demandsParking,
+        whole.isOfDatabase);
   }
 
   /** Whether the call has timed out or was interrupted. */
   public static boolean isGivenUp(Throwable failure) {
     return failure.getCause() instanceof HandlerCalls.GivenUpException;
+  }
+
+  /** Whether the handler's database has failed, which says nothing about the events. */
+  public static boolean isOfDatabase(Throwable failure) {
+    return failure instanceof HandlerException known && known.isOfDatabase;
   }
 
   /** Whether the handler has said that another attempt would fail, too. */

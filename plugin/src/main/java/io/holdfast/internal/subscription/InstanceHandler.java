@@ -21,6 +21,19 @@ public interface InstanceHandler {
     return false;
   }
 
+  /** Whether it is a {@link LedgerHandler}, whose offset may change at any time. */
+  default boolean hasLedger() {
+    return false;
+  }
+
+  /**
+   * Whether the stored offset is still one that this instance has read or written, by a read that
+   * begins after this call.
+   */
+  default CompletionStage<Boolean> isCurrent() {
+    return completedStage(true);
+  }
+
   /** The offset that the handler has stored; empty if there is none. */
   default CompletionStage<Optional<FeedOffset>> offset() {
     return completedStage(Optional.empty());

@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
  * slices.
  *
  * @param instances {@link #ANY}, {@link #NONE}, or the number of instances
- * @param offset empty only for {@link #NONE}, if the instance had none
+ * @param offset empty if the instance begins where the subscription began
  */
 public record OffsetText(int instances, Optional<FeedOffset> offset) {
   /** The string has no number. */
   static final int ANY = -1;
 
   /** The offset is final, and is being handed over. */
-  static final int NONE = 0;
+  public static final int NONE = 0;
 
   private static final Pattern NUMBERED = Pattern.compile("(\\d{1,4})/(.*)");
 
@@ -32,7 +32,7 @@ public record OffsetText(int instances, Optional<FeedOffset> offset) {
     }
   }
 
-  static OffsetText parse(Optional<String> stored) {
+  public static OffsetText parse(Optional<String> stored) {
     Matcher numbered = NUMBERED.matcher(stored.orElse(""));
     return numbered.matches()
         ? new OffsetText(
@@ -51,7 +51,7 @@ public record OffsetText(int instances, Optional<FeedOffset> offset) {
     return offset;
   }
 
-  String text() {
+  public String text() {
     return (instances == ANY ? "" : instances + "/") + offset.map(FeedOffset::toString).orElse("");
   }
 }

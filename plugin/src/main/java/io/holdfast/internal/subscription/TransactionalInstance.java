@@ -12,11 +12,13 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A handler that stores its offset in its own transactions, as one instance calls it.
@@ -51,13 +53,38 @@ public final class TransactionalInstance implements InstanceHandler {
     }
   }
 
+  /** An offset that this instance has read or tried to store, and the one that it tried next. */
+  private static final class Known {
+    final Optional<String> text;
+    volatile @Nullable Known next;
+
+    Known(Optional<String> text) {
+      this.text = text;
+    }
+
+    Known followedBy(String offset) {
+      Known tried = new Known(Optional.of(offset));
+      next = tried;
+      return tried;
+    }
+
+    boolean leadsTo(Optional<String> offset) {
+      Known known = this;
+      while (known != null && !known.text.equals(offset)) {
+        known = known.next;
+      }
+      return known != null;
+    }
+  }
+
+  private final SharedRead<Boolean> comparison = new SharedRead<>(this::compare);
   private final int instance;
   private final int instances;
   private final TransactionalFeedHandler handler;
   private final Function<List<Delivery>, CompletionStage<List<FeedEvent>>> events;
 
   /** The offset that is stored, as far as this instance knows. There is one call at a time. */
-  private volatile Optional<String> stored = Optional.empty();
+  private volatile Known stored = new Known(Optional.empty());
 
   /** The number that the string of that offset begins with. */
   private volatile int storedFor = OffsetText.ANY;
@@ -85,14 +112,30 @@ public final class TransactionalInstance implements InstanceHandler {
   }
 
   @Override
+  public boolean hasLedger() {
+    return handler instanceof LedgerHandler;
+  }
+
+  @Override
+  public CompletionStage<Boolean> isCurrent() {
+    return comparison.get();
+  }
+
+  /** Transactions may commit during the read. */
+  private CompletionStage<Boolean> compare() {
+    Known before = stored;
+    return read(instance).thenApply(before::leadsTo);
+  }
+
+  @Override
   public CompletionStage<Optional<FeedOffset>> offset() {
     return read(instance)
         .thenApply(
             text -> {
               OffsetText parsed = OffsetText.parse(text);
               Optional<FeedOffset> offset = parsed.offsetAmong(instances);
-              stored = text;
-              storedFor = parsed.instances();
+              stored = new Known(text);
+              storedFor = hasLedger() ? instances : parsed.instances();
               return offset;
             });
   }
@@ -154,19 +197,37 @@ public final class TransactionalInstance implements InstanceHandler {
     return commit(List.of(), offset);
   }
 
+  @Override
+  public CompletionStage<Done> parked(List<Delivery> parked) {
+    if (handler instanceof LedgerHandler ledger) {
+      OffsetChange change = changeTo(parked.get(parked.size() - 1).offset());
+      return commit(change, () -> ledger.park(change, parked));
+    }
+    return InstanceHandler.super.parked(parked);
+  }
+
+  private OffsetChange changeTo(FeedOffset offset) {
+    return new OffsetChange(
+        instance, stored.text, new OffsetText(storedFor, Optional.of(offset)).text());
+  }
+
   private CompletionStage<Done> commit(List<FeedEvent> handled, FeedOffset offset) {
-    OffsetChange change =
-        new OffsetChange(instance, stored, new OffsetText(storedFor, Optional.of(offset)).text());
+    OffsetChange change = changeTo(offset);
     if (!handled.isEmpty()) {
       uncommitted = handled;
     }
-    return EventHandling.call(
-            uncommitted, () -> handler.handle(new FeedBatch(handled, Optional.of(change))))
+    return commit(change, () -> handler.handle(new FeedBatch(handled, Optional.of(change))));
+  }
+
+  private CompletionStage<Done> commit(
+      OffsetChange change, Callable<CompletionStage<?>> transaction) {
+    Known tried = stored.followedBy(change.after());
+    return EventHandling.call(uncommitted, transaction)
         .thenApply(value -> Done.getInstance())
         .exceptionallyCompose(failure -> decide(change, Stages.unwrap(failure)))
         .thenApply(
             done -> {
-              stored = Optional.of(change.after());
+              stored = tried;
               uncommitted = List.of();
               return done;
             });

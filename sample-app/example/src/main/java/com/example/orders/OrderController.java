@@ -54,7 +54,7 @@ class OrderController {
 
   /** Some orders. The list is slightly behind. */
   @GetMapping("/orders")
-  CompletionStage<List<Entry>> list() {
+  List<Entry> list() {
     return list.first(100);
   }
 

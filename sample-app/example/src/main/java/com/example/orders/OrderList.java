@@ -1,87 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 package com.example.orders;
 
-import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.example.orders.OrderEvent.OrderPlaced;
 import com.example.orders.OrderEvent.OrderShipped;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.FeedEvent;
-import io.holdfast.feed.FeedFilter;
-import io.holdfast.spring.EventSubscription;
-import java.util.ArrayList;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.jdbc.JdbcReadModel;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.typed.ActorSystem;
+import javax.sql.DataSource;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/**
- * The list of all orders: a table in Cassandra, beside those of the event store. After a failure,
- * events may come again. That changes nothing, because each type of event sets columns of its own.
- */
+/** The list of all orders: a table in a SQL database. Each event changes it exactly once. */
 @Component
-class OrderList implements EventSubscription {
+class OrderList {
   record Entry(String id, String item, int quantity, String parcel) {}
 
-  private final CqlSession session;
-  private final PreparedStatement place;
-  private final PreparedStatement ship;
-  private final PreparedStatement first;
+  private final JdbcTemplate jdbc;
 
-  OrderList(ActorSystem<?> system, EventStore store, CqlSession session) throws Exception {
-    this.session = session;
-    String table =
-        system.settings().config().getString("holdfast.cassandra.keyspace") + ".order_list";
-    // The event store creates the keyspace.
-    store.ready().toCompletableFuture().get(5, TimeUnit.MINUTES);
-    session.execute(
-        "CREATE TABLE IF NOT EXISTS %s (id text PRIMARY KEY, item text, quantity int, parcel text)"
-            .formatted(table));
-    this.place =
-        session.prepare("INSERT INTO %s (id, item, quantity) VALUES (?, ?, ?)".formatted(table));
-    this.ship = session.prepare("INSERT INTO %s (id, parcel) VALUES (?, ?)".formatted(table));
-    this.first =
-        session.prepare("SELECT id, item, quantity, parcel FROM %s LIMIT ?".formatted(table));
+  OrderList(JdbcTemplate jdbc) {
+    this.jdbc = jdbc;
   }
 
-  @Override
-  public String name() {
-    return "order-list";
+  /** An order whose event fails waits for a replay, and all other orders go on. */
+  @Bean
+  JdbcReadModel orderListModel(DataSource dataSource, EventStore store) {
+    TypedStreams<OrderEvent> orders = store.streams("Order", OrderEvent.class);
+    return JdbcReadModel.builder(dataSource, "order-list")
+        .onFailure(FailurePolicy.parkStream())
+        .build(
+            orders,
+            (connection, event) -> update(orders.entityId(event.streamId()), event.payload()));
   }
 
-  @Override
-  public FeedFilter filter() {
-    return FeedFilter.all().entityType("Order");
+  private void update(String id, OrderEvent event) {
+    if (event instanceof OrderPlaced placed) {
+      jdbc.update(
+          "INSERT INTO order_list (id, item, quantity) VALUES (?, ?, ?)",
+          id,
+          placed.item(),
+          placed.quantity());
+    } else if (event instanceof OrderShipped shipped) {
+      jdbc.update("UPDATE order_list SET parcel = ? WHERE id = ?", shipped.parcel(), id);
+    }
   }
 
-  @Override
-  public CompletionStage<?> handle(FeedEvent delivered) {
-    String id = delivered.event().streamId().substring("Order|".length());
-    OrderEvent event = delivered.event().payloadAs(OrderEvent.class);
-    return session.executeAsync(
-        event instanceof OrderPlaced placed
-            ? place.bind(id, placed.item(), placed.quantity())
-            : ship.bind(id, ((OrderShipped) event).parcel()));
-  }
-
-  /** Up to {@code limit} orders, in no particular order. */
-  CompletionStage<List<Entry>> first(int limit) {
-    return session
-        .executeAsync(first.bind(limit))
-        .thenApply(
-            rows -> {
-              List<Entry> entries = new ArrayList<>();
-              rows.currentPage()
-                  .forEach(
-                      row ->
-                          entries.add(
-                              new Entry(
-                                  row.getString("id"),
-                                  row.getString("item"),
-                                  row.getInt("quantity"),
-                                  row.getString("parcel"))));
-              return entries;
-            });
+  /** The first orders, by id. */
+  List<Entry> first(int limit) {
+    return jdbc.query(
+        "SELECT id, item, quantity, parcel FROM order_list ORDER BY id LIMIT ?",
+        (row, number) ->
+            new Entry(row.getString(1), row.getString(2), row.getInt(3), row.getString(4)),
+        limit);
   }
 }

@@ -23,7 +23,7 @@ import org.apache.pekko.projection.javadsl.Handler;
 
 /**
  * Consumers that keep their places in Cassandra, and whose instances run on any node of the
- * cluster: a durable subscription, and a Pekko projection.
+ * cluster: two durable subscriptions, and a Pekko projection.
  */
 public final class DurableConsumers {
   /** The subscription's name, as a consumer of a history. It is given the events of streams. */
@@ -45,6 +45,7 @@ public final class DurableConsumers {
   /** Runs their instances here, too. Returns the subscription. */
   static DurableSubscription start(ActorSystem<?> system, EventStore store, Deliveries deliveries) {
     startProjection(system, deliveries);
+    FailingSubscription.start(system, store, deliveries);
     return DurableSubscription.named(SUBSCRIPTION)
         .instances(INSTANCES)
         .startInBatches(

@@ -2,6 +2,7 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.app.DurableConsumers;
+import io.holdfast.chaos.app.FailingSubscription;
 import io.holdfast.chaos.history.HistoryWriter;
 import java.time.Duration;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** The consumers of a run: a reader of the feed, a durable subscription, and a projection. */
+/** The consumers of a run: a reader of the feed, two durable subscriptions, and a projection. */
 final class Consumers implements AutoCloseable {
   /** The ids of all streams begin so, and those of actors do not. */
   static final String STREAMS = "stream-";
@@ -23,6 +24,7 @@ final class Consumers implements AutoCloseable {
   private final HistoryWriter history;
   private final ConsumerLog reader;
   private final ConsumerLog subscription;
+  private final ConsumerLog failing;
   private final ConsumerLog projection;
 
   /**
@@ -36,6 +38,9 @@ final class Consumers implements AutoCloseable {
     this.subscription =
         new ConsumerLog(
             DurableConsumers.SUBSCRIPTION, "subscription", STREAMS, new Lag(lag, 1.0 / 3), history);
+    this.failing =
+        new ConsumerLog(
+            FailingSubscription.NAME, "subscription", STREAMS, new Lag(Duration.ZERO, 0), history);
     this.projection =
         new ConsumerLog(
             DurableConsumers.PROJECTION, "projection", "", new Lag(lag, 2.0 / 3), history);
@@ -43,7 +48,8 @@ final class Consumers implements AutoCloseable {
 
   /** Those whose instances every application runs by itself, by their names. */
   Map<String, AppProcess.ConsumerListener> durable() {
-    return Map.of(subscription.name(), subscription, projection.name(), projection);
+    return Map.of(
+        subscription.name(), subscription, failing.name(), failing, projection.name(), projection);
   }
 
   void startReader(Applications applications, Random random) {
@@ -52,7 +58,7 @@ final class Consumers implements AutoCloseable {
 
   /** None stands still again. */
   void endLag() {
-    List.of(reader, subscription, projection).forEach(ConsumerLog::endLag);
+    List.of(reader, subscription, failing, projection).forEach(ConsumerLog::endLag);
   }
 
   /**
@@ -78,7 +84,9 @@ final class Consumers implements AutoCloseable {
   private List<ConsumerLog> await(Map<String, Long> last, Progress progress)
       throws InterruptedException {
     List<ConsumerLog> all =
-        Stream.of(reader, subscription, projection).filter(one -> !one.hasEnded()).toList();
+        Stream.of(reader, subscription, failing, projection)
+            .filter(one -> !one.hasEnded())
+            .toList();
     long received = 0;
     long since = System.nanoTime();
     while (!all.stream().allMatch(consumer -> consumer.hasAll(last))
@@ -98,6 +106,6 @@ final class Consumers implements AutoCloseable {
   /** Records nothing more. */
   @Override
   public void close() {
-    List.of(reader, subscription, projection).forEach(ConsumerLog::end);
+    List.of(reader, subscription, failing, projection).forEach(ConsumerLog::end);
   }
 }

@@ -7,7 +7,6 @@ import io.holdfast.it.combined.Run.Failure;
 import io.holdfast.it.combined.Step.Stop;
 import io.holdfast.it.fixtures.Seeds;
 import io.holdfast.testkit.CassandraExtension;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +16,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random programs over all features have the results that a plain list predicts. {@code
@@ -28,18 +26,17 @@ class CombinationsTest {
   private static final int PARALLEL_PROGRAMS = 10;
 
   @Test
-  void holdInMemory(@TempDir Path classes) throws Exception {
-    runInMemory(9, classes);
+  void holdInMemory() throws Exception {
+    runInMemory(9);
   }
 
   @Test
   @Tag("exhaustive")
-  void holdInMemoryForMoreSeeds(@TempDir Path classes) throws Exception {
-    runInMemory(30, classes);
+  void holdInMemoryForMoreSeeds() throws Exception {
+    runInMemory(30);
   }
 
-  private static void runInMemory(int seeds, Path classes) throws Exception {
-    Recipes recipes = Recipes.compile(classes);
+  private static void runInMemory(int seeds) throws Exception {
     long first = Seeds.next();
     AtomicBoolean isOver = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_PROGRAMS);
@@ -49,13 +46,13 @@ class CombinationsTest {
         Program program = Dice.draw(first + i, 30, List.of(new Stop(false)));
         runs.add(
             CompletableFuture.supplyAsync(
-                () -> isOver.get() ? Optional.empty() : inMemory(program, recipes), threads));
+                () -> isOver.get() ? Optional.empty() : inMemory(program), threads));
       }
       for (int i = 0; i < runs.size(); i++) {
         Optional<Failure> failure = get(runs.get(i));
         if (failure.isPresent()) {
           isOver.set(true);
-          throw Shrinker.report(first + i, failure.get(), program -> inMemory(program, recipes));
+          throw Shrinker.report(first + i, failure.get(), program -> inMemory(program));
         }
       }
     } finally {
@@ -63,24 +60,23 @@ class CombinationsTest {
     }
   }
 
-  private static Optional<Failure> inMemory(Program program, Recipes recipes) {
+  private static Optional<Failure> inMemory(Program program) {
     try (Node node = new MemoryNode()) {
-      return Run.of(program, node, recipes);
+      return Run.of(program, node);
     }
   }
 
   @Test
   @Tag("slow")
-  void holdOnCassandra(@TempDir Path classes) throws Exception {
-    Recipes recipes = Recipes.compile(classes);
+  void holdOnCassandra() throws Exception {
     long first = Seeds.next();
     try (Node node = new CassandraNode(CassandraExtension.shared())) {
       for (int i = 0; i < Integer.getInteger("holdfast.test.seeds", 2); i++) {
         long seed = first + i;
         Program drawn = Dice.draw(seed, 15, List.of(new Stop(seed % 2 == 0)));
-        Optional<Failure> failure = Run.of(drawn, node, recipes);
+        Optional<Failure> failure = Run.of(drawn, node);
         if (failure.isPresent()) {
-          throw Shrinker.report(seed, failure.get(), program -> Run.of(program, node, recipes));
+          throw Shrinker.report(seed, failure.get(), program -> Run.of(program, node));
         }
       }
     }

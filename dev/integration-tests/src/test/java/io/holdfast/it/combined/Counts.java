@@ -2,6 +2,7 @@
 package io.holdfast.it.combined;
 
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.it.fixtures.OrderCounts;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -11,24 +12,23 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/** The documented transactional handler, and its database in memory. */
+/** A transactional handler, and its database in memory. */
 final class Counts implements AutoCloseable {
-  private static final String TABLES = Recipes.tables();
 
   /** Its stages are complete when they are returned. */
   final TransactionalFeedHandler handler;
 
   private final Connection connection;
 
-  Counts(Recipes recipes) {
+  Counts() {
     String url = "jdbc:h2:mem:" + UUID.randomUUID();
     try {
       connection = DriverManager.getConnection(url);
     } catch (SQLException e) {
       throw new IllegalStateException(e);
     }
-    handler = recipes.counts(url);
-    execute(TABLES);
+    handler = new OrderCounts(url, Runnable::run);
+    execute(OrderCounts.TABLES);
   }
 
   Map<String, Long> byStream() {

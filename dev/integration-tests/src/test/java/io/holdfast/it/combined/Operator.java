@@ -112,28 +112,15 @@ final class Operator {
     assertThat(get(subscription().status()).instances()).hasSize(instances);
   }
 
-  void rebuild(Step.Rebuild rebuild, Recipes recipes) {
-    Runnable clear =
-        () -> {
-          subscriber.awaitPaused();
-          model.clear();
-          model.isHealed = rebuild.isHealed();
-        };
-    if (model.counts.isEmpty() && !rebuild.staysPaused()) {
-      get(
-          recipes.anew(
-              subscription(),
-              () -> CompletableFuture.runAsync(clear, task -> new Thread(task).start())));
-      isPaused = false;
-    } else {
-      pause();
-      clear.run();
-      if (model.counts.isEmpty()) {
-        get(subscription().reset(FeedOffset.beginning()));
-      }
-      if (!rebuild.staysPaused()) {
-        resume();
-      }
+  void rebuild(Step.Rebuild rebuild) {
+    pause();
+    model.clear();
+    model.isHealed = rebuild.isHealed();
+    if (model.counts.isEmpty()) {
+      get(subscription().reset(FeedOffset.beginning()));
+    }
+    if (!rebuild.staysPaused()) {
+      resume();
     }
     expected.beginAnew();
   }

@@ -17,7 +17,6 @@ final class Run {
 
   private final Program program;
   private final Node node;
-  private final Recipes recipes;
   private final History history;
   private final ReadModel model;
   private final Reader reader;
@@ -28,10 +27,9 @@ final class Run {
   /** Whether the streams have had another node. The feed may repeat events from then on. */
   private boolean hasMoved;
 
-  private Run(Program program, Node node, Recipes recipes, ReadModel model) {
+  private Run(Program program, Node node, ReadModel model) {
     this.program = program;
     this.node = node;
-    this.recipes = recipes;
     this.model = model;
     this.history = new History(node.newEntityType(), program.upcasters());
     this.reader = new Reader(history, program.selection());
@@ -42,14 +40,14 @@ final class Run {
             program, history, Subscriber.start(node, store, program, history.entityType, model));
   }
 
-  static Optional<Failure> of(Program program, Node node, Recipes recipes) {
+  static Optional<Failure> of(Program program, Node node) {
     Optional<Counts> counts =
-        Optional.of(recipes)
-            .filter(any -> program.handler() == Program.Handler.TRANSACTIONS)
-            .map(Counts::new);
+        program.handler() == Program.Handler.TRANSACTIONS
+            ? Optional.of(new Counts())
+            : Optional.empty();
     int begun = 0;
     try {
-      Run run = new Run(program, node, recipes, new ReadModel(counts));
+      Run run = new Run(program, node, new ReadModel(counts));
       run.operator.settle();
       for (Step step : program.steps()) {
         begun++;
@@ -109,7 +107,7 @@ final class Run {
     } else if (step instanceof Step.Resume) {
       operator.resume();
     } else if (step instanceof Step.Rebuild rebuild) {
-      operator.rebuild(rebuild, recipes);
+      operator.rebuild(rebuild);
     } else if (step instanceof Step.Replay replay) {
       operator.replay(replay);
     } else if (step instanceof Step.Discard discard) {

@@ -162,6 +162,7 @@ class SpringBootGuideTest {
   @Tag("slow")
   void passesTheTestsOfTheExample() throws Exception {
     PageCompiler.compile(EXAMPLE, folder, ENDING_EXAMPLE);
+    Files.copy(EXAMPLE.resolve("main/resources/schema.sql"), folder.resolve("schema.sql"));
     configure(
         Files.readString(EXAMPLE.resolve("main/resources/application.properties")),
         Files.readString(EXAMPLE.resolve("test/resources/config/application.properties")));

@@ -37,9 +37,9 @@ import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.OrderCounts;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.Tombstones;
-import io.holdfast.it.subscription.TransactionalSubscriptionTest.OrderCounts;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.SerializationException;
@@ -84,8 +84,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, FailureContract {
   interface View {
     CompletionStage<Void> update(StreamDomainEvent<?> event);
-
-    CompletionStage<Void> clear();
   }
 
   static class OrderList {
@@ -96,16 +94,6 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, 
           .instances(4)
           .onFailure(FailurePolicy.retryForever())
           .start(system, store, event -> view.update(event.event()));
-    }
-  }
-
-  static class Rebuild {
-    static CompletionStage<Void> anew(DurableSubscription orders, View view) {
-      return orders
-          .pause()
-          .thenCompose(done -> view.clear())
-          .thenCompose(done -> orders.reset(FeedOffset.beginning()))
-          .thenCompose(done -> orders.resume());
     }
   }
 
@@ -278,9 +266,12 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, 
 
     CompletionStage<SubscriptionStatus> status = orders.status();
     CompletionStage<ReplayedEvents> replayed = orders.replayParked();
-    CompletionStage<Void> rebuilt = Rebuild.anew(orders, view);
 
-    get(rebuilt);
+    get(orders.pause());
+    awaitAll(orders, instance -> instance.state() == State.PAUSED);
+    get(view.clear());
+    get(orders.reset(FeedOffset.beginning()));
+    get(orders.resume());
     assertThat(get(replayed)).isEqualTo(new ReplayedEvents(0, 0, 0));
     assertThat(get(status).instances()).hasSize(4);
     eventually().until(() -> view.once().equals(Set.copyOf(events("Order|1", 1, 3))));
@@ -830,7 +821,6 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, 
 
   @Test
   void standsInTheGuide() {
-    Guide.assertStandsIn(
-        "feed.md", OrderList.class, Rebuild.class, TransactionalSubscriptionTest.OrderCounts.class);
+    Guide.assertStandsIn("feed.md", OrderList.class);
   }
 }

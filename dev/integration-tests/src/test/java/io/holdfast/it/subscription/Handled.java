@@ -54,8 +54,7 @@ final class Handled implements DurableSubscriptionTest.View {
     return new LinkedHashSet<>(events);
   }
 
-  @Override
-  public synchronized CompletionStage<Void> clear() {
+  synchronized CompletionStage<Void> clear() {
     events.clear();
     return CompletableFuture.completedFuture(null);
   }

@@ -11,22 +11,18 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
-import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FeedBatch;
-import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
-import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.it.fixtures.Page;
+import io.holdfast.it.fixtures.OrderCounts;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -34,10 +30,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -46,128 +38,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The example of {@code docs/feed.md} that stores its offset in its own database. */
+/** A handler that stores its offset in its own database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TransactionalSubscriptionTest {
-  static class OrderCounts implements TransactionalFeedHandler {
-    interface Work<T> {
-      T in(Connection connection) throws SQLException;
-    }
-
-    private final String database;
-    private final Executor executor;
-
-    OrderCounts(String database, Executor executor) {
-      this.database = database;
-      this.executor = executor;
-    }
-
-    static DurableSubscription start(ActorSystem<?> system, EventStore store, OrderCounts counts) {
-      return DurableSubscription.named("order-counts")
-          .filter(FeedFilter.all().entityType("Order"))
-          .startInTransactions(system, store, 100, counts);
-    }
-
-    @Override
-    public CompletionStage<Optional<String>> offset(int instance) {
-      return transaction(
-          connection -> {
-            try (PreparedStatement select =
-                connection.prepareStatement("SELECT feed_offset FROM offsets WHERE instance = ?")) {
-              select.setInt(1, instance);
-              ResultSet found = select.executeQuery();
-              return found.next() ? Optional.of(found.getString(1)) : Optional.empty();
-            }
-          });
-    }
-
-    @Override
-    public CompletionStage<?> handle(FeedBatch batch) {
-      return transaction(
-          connection -> {
-            if (batch.offset().isPresent()) {
-              replace(connection, batch.offset().get());
-            }
-            for (FeedEvent event : batch.events()) {
-              if (isNew(connection, event.event())) {
-                count(connection, event.event());
-              }
-            }
-            return batch;
-          });
-    }
-
-    private static void replace(Connection connection, OffsetChange offset) throws SQLException {
-      String sql =
-          offset.before().isEmpty()
-              ? "INSERT INTO offsets (feed_offset, instance) VALUES (?, ?)"
-              : "UPDATE offsets SET feed_offset = ? WHERE instance = ? AND feed_offset = ?";
-      try (PreparedStatement change = connection.prepareStatement(sql)) {
-        change.setString(1, offset.after());
-        change.setInt(2, offset.instance());
-        if (offset.before().isPresent()) {
-          change.setString(3, offset.before().get());
-        }
-        if (change.executeUpdate() != 1) {
-          throw new IllegalStateException("another instance has stored an offset");
-        }
-      }
-    }
-
-    /** Remembers an event. Of two transactions that do so at the same time, one fails. */
-    private static boolean isNew(Connection connection, StreamDomainEvent<?> event)
-        throws SQLException {
-      try (PreparedStatement merge =
-          connection.prepareStatement(
-              """
-              MERGE INTO handled AS h
-              USING (VALUES (CAST(? AS VARCHAR), CAST(? AS BIGINT), CAST(? AS INT)))
-                AS e (stream, version, part)
-              ON h.stream = e.stream AND h.version = e.version AND h.part = e.part
-              WHEN NOT MATCHED THEN INSERT VALUES (e.stream, e.version, e.part)
-              """)) {
-        merge.setString(1, event.streamId());
-        merge.setLong(2, event.version());
-        merge.setInt(3, event.part());
-        return merge.executeUpdate() == 1;
-      }
-    }
-
-    private static void count(Connection connection, StreamDomainEvent<?> event)
-        throws SQLException {
-      try (PreparedStatement merge =
-          connection.prepareStatement(
-              """
-              MERGE INTO order_counts AS c
-              USING (VALUES (CAST(? AS VARCHAR))) AS e (stream) ON c.stream = e.stream
-              WHEN MATCHED THEN UPDATE SET events = c.events + 1
-              WHEN NOT MATCHED THEN INSERT VALUES (e.stream, 1)
-              """)) {
-        merge.setString(1, event.streamId());
-        merge.executeUpdate();
-      }
-    }
-
-    private <T> CompletionStage<T> transaction(Work<T> work) {
-      return CompletableFuture.supplyAsync(
-          () -> {
-            try (Connection connection = DriverManager.getConnection(database)) {
-              connection.setAutoCommit(false);
-              try {
-                T result = work.in(connection);
-                connection.commit();
-                return result;
-              } catch (SQLException | RuntimeException e) {
-                connection.rollback();
-                throw e;
-              }
-            } catch (SQLException e) {
-              throw new CompletionException(e);
-            }
-          },
-          executor);
-    }
-  }
 
   private final ActorSystem<Void> system =
       ActorSystem.create(
@@ -191,8 +64,7 @@ class TransactionalSubscriptionTest {
 
   /** Creates the tables in a database of that name, in memory. */
   static OrderCounts newCounts(String database) throws SQLException {
-    String tables = Page.ofDocs("feed.md").blocks("sql").get(0).code();
-    execute(database, tables);
+    execute(database, OrderCounts.TABLES);
     return new OrderCounts(url(database), ForkJoinPool.commonPool());
   }
 

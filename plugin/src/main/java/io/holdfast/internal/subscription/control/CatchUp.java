@@ -17,7 +17,9 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.EventsAhead;
+import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.HandledAnswer.Behind;
+import io.holdfast.internal.subscription.HandlerException;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.OffsetText.RescaledException;
 import io.holdfast.internal.subscription.SubscriptionFailures;
@@ -89,7 +91,9 @@ final class CatchUp {
         Stages.limited(timeout.plus(HandledCalls.GRACE), caughtUp, executor), call::notCaughtUp);
   }
 
-  /** Begins again if the number of instances changes meanwhile. */
+  /**
+   * Begins again if the number of instances changes meanwhile, or while a ledger's database fails.
+   */
   private CompletionStage<List<Done>> catchUp(StatusReader status) {
     LocalSubscription local = status.local();
     Duration pause = local.registry().settings().pollInterval();
@@ -108,7 +112,11 @@ final class CatchUp {
                   && clocks.remaining(timeout, began).isZero()) {
                 throw late(State.STOPPED, null, "its number of instances is changing");
               }
-              return failure instanceof RescaledException;
+              boolean isOfDatabase = HandlerException.isOfDatabase(failure);
+              if (isOfDatabase && (clocks.remaining(timeout, began).isZero() || local.isClosed())) {
+                throw late(State.RETRYING, null, "its database fails: " + FailureText.of(failure));
+              }
+              return isOfDatabase || failure instanceof RescaledException;
             });
   }
 
@@ -213,7 +221,7 @@ final class CatchUp {
                   late(
                       State.UNKNOWN,
                       null,
-                      "the subscription is not started yet, or Cassandra does not answer"));
+                      "the subscription is not started yet, or a database does not answer"));
     }
     return new NotHandledException(
         Reason.UNAVAILABLE,

@@ -169,7 +169,9 @@ final class Replay {
         parked.version(),
         parked.streamId(),
         failure);
-    if (found.stream().allMatch(row -> row.attempts() > 0) || local.isNodeStopping()) {
+    if (found.stream().allMatch(row -> row.attempts() > 0)
+        || local.isNodeStopping()
+        || HandlerException.isOfDatabase(failure)) {
       return completedFuture(FAILED);
     }
     return rows.park(

@@ -170,7 +170,7 @@ public final class SubscriptionControl {
   private RejectedException isNotOurs() {
     return new RejectedException(
         SubscriptionFailures.ALL_STREAMS,
-        "subscription '%s': its handler stores the offset, so it cannot be reset here. Pause it, change the offset together with the data of the handler, and resume it"
+        "subscription '%s': its handler stores the offset, so it cannot be reset here. Call rebuild if it is a JdbcReadModel. Otherwise pause it, change the offset together with the data of the handler, and resume it"
             .formatted(name));
   }
 

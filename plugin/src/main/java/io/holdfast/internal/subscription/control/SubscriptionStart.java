@@ -15,6 +15,7 @@ import io.holdfast.internal.Retrying;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.EventConsumer;
+import io.holdfast.internal.subscription.LedgerHandler;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.SubscriptionFailures;
@@ -160,6 +161,9 @@ final class SubscriptionStart {
   private CompletionStage<Started> start(Subscription stored) {
     requireSameInstances(stored);
     LocalSubscription local = new LocalSubscription(system, consumer, registry, stored);
+    if (consumer.handling().transactional().orElse(null) instanceof LedgerHandler ledger) {
+      ledger.attach(local);
+    }
     Members members = new Members(system, consumer.store().config().isEmpty());
     Succession succession = new Succession(local, members);
     Optional<ActorRef<LoopActor.Message>> marker =

@@ -183,9 +183,10 @@ final class EventAttempts {
       }
       String error = FailureText.of(failure);
       if (failure instanceof OffsetUnknownException
+          || HandlerException.isOfDatabase(failure)
           || (environment.handler().storesOffset() && HandlerException.isGivenUp(failure))) {
         unknown++;
-        environment.warnOfRetry("find out whether events are handled", failure);
+        environment.warnOfRetry("use the database of its handler", failure);
         listener.attemptFailed(attempts, error);
         return true;
       }

@@ -64,6 +64,7 @@ final class EventProcessor
   private Instant reached;
 
   private boolean hasNewEvents;
+  private boolean isComparing;
 
   /**
    * Starts to process events, or pauses.
@@ -137,6 +138,28 @@ final class EventProcessor
     return reached.isAfter(now) ? Duration.ZERO : Duration.between(reached, now);
   }
 
+  /**
+   * Notices a rebuild or a restore of a ledger, even if no event comes. Must be called in each poll
+   * interval.
+   */
+  void lookWhetherMoved() {
+    if (!environment.handler().hasLedger() || asking != null || isComparing) {
+      return;
+    }
+    isComparing = true;
+    environment
+        .loop()
+        .whenComplete(
+            environment.handler().isCurrent(),
+            (isCurrent, failure) -> {
+              isComparing = false;
+              boolean mustAsk = failure == null ? !isCurrent : current == null;
+              if (mustAsk && asking == null && target != State.STOPPED) {
+                changeTo(target);
+              }
+            });
+  }
+
   private String obstacle() {
     String error = progress().error();
     if (error != null) {
@@ -191,6 +214,7 @@ final class EventProcessor
     }
     checkpoint.update(progress().in(target));
     if (environment.handler().storesOffset()) {
+      questions.offsetInDoubt();
       asking = environment.retry(new Asking());
     } else {
       open();

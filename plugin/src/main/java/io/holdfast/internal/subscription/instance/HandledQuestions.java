@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
+import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.EventsAhead;
+import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.HandledAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,6 +71,8 @@ final class HandledQuestions {
   /** Whether the events ahead are being read, or will be after a pause. */
   private boolean isLooking;
 
+  private boolean isOffsetInDoubt;
+
   HandledQuestions(InstanceEnvironment environment) {
     this.environment = environment;
   }
@@ -76,10 +80,16 @@ final class HandledQuestions {
   /** The instance begins to read, at its start. */
   void begin(Supplier<InstanceProgress> current) {
     progress = () -> Optional.of(current.get());
+    isOffsetInDoubt = false;
     UUID generation = current.get().generation();
     // Such a caller may know of a reset that this instance has not noticed yet. It asks again.
     waiters().stream().filter(waiter -> !waiter.events.mayBeIn(generation)).forEach(this::remove);
     lookAfter(Duration.ZERO);
+  }
+
+  /** The instance asks its handler for the offset. {@link #begin} follows. */
+  void offsetInDoubt() {
+    isOffsetInDoubt = true;
   }
 
   /** The instance begins at another offset. Events must be handled again from there on. */
@@ -101,10 +111,14 @@ final class HandledQuestions {
       answer(events, reply);
       return;
     }
+    addWaiter(events, waitTime, reply);
+    lookAfter(min(timeToDeliver(events), waitTime.dividedBy(2)));
+  }
+
+  private void addWaiter(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
     Waiter waiter = new Waiter(events, reply);
     waiter.end = environment.loop().after(waitTime, () -> forget(waiter));
     waiting.computeIfAbsent(events.streamId(), added -> new ArrayList<>()).add(waiter);
-    lookAfter(min(timeToDeliver(events), waitTime.dividedBy(2)));
   }
 
   private Duration timeToDeliver(AwaitedEvents events) {
@@ -149,8 +163,30 @@ final class HandledQuestions {
     }
   }
 
-  /** Answers for events that are passed. */
+  /** Answers for events that are passed, unless a ledger has lost them since. */
   private void answer(AwaitedEvents events, Consumer<HandledAnswer> reply) {
+    if (!environment.handler().hasLedger()) {
+      answerWhetherParked(events, reply);
+      return;
+    }
+    int beginning = beginnings;
+    environment
+        .loop()
+        .whenComplete(
+            environment.handler().isCurrent(),
+            (isCurrent, failure) -> {
+              if (failure != null) {
+                reply.accept(
+                    new HandledAnswer.Behind(State.RETRYING, FailureText.of(failure), null));
+              } else if (isCurrent && !isOffsetInDoubt && beginning == beginnings) {
+                answerWhetherParked(events, reply);
+              } else {
+                addWaiter(events, environment.settings().heartbeatInterval(), reply);
+              }
+            });
+  }
+
+  private void answerWhetherParked(AwaitedEvents events, Consumer<HandledAnswer> reply) {
     if (passed.includeHandled(events)) {
       reply.accept(new HandledAnswer.Handled());
       return;

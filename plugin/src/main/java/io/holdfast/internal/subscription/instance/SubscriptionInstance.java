@@ -159,6 +159,7 @@ final class SubscriptionInstance implements Retry.Operation<SubscriptionInstance
   private void poll(EventProcessor running, boolean isUnchanged) {
     if (handover == null) {
       running.lookWhetherStuck();
+      running.lookWhetherMoved();
       if (isUnchanged) {
         pollLater(running);
       } else {

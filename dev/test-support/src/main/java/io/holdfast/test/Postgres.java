@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.test;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * A server of the installed PostgreSQL, on loopback and with its data in a temporary folder. It
+ * ends with this JVM at the latest.
+ */
+public final class Postgres implements AutoCloseable {
+  /** PostgreSQL refuses to run as root. */
+  private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+
+  private final Path programs;
+  private final Path folder;
+  private final int port = FreePort.on("127.0.0.1");
+  private final String password = UUID.randomUUID().toString();
+  private final Thread hook = new Thread(this::remove);
+  private volatile boolean isRunning;
+
+  /** Creates a database and starts it. */
+  public Postgres() throws IOException {
+    programs =
+        programs()
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "PostgreSQL is not installed, or its programs are not on the PATH"));
+    folder = Files.createTempDirectory("holdfast-postgres");
+    Path secret = Files.writeString(folder.resolve("password"), password);
+    if (IS_ROOT) {
+      UserPrincipal owner =
+          folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("postgres");
+      Files.setOwner(secret, owner);
+      Files.setOwner(folder, owner);
+    }
+    Runtime.getRuntime().addShutdownHook(hook);
+    run(
+        programs.resolve("initdb"),
+        "-D data -U test -A md5 --pwfile=password -E UTF8 --no-locale --no-sync");
+    Files.writeString(
+        folder.resolve("data/postgresql.conf"),
+        "listen_addresses = '127.0.0.1'\nunix_socket_directories = ''\nport = " + port,
+        StandardOpenOption.APPEND);
+    start();
+  }
+
+  public static boolean isInstalled() {
+    return programs().isPresent();
+  }
+
+  /** Debian keeps the server's programs off the PATH. */
+  private static Optional<Path> programs() {
+    return Stream.concat(
+            Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(Path::of),
+            Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
+                .flatMap(Stream::of)
+                .map(version -> version.toPath().resolve("bin")))
+        .filter(
+            bin ->
+                Stream.of("initdb", "pg_ctl", "pg_basebackup")
+                    .map(bin::resolve)
+                    .allMatch(Files::isExecutable))
+        .findFirst();
+  }
+
+  /** The JDBC URL, with user and password as its parameters. */
+  public String url() {
+    return "jdbc:postgresql://127.0.0.1:%s/postgres?user=test&password=%s"
+        .formatted(port, password);
+  }
+
+  /** Starts it again, and returns when it has recovered. */
+  public void start() {
+    run(programs.resolve("pg_ctl"), "start -D data -l log -w -t " + Patience.LIMIT.toSeconds());
+    isRunning = true;
+  }
+
+  /** Ends all its processes without a checkpoint. */
+  public void crash() {
+    run(programs.resolve("pg_ctl"), "stop -D data -m immediate -w");
+    isRunning = false;
+  }
+
+  /** Copies the files of the running server. Call it once. */
+  public void backUp() {
+    run(
+        programs.resolve("pg_basebackup"),
+        "-D backup -U test -h 127.0.0.1 --checkpoint=fast --no-sync -p " + port);
+  }
+
+  /** Replaces the files of the crashed server with those of {@link #backUp}. */
+  public void restore() throws IOException {
+    Files.move(folder.resolve("data"), folder.resolve("lost"));
+    Files.move(folder.resolve("backup"), folder.resolve("data"));
+  }
+
+  private void run(Path program, String arguments) {
+    List<String> command =
+        new ArrayList<>(
+            IS_ROOT
+                ? List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups")
+                : List.of());
+    command.add(program.toString());
+    command.addAll(List.of(arguments.split(" ")));
+    Path output = folder.resolve("output");
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+    builder.environment().put("PGPASSWORD", password);
+    try {
+      if (builder.start().onExit().join().exitValue() != 0) {
+        throw new IOException(command + " has failed: " + Files.readString(output));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    Runtime.getRuntime().removeShutdownHook(hook);
+    remove();
+  }
+
+  private void remove() {
+    if (isRunning) {
+      crash();
+    }
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

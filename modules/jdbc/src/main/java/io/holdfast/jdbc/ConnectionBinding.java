@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import java.sql.Connection;
+import javax.sql.DataSource;
+
+/**
+ * Lets a framework use the transactions of a {@link JdbcReadModel}. The Spring Boot starter has one
+ * for Spring.
+ */
+@FunctionalInterface
+public interface ConnectionBinding {
+  /**
+   * Runs the application's work on this thread, while the framework takes the connection for that
+   * of the data source.
+   */
+  void run(DataSource dataSource, Connection connection, JdbcWork work) throws Exception;
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.SubscriptionFailures;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import javax.sql.DataSource;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps tables of a SQL database up to date with events. Each event takes effect exactly once, in
+ * the order of its stream.
+ *
+ * <pre>{@code
+ * JdbcReadModel list =
+ *     JdbcReadModel.of(dataSource, "order-list", orders, (connection, event) -> update(connection, event))
+ *         .start(system);
+ * }</pre>
+ *
+ * <p>The read model is a {@link DurableSubscription} whose offsets are in the same database. So it
+ * also continues at the right event after that database was restored from a backup. Thread-safe; no
+ * method blocks.
+ */
+public final class JdbcReadModel {
+  /** How long a rebuild waits for the start, like the operations of a subscription. */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+
+  private record Started(
+      DurableSubscription subscription, LedgerTransactions transactions, Executor blocking) {}
+
+  private final Definition definition;
+  private volatile @Nullable Started started;
+
+  JdbcReadModel(Definition definition) {
+    this.definition = definition;
+  }
+
+  /** Defines a read model with the defaults of {@link #builder}. */
+  public static <E> JdbcReadModel of(
+      DataSource dataSource,
+      String name,
+      TypedStreams<E> streams,
+      JdbcHandler<StreamDomainEvent<E>> handler) {
+    return builder(dataSource, name).build(streams, handler);
+  }
+
+  /**
+   * Configures a read model.
+   *
+   * @param dataSource should be a pool, because each transaction asks it for a connection
+   * @param name the name of the subscription, 1–200 characters. It must also be unique in the
+   *     database's schema
+   */
+  public static JdbcReadModelBuilder builder(DataSource dataSource, String name) {
+    return new JdbcReadModelBuilder(requireNonNull(dataSource, "dataSource"), name);
+  }
+
+  /** The SQL script that creates the tables which all read models share, for PostgreSQL and H2. */
+  public static String schema() {
+    return String.join(";\n", LedgerSchema.STATEMENTS) + ";\n";
+  }
+
+  /**
+   * Starts the read model on this node; call it on every node. It waits neither for Cassandra nor
+   * for the database.
+   *
+   * @return this read model
+   * @throws IllegalStateException if it is started already, or if a subscription with its name is
+   */
+  public JdbcReadModel start(ActorSystem<?> system) {
+    return start(system, (dataSource, connection, work) -> work.run(connection));
+  }
+
+  /**
+   * Starts the read model like {@link #start(ActorSystem)}, and shares its transactions with a
+   * framework.
+   */
+  public synchronized JdbcReadModel start(ActorSystem<?> system, ConnectionBinding binding) {
+    if (started != null) {
+      throw new IllegalStateException(
+          "read model '%s' is started already. Start it once; the Spring Boot starter does that for a bean"
+              .formatted(definition.name()));
+    }
+    LedgerTransactions transactions =
+        new LedgerTransactions(
+            new Database(definition, requireNonNull(binding, "binding")), definition.handler());
+    started =
+        new Started(
+            definition
+                .subscription()
+                .startInTransactions(
+                    system, definition.store(), definition.batchSize(), transactions),
+            transactions,
+            system.dispatchers().lookup(DispatcherSelector.blocking()));
+    return this;
+  }
+
+  /**
+   * The subscription: its status, waits, parked events and number of instances. Use {@link
+   * #rebuild} in place of its {@code reset}.
+   *
+   * @throws IllegalStateException if the read model is not started
+   */
+  public DurableSubscription subscription() {
+    return started().subscription();
+  }
+
+  /**
+   * Rebuilds like {@link #rebuild(FeedOffset, JdbcWork)}, from where the subscription first began.
+   */
+  public CompletionStage<Void> rebuild(JdbcWork clear) {
+    return beginAgain(Optional.empty(), clear);
+  }
+
+  /**
+   * Empties the read model and lets it begin again, in one transaction. Call it on any one node,
+   * while the instances run. A paused subscription stays paused.
+   *
+   * @param clear deletes the application's rows. It must use no statement that commits by itself,
+   *     such as {@code TRUNCATE} in H2
+   * @return completes when the transaction is committed; {@link DurableSubscription#awaitCaughtUp}
+   *     then waits for the new rows. Fails with {@link RejectedException} if the feed cannot be
+   *     read from the offset, while the number of instances changes, or if {@code clear} fails on a
+   *     working connection; with {@link UnavailableException} if a database has failed and nothing
+   *     was changed; and with {@link UnknownOutcomeException} if the commit has failed: call it
+   *     again
+   * @throws IllegalStateException if the read model is not started
+   */
+  public CompletionStage<Void> rebuild(FeedOffset from, JdbcWork clear) {
+    return beginAgain(Optional.of(requireNonNull(from, "from")), clear);
+  }
+
+  private CompletionStage<Void> beginAgain(Optional<FeedOffset> from, JdbcWork clear) {
+    requireNonNull(clear, "clear");
+    Started running = started();
+    return Stages.translated(
+        Stages.limited(
+                START_TIMEOUT,
+                running.subscription().started().toCompletableFuture(),
+                running.blocking())
+            .thenRunAsync(() -> running.transactions().rebuild(from, clear), running.blocking()),
+        failure ->
+            failure instanceof TimeoutException
+                ? SubscriptionFailures.notStarted(definition.name(), failure)
+                : SubscriptionFailures.of(definition.name(), failure, false));
+  }
+
+  private Started started() {
+    Started running = started;
+    if (running == null) {
+      throw new IllegalStateException(
+          "read model '%s' is not started: call start(system) first".formatted(definition.name()));
+    }
+    return running;
+  }
+}

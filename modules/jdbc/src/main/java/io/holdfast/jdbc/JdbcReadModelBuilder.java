@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
+import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import java.util.List;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Configures one {@link JdbcReadModel}. Not thread-safe. */
+public final class JdbcReadModelBuilder {
+  private final DataSource dataSource;
+  private final String name;
+  private @Nullable DurableSubscriptionBuilder subscription;
+  private FeedFilter filter = FeedFilter.all();
+  private int batchSize = 1_000;
+  private boolean createsTables = true;
+
+  JdbcReadModelBuilder(DataSource dataSource, String name) {
+    this.dataSource = dataSource;
+    this.name = name;
+    this.subscription = DurableSubscription.named(name).onFailure(FailurePolicy.retryForever());
+  }
+
+  /**
+   * Selects events; by default all of the streams. A new filter applies to earlier events only
+   * after a rebuild.
+   */
+  public JdbcReadModelBuilder filter(FeedFilter filter) {
+    this.filter = requireNonNull(filter, "filter");
+    return this;
+  }
+
+  /** Sets where the read model begins at its very first start; by default at the beginning. */
+  public JdbcReadModelBuilder from(FeedOffset from) {
+    subscription().from(from);
+    return this;
+  }
+
+  /**
+   * Sets how many transactions run at a time in the cluster; see {@link
+   * DurableSubscriptionBuilder#instances}.
+   */
+  public JdbcReadModelBuilder instances(int instances) {
+    subscription().instances(instances);
+    return this;
+  }
+
+  /**
+   * Sets the most events of a transaction, 1–10,000; by default 1,000. No transaction waits for
+   * more events.
+   */
+  public JdbcReadModelBuilder batchSize(int events) {
+    this.batchSize = events;
+    return this;
+  }
+
+  /**
+   * Sets what happens when the handler keeps failing at an event; by default it is retried for
+   * ever.
+   *
+   * @throws IllegalArgumentException if the policy does not keep the order of a stream
+   */
+  public JdbcReadModelBuilder onFailure(FailurePolicy policy) {
+    if (!requireNonNull(policy, "policy").keepsOrder()) {
+      throw new IllegalArgumentException(
+          "read model '%s' needs each stream's events in order, which parkEvent() does not keep. Use retryForever() or parkStream()"
+              .formatted(name));
+    }
+    subscription().onFailure(policy);
+    return this;
+  }
+
+  /**
+   * Sets whether the tables of {@link JdbcReadModel#schema} are created if they are missing; by
+   * default they are. Otherwise the read model waits for them.
+   */
+  public JdbcReadModelBuilder createTables(boolean create) {
+    this.createsTables = create;
+    return this;
+  }
+
+  /**
+   * Defines a read model of one type of entities. The handler does not get {@linkplain
+   * ErasedPayload erased} events.
+   */
+  public <E> JdbcReadModel build(
+      TypedStreams<E> streams, JdbcHandler<StreamDomainEvent<E>> handler) {
+    return buildInBatches(streams, oneByOne(handler));
+  }
+
+  /**
+   * Defines a read model of all streams that the filter selects. A payload may be an {@link
+   * ErasedPayload}.
+   */
+  public JdbcReadModel build(EventStore store, JdbcHandler<StreamDomainEvent<?>> handler) {
+    return buildInBatches(store, oneByOne(handler));
+  }
+
+  /**
+   * Like {@link #build(TypedStreams, JdbcHandler)}, with a handler that gets several events at a
+   * time, for {@code executeBatch}.
+   */
+  public <E> JdbcReadModel buildInBatches(
+      TypedStreams<E> streams, JdbcHandler<List<StreamDomainEvent<E>>> handler) {
+    requireNonNull(handler, "handler");
+    return filter(filter.entityType(streams.entityType()))
+        .buildInBatches(
+            streams.store(),
+            (connection, events) -> {
+              List<StreamDomainEvent<E>> typed =
+                  events.stream()
+                      .filter(event -> !(event.payload() instanceof ErasedPayload))
+                      .map(streams::typed)
+                      .toList();
+              if (!typed.isEmpty()) {
+                handler.handle(connection, typed);
+              }
+            });
+  }
+
+  /**
+   * Like {@link #build(EventStore, JdbcHandler)}, with a handler that gets several events at a
+   * time.
+   */
+  public JdbcReadModel buildInBatches(
+      EventStore store, JdbcHandler<List<StreamDomainEvent<?>>> handler) {
+    Definition definition =
+        new Definition(
+            dataSource,
+            name,
+            createsTables,
+            batchSize,
+            subscription().filter(filter),
+            requireNonNull(store, "store"),
+            requireNonNull(handler, "handler"));
+    subscription = null;
+    return new JdbcReadModel(definition);
+  }
+
+  private DurableSubscriptionBuilder subscription() {
+    if (subscription == null) {
+      throw new IllegalStateException(
+          "read model '%s' is built already: use a new builder".formatted(name));
+    }
+    return subscription;
+  }
+
+  private static <T> JdbcHandler<List<T>> oneByOne(JdbcHandler<T> handler) {
+    requireNonNull(handler, "handler");
+    return (connection, events) -> {
+      for (T event : events) {
+        handler.handle(connection, event);
+      }
+    };
+  }
+}
