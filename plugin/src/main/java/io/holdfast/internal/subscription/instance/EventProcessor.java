@@ -348,7 +348,10 @@ final class EventProcessor
   }
 
   private void handleNext() {
-    List<Delivery> next = queue.takeNext(environment.parked()::mayHold);
+    List<Delivery> next =
+        environment.feed().isOneByOne()
+            ? queue.takeOne()
+            : queue.takeNext(environment.parked()::mayHold);
     hasNewEvents = true;
     if (next.get(0) instanceof Delivery.Given given) {
       reached = Instant.ofEpochMilli(given.event().event().timestamp());

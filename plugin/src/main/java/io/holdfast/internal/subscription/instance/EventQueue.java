@@ -51,6 +51,11 @@ final class EventQueue {
     return taken;
   }
 
+  /** Takes one event, or one part of it. */
+  List<Delivery> takeOne() {
+    return List.of(deliveries.remove());
+  }
+
   private static boolean areTogether(Delivery one, Delivery next, boolean isSplit) {
     return next.isPartOf(one) || !(isSplit || next instanceof Delivery.Unreadable);
   }

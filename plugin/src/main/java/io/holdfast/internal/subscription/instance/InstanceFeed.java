@@ -24,4 +24,9 @@ interface InstanceFeed {
       FeedOffset from,
       Function<List<Delivery>, CompletionStage<Done>> onDelivery,
       Consumer<Throwable> onEnd);
+
+  /** Whether the handler takes the deliveries that come together one by one. */
+  default boolean isOneByOne() {
+    return false;
+  }
 }

@@ -30,8 +30,8 @@ record StreamedFeed(
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
   private static final long MAX_BATCH_BYTES = 8 << 20;
 
-  /** The most bytes that wait for a confirmation, and the least that an event counts. */
-  private static final long MAX_UNCONFIRMED_BYTES = 512 << 10;
+  /** The most bytes that are grouped, and the least that an event counts. */
+  private static final long MAX_GROUP_BYTES = 512 << 10;
 
   private static final long MIN_EVENT_BYTES = 256;
 
@@ -45,9 +45,7 @@ record StreamedFeed(
             confirmed(consumer.reads(store.instance()).subscribe(from)), store, parked, from);
     int maxEvents = consumer.handling().maxEvents();
     Source<List<Delivery>, NotUsed> batches =
-        maxEvents == EventHandling.ONE_BY_ONE
-            ? deliveries.map(List::of)
-            : inBatches(deliveries, maxEvents);
+        isOneByOne() ? grouped(deliveries) : inBatches(deliveries, maxEvents);
     return batches
             .mapAsync(1, onDelivery::apply)
             .viaMat(KillSwitches.single(), Keep.right())
@@ -62,26 +60,50 @@ record StreamedFeed(
         ::shutdown;
   }
 
+  @Override
+  public boolean isOneByOne() {
+    return consumer.handling().maxEvents() == EventHandling.ONE_BY_ONE;
+  }
+
   /**
    * Holds deliveries back until they are {@linkplain LocalSubscription#confirmed confirmed}, many
    * at a time.
    */
   private Source<Delivery, NotUsed> confirmed(Source<Delivery, NotUsed> deliveries) {
+    return withFailure(deliveries)
+        .mapAsync(1, local::confirmed)
+        .via(new MapConcat<List<Try<Delivery>>, Try<Delivery>>(all -> all))
+        .map(Try::get);
+  }
+
+  /**
+   * A message between the stream and the instance for each event would cost more than many handlers
+   * do.
+   */
+  private static Source<List<Delivery>, NotUsed> grouped(Source<Delivery, NotUsed> deliveries) {
+    return withFailure(deliveries).map(group -> group.stream().map(Try::get).toList());
+  }
+
+  /**
+   * Collects waiting deliveries. A failure is a group of its own, so it stays behind the events
+   * before it.
+   */
+  private static Source<List<Try<Delivery>>, NotUsed> withFailure(
+      Source<Delivery, NotUsed> deliveries) {
     return deliveries
         .<Try<Delivery>>map(Success::new)
-        // As an element, a failure stays behind the events before it.
         .recover(new PFBuilder<Throwable, Try<Delivery>>().matchAny(Failure::new).build())
-        .<List<Try<Delivery>>>batchWeighted(
-            MAX_UNCONFIRMED_BYTES,
-            read -> Math.max(MIN_EVENT_BYTES, read.isSuccess() ? storedBytes(read.get()) : 0),
+        .batchWeighted(
+            MAX_GROUP_BYTES,
+            read ->
+                read.isSuccess()
+                    ? Math.max(MIN_EVENT_BYTES, storedBytes(read.get()))
+                    : MAX_GROUP_BYTES,
             read -> new ArrayList<>(List.of(read)),
             (all, read) -> {
               all.add(read);
               return all;
-            })
-        .mapAsync(1, local::confirmed)
-        .via(new MapConcat<List<Try<Delivery>>, Try<Delivery>>(all -> all))
-        .map(Try::get);
+            });
   }
 
   /** Collects the deliveries that arrive while the instance is busy. */
