@@ -152,6 +152,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     // A member that restarts quickly may be removed before anybody suspects it.
     if (!hasLeft && peers.ids().contains(id)) {
       doubtAll();
+      failover.requests().doubt(request -> true);
     }
     peers.remove(id);
     replaced.remove(id);
@@ -295,14 +296,9 @@ final class FailoverActor extends AbstractActorWithTimers {
   /** Fails the attempts whose routes have changed, so that their callers retry them. */
   private void retryRerouted() {
     long sentBefore = System.nanoTime() - settings.earliestRetry().toNanos();
-    List<Request> rerouted =
-        failover
-            .requests()
-            .take(
-                request ->
-                    request.sentNanos - sentBefore < 0
-                        && !request.route().equals(failover.routeOf(request.streamId())));
-    for (Request request : rerouted) {
+    OpenRequests requests = failover.requests();
+    requests.doubt(request -> !request.route().equals(failover.routeOf(request.streamId())));
+    for (Request request : requests.takeDoubted(sentBefore)) {
 
       system.dispatcher().execute(() -> request.fail(new ReroutedException(request.streamId())));
     }

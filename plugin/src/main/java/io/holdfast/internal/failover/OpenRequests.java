@@ -15,7 +15,8 @@ public final class OpenRequests {
     private final String streamId;
     private final Route route;
     private final CompletableFuture<Object> reply = new CompletableFuture<>();
-    final long sentNanos = System.nanoTime();
+    private final long sentNanos = System.nanoTime();
+    private volatile boolean mayBeLost;
 
     private Request(String streamId, Route route) {
       this.streamId = streamId;
@@ -64,9 +65,20 @@ public final class OpenRequests {
     open.forEach(request -> request.fail(failure));
   }
 
-  /** Removes and returns requests that the caller will fail. */
-  List<Request> take(Predicate<Request> wanted) {
-    List<Request> found = open.stream().filter(wanted).toList();
+  /** Notes that these requests may never be answered, whatever happens to their routes later. */
+  void doubt(Predicate<Request> mayBeLost) {
+    open.stream().filter(mayBeLost).forEach(request -> request.mayBeLost = true);
+  }
+
+  /**
+   * Removes and returns the doubted requests that were sent before this time. The caller fails
+   * them.
+   */
+  List<Request> takeDoubted(long beforeNanos) {
+    List<Request> found =
+        open.stream()
+            .filter(request -> request.mayBeLost && request.sentNanos - beforeNanos < 0)
+            .toList();
     found.forEach(open::remove);
     return found;
   }

@@ -165,6 +165,27 @@ class StandInsTest {
     }
   }
 
+  /** The routes are the former ones again before the attempts are old enough for a retry. */
+  @Test
+  @Tag("exhaustive")
+  void retriesAttemptsToANodeThatIsRemovedAtOnce() {
+    String settings = "holdfast.event-store.append-timeout = 8 minutes";
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 2, SETTINGS + settings)) {
+      Node a = cluster.node(0);
+      Node b = cluster.node(1);
+      List.of(a, b).forEach(node -> get(node.store().ready()));
+      STREAMS.forEach(stream -> get(append(a, stream)));
+      assertThat(STREAMS).anyMatch(stream -> hosts(b, stream));
+
+      link(b, List.of(a), false);
+      List<CompletionStage<Long>> sent = STREAMS.stream().map(stream -> append(a, stream)).toList();
+      await().until(() -> !Cluster.get(a.system()).state().unreachable().isEmpty());
+      Cluster.get(a.system()).down(address(b));
+      Cluster.get(b.system()).down(address(b));
+      sent.forEach(version -> assertThat(get(version)).isEqualTo(2));
+    }
+  }
+
   @Test
   void nodeThatStartsItsStoreAfterTheLossUsesStandIns() {
     String settings =
