@@ -20,6 +20,8 @@ final class ScaleCommand implements Callable<Integer>, ScaleCase.Counts {
 
   enum Name {
     STARTS,
+    SPREAD,
+    LATE,
     CRASHED,
     SWEEP,
     ENDED;
@@ -42,6 +44,8 @@ final class ScaleCommand implements Callable<Integer>, ScaleCase.Counts {
   private static ScaleCase caseOf(Name name) {
     return switch (name) {
       case STARTS -> new WriterStarts();
+      case SPREAD -> ManyReaders::spread;
+      case LATE -> ManyReaders::late;
       case CRASHED -> FormerWriters::crashed;
       case SWEEP -> FormerWriters::sweep;
       case ENDED -> FormerWriters::ended;

@@ -215,6 +215,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     connection.logSignals().listen(listener);
   }
 
+  /** Tells how many nodes of the cluster read the feed. Only costs depend on it. */
+  public void setReadingNodes(int nodes) {
+    connection.logSignals().setReadingNodes(nodes);
+  }
+
   @Override
   public CompletionStage<Optional<StreamOwnership>> readOwnership(String persistenceId) {
     return with(tables -> tables.streams().read(persistenceId));
@@ -313,7 +318,10 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<Void> insertLogRow(UUID writer, LogRow row) {
-    return with(tables -> tables.commitLog().insert(writer, row))
+    return with(tables ->
+            tables.version().hasLanes() && connection.logSignals().hasSeveralReaders()
+                ? tables.commitLog().insertByLane(writer, row)
+                : tables.commitLog().insert(writer, row))
         .thenAccept(stored -> connection.logSignals().written(writer, row));
   }
 

@@ -88,7 +88,7 @@ public record Tables(
         new StreamsTable(requests, statements, settings, writes, !version.hasBirths()),
         new RevocationsTable(requests, statements),
         new TransactionsTable(requests, statements),
-        new CommitLogTable(requests, statements, version.hasLanes()),
+        new CommitLogTable(requests, statements),
         copies,
         new CopyRemoval(requests, statements, new Partitions(settings.partitionSize()), copies),
         new UnloggedBatchesTable(requests, statements),

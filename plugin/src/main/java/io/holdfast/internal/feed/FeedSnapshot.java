@@ -58,7 +58,7 @@ record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> posit
       CassandraStorage storage, Logs logs, KnownWriters writers) {
     long last = writers.last();
     List<RegisteredWriter> living = writers.living(RegisteredWriter.FIRST_NUMBER, last + 1);
-    return ends(storage, living)
+    return ends(logs, living)
         .thenCompose(
             first ->
                 logs.readWriters()
@@ -66,7 +66,7 @@ record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> posit
                         now ->
                             now != writers || now.last() > last
                                 ? atPresent(storage, logs, now)
-                                : ends(storage, living)
+                                : ends(logs, living)
                                     .thenCompose(
                                         second ->
                                             addDependencies(
@@ -84,11 +84,10 @@ record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> posit
         : logs.find(later).thenCompose(writers -> atPresent(storage, logs, writers));
   }
 
-  private static CompletionStage<Map<UUID, Long>> ends(
-      CassandraStorage storage, List<RegisteredWriter> writers) {
+  private static CompletionStage<Map<UUID, Long>> ends(Logs logs, List<RegisteredWriter> writers) {
     Map<UUID, CompletableFuture<Long>> reads = new HashMap<>();
     for (RegisteredWriter writer : writers) {
-      reads.put(writer.id(), storage.readLogEnd(writer.id()).toCompletableFuture());
+      reads.put(writer.id(), logs.readEnd(writer).toCompletableFuture());
     }
     return CompletableFuture.allOf(reads.values().toArray(CompletableFuture[]::new))
         .thenApply(

@@ -22,7 +22,6 @@ import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.WriterList;
 import io.holdfast.internal.writerlog.WriterListReader;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,17 +47,11 @@ import org.slf4j.LoggerFactory;
 final class Logs {
   private static final Logger LOG = LoggerFactory.getLogger(Logs.class);
 
-  /** How often to check whether writers have retired. */
-  private static final Duration RETIREMENT_INTERVAL = Duration.ofSeconds(10);
-
   /**
    * The time without a heartbeat after which a writer is probably dead. Living writers send one
    * each minute.
    */
   private static final Duration SILENCE = Duration.ofMinutes(3);
-
-  /** How often to check whether rows were deleted that readers still wait for. */
-  private static final Duration DELETION_INTERVAL = Duration.ofMinutes(5);
 
   /** The most memory for shared pages of the logs, and again for those of copies. */
   private static final long MAX_SHARED_BYTES = 32 << 20;
@@ -84,16 +77,11 @@ final class Logs {
   private final Map<Runnable, Lanes> wantedLanes = new ConcurrentHashMap<>();
   private boolean receivesHints;
   private boolean polling;
-  private Moment lastFullPoll;
-  private Moment lastLookForRetired;
-  private Moment lastLookForDeleted;
 
   Logs(ActorSystem system, CassandraStorage storage, FeedSettings settings, Clocks clocks) {
     this.clocks = clocks;
     this.listeners = new Listeners(clocks);
-    this.lastFullPoll = clocks.now();
-    this.lastLookForRetired = lastFullPoll;
-    this.lastLookForDeleted = lastFullPoll;
+
     this.system = system;
     this.storage = storage;
     this.writers = new WriterListReader(storage, this::ended, this::replaced, listeners::wake);
@@ -128,7 +116,7 @@ final class Logs {
       HintReceiver.start(system, storage.keyspace(), this::hinted);
     }
     if (begin) {
-      pollLater();
+      new LogPolls(system, this, settings, clocks).pollLater();
     }
   }
 
@@ -418,57 +406,26 @@ final class Logs {
     }
   }
 
-  private void pollLater() {
-    system.scheduler().scheduleOnce(settings.pollInterval(), this::poll, system.dispatcher());
+  /**
+   * Returns whether the last reader has gone. Nobody follows the logs then, so their rows are
+   * forgotten.
+   */
+  synchronized boolean stopIfUnused() {
+    polling = listeners.size() > 0;
+    if (!polling) {
+      pages.clear();
+      copies.clear();
+      latestRows.clear();
+    }
+    return !polling;
   }
 
-  private void poll() {
-    List<CompletionStage<?>> reads = new ArrayList<>();
-    synchronized (this) {
-      if (listeners.size() == 0) {
-        // Without listeners, new rows are not followed. The known rows would soon not be the latest
-        // ones.
-        polling = false;
-        pages.clear();
-        copies.clear();
-        latestRows.clear();
-        return;
-      }
-    }
-    boolean isFull = clocks.remaining(settings.hintedPollInterval(), lastFullPoll).isZero();
-    if (isFull) {
-      lastFullPoll = clocks.now();
-    }
-    KnownWriters known = writers.known();
-    if (clocks.remaining(RETIREMENT_INTERVAL, lastLookForRetired).isZero()) {
-      lastLookForRetired = clocks.now();
-      reads.add(writers.read());
-    }
-    if (clocks.remaining(DELETION_INTERVAL, lastLookForDeleted).isZero()) {
-      lastLookForDeleted = clocks.now();
-      known.living().forEach(one -> reads.add(forgetDeleted(one.id())));
-    }
-    for (RegisteredWriter writer : known.living()) {
-      OptionalLong end = endOf(writer);
-      if (end.isPresent() && (isFull || mayGrowWithoutHint(writer))) {
-        reads.add(read(writer.id(), end.getAsLong(), false));
-      }
-    }
-    if (isFull || !reads.isEmpty()) {
-      reads.add(writers.readNew());
-    }
-    CompletionStage<Void> all =
-        CompletableFuture.allOf(
-            reads.stream()
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture[]::new));
-    all.whenComplete(
-        (done, failure) -> {
-          if (failure != null) {
-            LOG.debug("Could not read the ends of the logs; it is tried again", failure);
-          }
-          pollLater();
-        });
+  /** Reads the first position of a log that has no row. */
+  CompletionStage<Long> readEnd(RegisteredWriter writer) {
+    long near = Math.max(writer.idleAt(), hintedEnds.getOrDefault(writer.id(), 0L));
+    return near == 0
+        ? storage.readLogEnd(writer.id())
+        : storage.with(tables -> tables.commitLog().readEnd(writer.id(), near));
   }
 
   /**
@@ -478,8 +435,12 @@ final class Logs {
   boolean mayGrowWithoutHint(RegisteredWriter writer) {
     Long hinted = hintedEnds.get(writer.id());
     boolean isHinted = hinted != null && endOf(writer).equals(OptionalLong.of(hinted));
-    return !isHinted
-        && Duration.between(writer.lastHeartbeat(), clocks.wall().instant()).compareTo(SILENCE) < 0;
+    return !isHinted && !isSilent(writer);
+  }
+
+  boolean isSilent(RegisteredWriter writer) {
+    return Duration.between(writer.lastHeartbeat(), clocks.wall().instant()).compareTo(SILENCE)
+        >= 0;
   }
 
   /**
@@ -487,7 +448,7 @@ final class Logs {
    * of its readers, stood still for longer than rows are kept. Readers then read for themselves,
    * and fail.
    */
-  private CompletionStage<Void> forgetDeleted(UUID writer) {
+  CompletionStage<Void> forgetDeleted(UUID writer) {
     return storage
         .readLogBegin(writer)
         .thenAccept(
@@ -507,7 +468,7 @@ final class Logs {
   }
 
   /** The position of the next row of a log; empty if no reader waits for it. */
-  private synchronized OptionalLong endOf(RegisteredWriter writer) {
+  synchronized OptionalLong endOf(RegisteredWriter writer) {
     LatestRows latest = latestRows.get(writer.id());
     return latest == null || latest.hasMore()
         ? OptionalLong.empty()

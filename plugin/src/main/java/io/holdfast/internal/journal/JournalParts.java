@@ -55,7 +55,7 @@ public record JournalParts(
             settings,
             measurements,
             log,
-            HintSender.start(context, storage.keyspace()));
+            HintSender.start(context, storage.keyspace(), storage::setReadingNodes));
     OwnDoubts doubts = new OwnDoubts(clocks, writers::newAdoption, settings.feed());
     CurrentWriter writer =
         new CurrentWriter(writers::newWriter, doubts, storage.shutdown(), measurements);

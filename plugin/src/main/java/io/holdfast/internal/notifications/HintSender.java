@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -59,6 +60,7 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
 
   private final TimerScheduler<Message> timers;
   private final ServiceKey<LogHint> key;
+  private final IntConsumer onReceivers;
   private Set<ActorRef<LogHint>> receivers = Set.of();
 
   /** For each log, the last row that made others final. */
@@ -70,10 +72,14 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
   private long sentNanos = System.nanoTime();
 
   private HintSender(
-      ActorContext<Message> context, TimerScheduler<Message> timers, ServiceKey<LogHint> key) {
+      ActorContext<Message> context,
+      TimerScheduler<Message> timers,
+      ServiceKey<LogHint> key,
+      IntConsumer onReceivers) {
     super(context);
     this.timers = timers;
     this.key = key;
+    this.onReceivers = onReceivers;
     context
         .getSystem()
         .receptionist()
@@ -86,19 +92,21 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
    * Starts an actor that sends notifications until the journal's actor stops.
    *
    * @param journal of the journal's actor
+   * @param onReceivers gets the number of nodes that want notifications
    * @return must be called with each stored row, and the writer whose log it is in. Thread-safe
    */
   public static BiConsumer<UUID, LogRow> start(
-      org.apache.pekko.actor.ActorContext journal, String keyspace) {
-    ActorRef<Message> sender = Adapter.spawn(journal, create(keyspace), "hints");
+      org.apache.pekko.actor.ActorContext journal, String keyspace, IntConsumer onReceivers) {
+    ActorRef<Message> sender = Adapter.spawn(journal, create(keyspace, onReceivers), "hints");
     return (writer, row) -> sender.tell(Stored.of(writer, row));
   }
 
-  static Behavior<Message> create(String keyspace) {
+  static Behavior<Message> create(String keyspace, IntConsumer onReceivers) {
     return Behaviors.withTimers(
         timers ->
             Behaviors.setup(
-                context -> new HintSender(context, timers, LogHint.receivers(keyspace))));
+                context ->
+                    new HintSender(context, timers, LogHint.receivers(keyspace), onReceivers)));
   }
 
   @Override
@@ -122,6 +130,7 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
 
   private Behavior<Message> found(Found found) {
     receivers = found.listing().getServiceInstances(key);
+    onReceivers.accept(receivers.size());
     untold.putAll(latest);
     return send();
   }

@@ -40,7 +40,8 @@ class LogHintsTest {
   @BeforeEach
   void start() {
     system = ActorSystem.create(Behaviors.empty(), "hints", ConfigFactory.load());
-    sender = system.systemActorOf(HintSender.create(KEYSPACE), "sender", Props.empty());
+    sender =
+        system.systemActorOf(HintSender.create(KEYSPACE, receivers -> {}), "sender", Props.empty());
   }
 
   @AfterEach

@@ -76,6 +76,7 @@ class ReaderCostsTest {
     storage = new CassandraStorage(writing.system());
     writer = get(storage.readWriters(1)).get(0).id();
     WriterLogs.awaitSettled(storage, writer);
+    storage.setReadingNodes(2);
     entries =
         get(storage.readLog(writer, 1)).stream().flatMap(row -> row.entries().stream()).toList();
     reading =

@@ -157,18 +157,22 @@ public final class CommitLogTable {
       TypeCodecs.mapOf(TypeCodecs.BIGINT, TypeCodecs.BLOB);
 
   private final Requests requests;
-  private final boolean writesLanes;
+
   private final Statements statements;
   private final LargestLately largestRow = new LargestLately();
 
-  public CommitLogTable(Requests requests, Statements statements, boolean writesLanes) {
-    this.writesLanes = writesLanes;
+  public CommitLogTable(Requests requests, Statements statements) {
     this.requests = requests;
     this.statements = statements;
   }
 
   public CompletionStage<Void> insert(UUID writer, LogRow row) {
     return insert(writer, row, 1);
+  }
+
+  /** Stores the entries by {@linkplain Lanes lane}. Attempts for one row may differ in this. */
+  public CompletionStage<Void> insertByLane(UUID writer, LogRow row) {
+    return insert(writer, row, 1, true);
   }
 
   /**
@@ -182,6 +186,10 @@ public final class CommitLogTable {
   }
 
   private CompletionStage<Void> insert(UUID writer, LogRow row, long writeTime) {
+    return insert(writer, row, writeTime, false);
+  }
+
+  private CompletionStage<Void> insert(UUID writer, LogRow row, long writeTime, boolean byLane) {
     BoundStatementBuilder bound =
         statements
             .get(INSERT)
@@ -196,7 +204,7 @@ public final class CommitLogTable {
             .setLong("deletable_to", row.deletableTo())
             .setInstant("logged_at", row.loggedAt())
             .setLong("[timestamp]", writeTime);
-    if (writesLanes && !row.entries().isEmpty()) {
+    if (byLane && !row.entries().isEmpty()) {
       LaneEntries lanes = LaneEntries.encode(row);
       bound
           .setByteBuffer("entry_lanes", lanes.order())

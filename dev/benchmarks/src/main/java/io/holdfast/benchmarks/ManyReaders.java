@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.benchmarks.ScaleCase.Counts;
+import io.holdfast.eventstore.AppendEventInput;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.WriterList;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+
+/**
+ * The cases of {@link ScaleCommand} with subscriptions whose instances are spread over a cluster.
+ */
+final class ManyReaders implements AutoCloseable {
+  private static final int STREAMS = 1_000;
+  private static final int EVENTS = 10_000;
+
+  /** The load grows with the cluster, so that rounds keep their size. */
+  private static final int IN_FLIGHT_PER_NODE = 50;
+
+  private static final int LATE_BATCHES = 99;
+
+  /** After this time, writers and instances report as idle ones. */
+  private static final int CALM_SECONDS = 12;
+
+  private static final int IDLE_SECONDS = 15;
+  private static final long LIMIT_SECONDS = 120;
+
+  private final List<WriterSystem> nodes = new ArrayList<>();
+  private final List<EventStore> stores = new ArrayList<>();
+  private final Semaphore handled = new Semaphore(0);
+
+  static void spread(Contact cassandra, Counts counts) throws Exception {
+    double onTwo = 0;
+    for (int size : new int[] {2, 6, 12}) {
+      try (FeedBytes bytes = new FeedBytes(cassandra);
+          ManyReaders cluster = new ManyReaders()) {
+        List<DurableSubscription> large = new ArrayList<>();
+        String name = "40 instances on %s nodes: ".formatted(size);
+        cluster.start(size, cassandra, "spread" + size, bytes.settings());
+        for (int node = 0; node < size; node++) {
+          cluster.subscribe(node, 8, FeedFilter.all());
+          large.add(cluster.subscribe(node, 32, FeedFilter.all()));
+        }
+
+        cluster.appendAndHandle(STREAMS);
+        TimeUnit.SECONDS.sleep(CALM_SECONDS);
+        RequestCount.take();
+        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+        counts.atMost(
+            name + "requests/s of each idle node",
+            RequestCount.take() / (double) (IDLE_SECONDS * size),
+            5);
+        get(large.get(0).status());
+        counts.atMost(
+            name + "requests of status() for each of 32 instances", RequestCount.take() / 32.0, 5);
+
+        bytes.take();
+        cluster.appendAndHandle(EVENTS);
+        Map<String, Long> read = bytes.take();
+        double each = read.values().stream().mapToDouble(sum -> sum).sum() / EVENTS;
+        if (size == 2) {
+          onTwo = each;
+          counts.note(name + "feed bytes for each event", each);
+        } else {
+          counts.atMost(name + "feed bytes for each event", each, 1.5 * onTwo);
+        }
+        read.forEach((table, sum) -> counts.note("  from " + table, sum / (double) EVENTS));
+      }
+    }
+  }
+
+  /** A second log gets one row with the batches of the first, and its marker two seconds later. */
+  static void late(Contact cassandra, Counts counts) throws Exception {
+    try (ManyReaders cluster = new ManyReaders()) {
+      cluster.start(1, cassandra, "late", "");
+      cluster.append(LATE_BATCHES);
+      CassandraStorage storage = CassandraStorage.of(cluster.nodes.get(0).system(), "holdfast");
+      UUID first = get(storage.readWriters(1)).get(0).id();
+      List<LogEntry> entries = new ArrayList<>();
+      for (long position = 1; entries.size() < LATE_BATCHES; position++) {
+        entries.addAll(get(storage.readLog(first, position)).get(0).entries());
+      }
+      UUID late = CassandraStorage.newWriterId();
+      get(new WriterList(storage).register(late, Instant.now()));
+      cluster.subscribe(0, 32, FeedFilter.all().eventType("None"));
+      TimeUnit.SECONDS.sleep(5);
+
+      RequestCount.take();
+      get(storage.insertLogRow(late, row(1, entries)));
+      TimeUnit.SECONDS.sleep(2);
+      get(storage.insertLogRow(late, row(2, List.of())));
+      TimeUnit.SECONDS.sleep(3);
+      counts.atMost(
+          "the row after 99 batches is 2 s late: requests of 32 instances",
+          RequestCount.take(),
+          999);
+    }
+  }
+
+  private static LogRow row(long position, List<LogEntry> entries) {
+    return new LogRow(position, entries, position, Map.of(), Map.of(), List.of(), 1, Instant.now());
+  }
+
+  private void start(int size, Contact cassandra, String keyspace, String settings)
+      throws Exception {
+    while (nodes.size() < size) {
+      WriterSystem node =
+          HoldfastNode.start(
+              cassandra,
+              keyspace,
+              WriterSystem.CLUSTER
+                  + RequestCount.SETTING
+                  + settings
+                  + """
+ pekko.cluster.failure-detector.acceptable-heartbeat-pause = 60 s
+ holdfast.event-store { append-timeout = 60 s, passivate-after = 0 }
+ """);
+      nodes.add(node);
+      Cluster.get(node.system())
+          .manager()
+          .tell(Join.create(Cluster.get(nodes.get(0).system()).selfMember().address()));
+      stores.add(EventStore.builder(node.system()).start());
+    }
+    for (EventStore store : stores) {
+      get(store.ready());
+    }
+  }
+
+  private DurableSubscription subscribe(int node, int instances, FeedFilter filter)
+      throws Exception {
+    DurableSubscription subscription =
+        DurableSubscription.named("of-" + instances)
+            .instances(instances)
+            .filter(filter)
+            .startInBatches(
+                nodes.get(node).system(),
+                stores.get(node),
+                1_000,
+                events -> {
+                  handled.release(events.size());
+                  return completedFuture(null);
+                });
+    get(subscription.started());
+    return subscription;
+  }
+
+  private void appendAndHandle(int events) throws Exception {
+    handled.drainPermits();
+    append(events);
+    if (!handled.tryAcquire(2 * events, LIMIT_SECONDS, TimeUnit.SECONDS)) {
+      throw new IllegalStateException(
+          "the subscriptions have not handled %s events within %s s"
+              .formatted(events, LIMIT_SECONDS));
+    }
+  }
+
+  private void append(int events) throws Exception {
+    Semaphore free = new Semaphore(IN_FLIGHT_PER_NODE * nodes.size());
+    List<CompletionStage<?>> appends = new ArrayList<>();
+    for (int i = 0; i < events; i++) {
+      free.acquire();
+      String stream =
+          "Order|"
+              + UUID.nameUUIDFromBytes(
+                      Integer.toString(i % STREAMS).getBytes(StandardCharsets.UTF_8))
+                  .toString()
+                  .substring(0, 8);
+      appends.add(
+          stores
+              .get(i % stores.size())
+              .append(AppendEventInput.of(stream, "Noted", "x".repeat(198)))
+              .whenComplete((stored, failure) -> free.release()));
+    }
+    for (CompletionStage<?> append : appends) {
+      get(append);
+    }
+  }
+
+  private static <T> T get(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public void close() {
+    nodes.forEach(node -> node.system().terminate());
+    nodes.forEach(WriterSystem::close);
+  }
+}
