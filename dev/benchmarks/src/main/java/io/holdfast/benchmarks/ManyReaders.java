@@ -11,6 +11,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.WriterList;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -28,18 +29,22 @@ import org.apache.pekko.cluster.typed.Join;
  * The cases of {@link ScaleCommand} with subscriptions whose instances are spread over a cluster.
  */
 final class ManyReaders implements AutoCloseable {
-  private static final int STREAMS = 1_000;
-  private static final int EVENTS = 10_000;
+  private static final int STREAMS_PER_NODE = 300;
+  private static final int EVENTS = 15_000;
 
-  /** The load grows with the cluster, so that rounds keep their size. */
-  private static final int IN_FLIGHT_PER_NODE = 50;
+  /**
+   * Each node has the load of {@link JobCommand}. Smaller rounds cost more bytes for each event.
+   */
+  private static final int IN_FLIGHT_PER_NODE = 200;
 
   private static final int LATE_BATCHES = 99;
 
   /** After this time, writers and instances report as idle ones. */
   private static final int CALM_SECONDS = 12;
 
-  private static final int IDLE_SECONDS = 15;
+  /** Two reports of each idle instance. */
+  private static final int IDLE_MILLIS = 17_500;
+
   private static final long LIMIT_SECONDS = 120;
 
   private final List<WriterSystem> nodes = new ArrayList<>();
@@ -59,18 +64,19 @@ final class ManyReaders implements AutoCloseable {
           large.add(cluster.subscribe(node, 32, FeedFilter.all()));
         }
 
-        cluster.appendAndHandle(STREAMS);
+        cluster.appendAndHandle(STREAMS_PER_NODE * size);
         TimeUnit.SECONDS.sleep(CALM_SECONDS);
         RequestCount.take();
-        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+        TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
         counts.atMost(
             name + "requests/s of each idle node",
-            RequestCount.take() / (double) (IDLE_SECONDS * size),
+            RequestCount.take() * 1000.0 / IDLE_MILLIS / size,
             5);
         get(large.get(0).status());
         counts.atMost(
             name + "requests of status() for each of 32 instances", RequestCount.take() / 32.0, 5);
 
+        long rows = cluster.logRows();
         bytes.take();
         cluster.appendAndHandle(EVENTS);
         Map<String, Long> read = bytes.take();
@@ -82,6 +88,7 @@ final class ManyReaders implements AutoCloseable {
           counts.atMost(name + "feed bytes for each event", each, 1.5 * onTwo);
         }
         read.forEach((table, sum) -> counts.note("  from " + table, sum / (double) EVENTS));
+        counts.note("  events for each log row", EVENTS / (double) (cluster.logRows() - rows));
       }
     }
   }
@@ -114,6 +121,15 @@ final class ManyReaders implements AutoCloseable {
     }
   }
 
+  private long logRows() throws Exception {
+    CassandraStorage storage = CassandraStorage.of(nodes.get(0).system(), "holdfast");
+    long rows = 0;
+    for (RegisteredWriter writer : get(storage.readWriters(1))) {
+      rows += get(storage.readLogEnd(writer.id()));
+    }
+    return rows;
+  }
+
   private static LogRow row(long position, List<LogEntry> entries) {
     return new LogRow(position, entries, position, Map.of(), Map.of(), List.of(), 1, Instant.now());
   }
@@ -129,6 +145,7 @@ final class ManyReaders implements AutoCloseable {
                   + RequestCount.SETTING
                   + settings
                   + """
+ pekko.loglevel = ERROR
  pekko.cluster.failure-detector.acceptable-heartbeat-pause = 60 s
  holdfast.event-store { append-timeout = 60 s, passivate-after = 0 }
  """);
@@ -179,7 +196,8 @@ final class ManyReaders implements AutoCloseable {
       String stream =
           "Order|"
               + UUID.nameUUIDFromBytes(
-                      Integer.toString(i % STREAMS).getBytes(StandardCharsets.UTF_8))
+                      Integer.toString(i % (STREAMS_PER_NODE * nodes.size()))
+                          .getBytes(StandardCharsets.UTF_8))
                   .toString()
                   .substring(0, 8);
       appends.add(

@@ -33,6 +33,9 @@ final class LogPolls {
   /** How often to check whether rows were deleted that readers still wait for. */
   private static final Duration DELETION_INTERVAL = Duration.ofMinutes(5);
 
+  /** A report that a log rests counts for this long. Living writers repeat it sooner. */
+  private static final Duration IDLE_REPORT_AGE = Duration.ofSeconds(30);
+
   private enum Task {
     FULL_POLL,
     SAMPLE,
@@ -100,7 +103,8 @@ final class LogPolls {
   }
 
   private boolean isIdle(RegisteredWriter writer) {
-    return logs.endOf(writer).stream().anyMatch(writer::isIdleAt);
+    return logs.endOf(writer).stream().anyMatch(writer::isIdleAt)
+        && writer.lastHeartbeat().plus(IDLE_REPORT_AGE).isAfter(clocks.wall().instant());
   }
 
   private CompletableFuture<Void> read(RegisteredWriter writer, boolean checksDeletion) {

@@ -147,8 +147,12 @@ class ReaderCostsTest {
   @Test
   void aNodeReadsOnlyTheEntriesAndCopiesOfItsLanes() {
     Lanes lanes =
-        Lanes.ofSlices(0, 63).with(Lanes.ofSlices(500, 500)).with(Lanes.ofSlices(1023, 1023));
-    List<String> wanted = Stream.of(0, 1, 15, 31).map(IDS::get).toList();
+        Lanes.ofSlices(0, 63)
+            .with(Lanes.ofSlices(100, 100))
+            .with(Lanes.ofSlices(200, 200))
+            .with(Lanes.ofSlices(500, 500))
+            .with(Lanes.ofSlices(1023, 1023));
+    List<String> wanted = Stream.of(0, 1, 3, 6, 15, 31).map(IDS::get).toList();
     UUID other = logAllAgain();
     List<LogRow> rows =
         get(storage.with(tables -> tables.commitLog().read(other, 1, lanes))).rows();

@@ -92,14 +92,12 @@ public final class CommitLogTable {
           + COLUMNS
           + " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ?";
 
-  private static final TableStatement SELECT =
-      DEFINITION.statement(SELECT_FROM + " AND position < ?");
-  private static final TableStatement SELECT_LANES =
-      DEFINITION.statement(
-          "SELECT "
-              + HEAD_COLUMNS
-              + Lanes.selectors("lane_entries")
-              + " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ? AND position < ?");
+  private static final LaneQuery SELECT =
+      LaneQuery.of(
+          DEFINITION,
+          "SELECT " + HEAD_COLUMNS,
+          "lane_entries",
+          " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ? AND position < ?");
   private static final TableStatement SCAN = DEFINITION.scan(SELECT_FROM);
   private static final TableStatement SELECT_ONE =
       DEFINITION.statement(
@@ -233,11 +231,9 @@ public final class CommitLogTable {
   public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
     long fitting = PAGE_BYTES / Math.max(1, largestRow.bytes());
     int rows = (int) Math.max(1, Math.min(MAX_PAGE_ROWS, fitting));
-    Object[] range = {writer, from / BUCKET_SIZE, from, from + rows};
     BoundStatement select =
-        (lanes.equals(Lanes.ALL)
-                ? statements.get(SELECT).bind(range)
-                : statements.get(SELECT_LANES).bind(lanes.values(range)))
+        SELECT
+            .bind(statements, lanes, writer, from / BUCKET_SIZE, from, from + rows)
             .setPageSize(rows);
     return requests
         .readPage(select, "read the log of writer %s", writer)

@@ -68,15 +68,12 @@ public final class EventCopiesTable {
           "UPDATE %s.event_copies USING TIMESTAMP ? SET copies = copies + ?, lane_copies = lane_copies + ?"
               + PARTITION
               + " AND position = ?");
-  private static final TableStatement SELECT =
-      DEFINITION.statement(SELECT_ROWS + PARTITION + " AND position IN ?");
-  private static final TableStatement SELECT_LANES =
-      DEFINITION.statement(
-          "SELECT position, copies, "
-              + Lanes.selectors("lane_copies")
-              + " FROM %s.event_copies"
-              + PARTITION
-              + " AND position IN ?");
+  private static final LaneQuery SELECT =
+      LaneQuery.of(
+          DEFINITION,
+          "SELECT position, copies, ",
+          "lane_copies",
+          " FROM %s.event_copies" + PARTITION + " AND position IN ?");
   private static final TableStatement DELETE =
       DEFINITION.statement(
           "DELETE FROM %s.event_copies USING TIMESTAMP 3" + PARTITION + " AND position < ?");
@@ -246,7 +243,9 @@ public final class EventCopiesTable {
             part ->
                 requests
                     .readAll(
-                        select(
+                        SELECT
+                            .bind(
+                                statements,
                                 lanes,
                                 part.getKey().writer(),
                                 part.getKey().bucket(),
@@ -259,12 +258,6 @@ public final class EventCopiesTable {
                                 .map(row -> copies(part.getKey().writer(), row))
                                 .forEach(one -> found.put(one.place(), one))))
         .thenApply(done -> found);
-  }
-
-  private BoundStatement select(Lanes lanes, Object... keys) {
-    return lanes.equals(Lanes.ALL)
-        ? statements.get(SELECT).bind(keys)
-        : statements.get(SELECT_LANES).bind(lanes.values(keys));
   }
 
   public StoredCopies copies(Row row) {

@@ -20,7 +20,7 @@ public record Lanes(int bits) {
 
   static final int COUNT = 32;
 
-  /** The ranges of keys that one query selects. */
+  /** The most ranges of keys that one query selects. */
   static final int RANGES = 8;
 
   private static final int SLICES_PER_LANE = 32;
@@ -40,9 +40,9 @@ public record Lanes(int bits) {
     return ((long) lane << KEY_SHIFT) | (number & ((1L << KEY_SHIFT) - 1));
   }
 
-  /** The part of a query that selects {@link #RANGES} ranges of a map. */
-  public static String selectors(String column) {
-    return String.join(", ", Collections.nCopies(RANGES, column + "[?..?]"));
+  /** The number of runs of neighbouring lanes. */
+  int ranges() {
+    return Integer.bitCount(bits & ~(bits << 1));
   }
 
   public Lanes with(Lanes other) {
@@ -67,10 +67,10 @@ public record Lanes(int bits) {
   }
 
   /**
-   * The values of a query with {@link #selectors}. If there are too many ranges, the smallest gaps
-   * are selected, too.
+   * The values of a query that selects this many ranges. If there are too many ranges, the smallest
+   * gaps are selected, too.
    */
-  Object[] values(Object... others) {
+  Object[] values(int ranges, Object... others) {
     // The first lane of each range, and the one after its last.
     List<Integer> edges = new ArrayList<>();
     for (int lane = 0; lane <= COUNT; lane++) {
@@ -78,7 +78,7 @@ public record Lanes(int bits) {
         edges.add(lane);
       }
     }
-    while (edges.size() > 2 * RANGES) {
+    while (edges.size() > 2 * ranges) {
       int gap = 1;
       for (int i = 3; i < edges.size() - 1; i += 2) {
         gap = edges.get(i + 1) - edges.get(i) < edges.get(gap + 1) - edges.get(gap) ? i : gap;
@@ -86,7 +86,7 @@ public record Lanes(int bits) {
       edges.subList(gap, gap + 2).clear();
     }
     List<Object> values = new ArrayList<>();
-    for (int i = 0; i < 2 * RANGES; i += 2) {
+    for (int i = 0; i < 2 * ranges; i += 2) {
       // No cell has a negative key.
       values.add(i < edges.size() ? key(edges.get(i), 0) : -1L - i);
       values.add(i < edges.size() ? key(edges.get(i + 1) - 1, -1) : -1L - i);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Progress is stored when the status changes, after {@code checkpoint-events} events, and after
  * {@code checkpoint-interval} if there was any event, otherwise after {@code heartbeat-interval}.
- * An instance that stays idle reports after one and a half intervals. There is one write at a time.
+ * An instance that stays idle reports after 1.75 intervals. There is one write at a time.
  */
 final class Checkpoint implements Retry.Operation<Checkpoint.Written> {
   interface Listener {
@@ -89,7 +89,7 @@ final class Checkpoint implements Retry.Operation<Checkpoint.Written> {
 
   private Duration heartbeat() {
     Duration interval = environment.settings().heartbeatInterval();
-    return idleReports > 1 ? interval.plus(interval.dividedBy(2)) : interval;
+    return idleReports > 1 ? interval.multipliedBy(7).dividedBy(4) : interval;
   }
 
   private void cancelNext() {

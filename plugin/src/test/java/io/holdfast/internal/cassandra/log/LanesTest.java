@@ -31,7 +31,7 @@ class LanesTest {
     Random random = new Random(1);
     for (int i = 0; i < 2_000; i++) {
       int wanted = random.nextInt();
-      Object[] values = new Lanes(wanted).values();
+      Object[] values = new Lanes(wanted).values(Lanes.RANGES);
       int selected = 0;
       for (int lane = 0; lane < Lanes.COUNT; lane++) {
         for (int range = 0; range < values.length; range += 2) {
@@ -41,7 +41,7 @@ class LanesTest {
           selected |= isIn ? 1 << lane : 0;
         }
       }
-      boolean fits = Integer.bitCount(wanted & ~(wanted << 1)) <= Lanes.RANGES;
+      boolean fits = new Lanes(wanted).ranges() <= Lanes.RANGES;
       assertThat(fits ? selected : (selected & wanted)).isEqualTo(wanted);
     }
   }

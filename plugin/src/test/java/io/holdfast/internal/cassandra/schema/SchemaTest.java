@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.cassandra.events.EventOutlines;
 import io.holdfast.internal.cassandra.log.CommitLogTable;
-import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.io.IOException;
@@ -126,8 +125,8 @@ class SchemaTest {
    */
   private static boolean mayReadInPart(String cql) {
     return cql.contains("count(*)")
-        || cql.contains(Lanes.selectors("lane_entries"))
-        || cql.contains(Lanes.selectors("lane_copies"))
+        || cql.contains("lane_entries[?..?]")
+        || cql.contains("lane_copies[?..?]")
         || cql.startsWith("SELECT summary FROM")
         || cql.contains("writetime(timestamp)")
         || cql.startsWith("SELECT seq_nr FROM")

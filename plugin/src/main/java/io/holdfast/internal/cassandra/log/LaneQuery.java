@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.log;
+
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import io.holdfast.internal.cassandra.table.Statements;
+import io.holdfast.internal.cassandra.table.TableDefinition;
+import io.holdfast.internal.cassandra.table.TableStatement;
+import java.util.Collections;
+
+/**
+ * A query in three forms: for a whole map, and for few or many ranges of it. Each unused range
+ * costs four bytes in each row.
+ */
+record LaneQuery(TableStatement whole, TableStatement few, TableStatement many) {
+  private static final int FEW_RANGES = 4;
+
+  /**
+   * @param before the text before the map's name among the selected columns
+   * @param after the text after it
+   */
+  static LaneQuery of(TableDefinition table, String before, String map, String after) {
+    return new LaneQuery(
+        table.statement(before + map + after),
+        table.statement(before + ranges(map, FEW_RANGES) + after),
+        table.statement(before + ranges(map, Lanes.RANGES) + after));
+  }
+
+  private static String ranges(String map, int count) {
+    return String.join(", ", Collections.nCopies(count, map + "[?..?]"));
+  }
+
+  BoundStatement bind(Statements statements, Lanes lanes, Object... keys) {
+    if (lanes.equals(Lanes.ALL)) {
+      return statements.get(whole).bind(keys);
+    }
+    return lanes.ranges() <= FEW_RANGES
+        ? statements.get(few).bind(lanes.values(FEW_RANGES, keys))
+        : statements.get(many).bind(lanes.values(Lanes.RANGES, keys));
+  }
+}
