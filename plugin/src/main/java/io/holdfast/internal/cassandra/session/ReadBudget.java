@@ -315,7 +315,7 @@ public final class ReadBudget {
                 } else if (failure != null) {
                   throw ended();
                 }
-                return done;
+                return null;
               },
               executor);
     }
