@@ -119,7 +119,9 @@ class FencingSearchTest {
 
   static List<Bounds> closingBounds() {
     return List.of(
-        closing(1, 1, 2), closing(1, 1, 1).withParts(1), closing(2, 1, 1).withQuietWriter());
+        closing(1, 1, 1).withLogDeletions(1),
+        closing(1, 1, 1).withParts(1),
+        closing(2, 1, 1).withQuietWriter());
   }
 
   @ParameterizedTest
@@ -162,6 +164,10 @@ class FencingSearchTest {
 
   static List<Bounds> largerBounds() {
     return List.of(
+        closing(2, 1, 1),
+        closing(1, 2, 2),
+        closing(1, 1, 2).withDeletions(1),
+        closing(1, 1, 1).withNewcomer(),
         damaged().withDeletions(1),
         Bounds.of(2, 2, 1).forgetful(),
         Bounds.of(2, 2, 2).withQuietWriter().forgetful().withCleanUps(1),
@@ -313,9 +319,7 @@ class FencingSearchTest {
         Arguments.of(Fault.END_READ_BEFORE_SWEEP, closing(1, 1, 1)),
         Arguments.of(Fault.LOST_STREAMS_NOT_INSPECTED, closing(2, 1, 1).withQuietWriter()),
         Arguments.of(Fault.ADOPTION_NOT_CONFIRMED, closing(2, 1, 1).withQuietWriter()),
-        Arguments.of(
-            Fault.REVOCATION_REMOVED_DURING_BATCH,
-            closing(2, 1, 1).withQuietWriter().withCleanUps(1)),
+        Arguments.of(Fault.REVOCATION_REMOVED_DURING_BATCH, closing(2, 1, 1).withQuietWriter()),
         Arguments.of(Fault.CLAIM_IGNORES_LIMIT, closing(2, 1, 1)),
         Arguments.of(Fault.DELETION_IGNORES_LIMIT, closing(1, 1, 1).withLogDeletions(1)),
         Arguments.of(Fault.DAMAGE_TAKEN_FOR_UNACKNOWLEDGED, damaged()),
@@ -366,6 +370,7 @@ class FencingSearchTest {
         Bounds.of(1, 2, 1).withEarlyBirths().forgetful(),
         Bounds.of(1, 1, 2).withReplicas().withHints().withReplacement().withPartReads(1),
         Bounds.of(1, 1, 2).withFeed(1),
+        closing(1, 1, 1),
         Bounds.of(1, 1, 2).withFeed(1).withLogDeletions(1),
         Bounds.of(2, 1, 0).withParts(1),
         Bounds.of(1, 1, 0).withParts(1).withFeed(1));

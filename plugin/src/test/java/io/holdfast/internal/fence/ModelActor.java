@@ -73,7 +73,7 @@ final class ModelActor {
     this.activations = bounds.activationsOf(index);
     this.writes = bounds.writesOf(index);
     this.questions = bounds.questions();
-    this.cleanUps = bounds.cleanUps();
+    this.cleanUps = bounds.closing() ? 1 : bounds.cleanUps();
     this.deletions = bounds.deletions();
     this.rejections = bounds.rejections();
     this.successions = bounds.successions();

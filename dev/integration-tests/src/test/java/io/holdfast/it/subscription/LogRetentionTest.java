@@ -141,6 +141,7 @@ class LogRetentionTest {
     ahead.set(Duration.ofHours(1));
     await().until(() -> get(storage.readLog(old, 1)).isEmpty());
     assertThat(logBegin()).isEqualTo(1);
+    await().until(() -> get(storage.readWriter(3)).orElseThrow().isTrimmed());
   }
 
   private static LogRow emptyRow(long position, Instant time) {

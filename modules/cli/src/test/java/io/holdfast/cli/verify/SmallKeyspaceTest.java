@@ -3,17 +3,19 @@ package io.holdfast.cli.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The requests of a verification follow what the keyspace has. */
+/** Verifications of a keyspace with one stream. */
 @Tag("slow")
 class SmallKeyspaceTest {
 
@@ -60,6 +62,28 @@ class SmallKeyspaceTest {
           .as("empty tables")
           .isBetween(1L, 20L);
       assertThat(count("local_read_latency", "events") - readsBefore).isBetween(100L, 200L);
+    }
+  }
+
+  @Test
+  void anOffsetMayBeAfterTheEndOfAClosedLog() throws Exception {
+    try (Application node = Application.start(CASSANDRA.config(), tool.keyspace())) {
+      node.append("Only", 1);
+    }
+    CqlSession session = CASSANDRA.session();
+    session.execute(
+        "INSERT INTO %s.subscriptions (name, instances, generation, begins_at, paused) VALUES ('all', 1, now(), '2:1.3', false)"
+            .formatted(tool.keyspace()));
+    try (KeyspaceReader reader = tool.open()) {
+      for (boolean closed : List.of(false, true)) {
+        session.execute(
+            "UPDATE %s.writers SET log_end = 2, closed = ? WHERE bucket = 0 AND number = 1"
+                .formatted(tool.keyspace()),
+            closed);
+        assertThat(verify(reader).findings())
+            .extracting(Finding::kind)
+            .isEqualTo(closed ? List.of() : List.of(FindingKind.OFFSET_BEYOND_LOG));
+      }
     }
   }
 }
