@@ -40,7 +40,8 @@ final class Fence {
   private final Clocks clocks;
   private final WriterListener listener;
   private final RevocationInbox inbox;
-  private final GroupCommit<Object> rounds;
+  private final GroupCommit<CachedStream> rounds;
+  private final GroupCommit<Fence> noticeReads;
 
   /** When the latest of the completed reads began. */
   private Moment lastRead;
@@ -63,6 +64,9 @@ final class Fence {
             settings.maxOverlappingFenceReads(),
             Integer.MAX_VALUE,
             waiting -> read(waiting.size()));
+    this.noticeReads =
+        new GroupCommit<>(
+            settings.maxOverlappingFenceReads(), Integer.MAX_VALUE, waiting -> inbox.readNotice());
     this.lastRead = clocks.now();
   }
 
@@ -96,7 +100,7 @@ final class Fence {
    * effect {@code UNKNOWN}.
    */
   CompletionStage<Void> confirmLog() {
-    return StorageException.ofUnknownEffect(rounds.join(this))
+    return StorageException.ofUnknownEffect(noticeReads.join(this))
         .thenAccept(
             read -> {
               if (isLogClosed() || isExpired()) {

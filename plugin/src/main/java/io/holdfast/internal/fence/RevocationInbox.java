@@ -50,6 +50,16 @@ final class RevocationInbox {
     return storage.readRevocations(writer).thenAccept(all -> all.forEach(this::receive));
   }
 
+  /**
+   * Looks only for the notice of a {@link LogClosing}. A claim that has just succeeded does this,
+   * and its actor's replay would fail if the stream were marked as lost.
+   */
+  CompletionStage<Void> readNotice() {
+    return storage
+        .readRevocations(writer)
+        .thenAccept(all -> all.stream().filter(Revocation::closesLog).forEach(this::receive));
+  }
+
   private synchronized void receive(Revocation revocation) {
     if (revocation.closesLog()) {
       logClosed = true;

@@ -439,6 +439,11 @@ public final class Writer<R> {
     return log;
   }
 
+  /** For tests. */
+  Fence fence() {
+    return fence;
+  }
+
   /** The revocations that were read but not removed yet. For tests. */
   List<UUID> openRevocations() {
     return fence.openRevocations();

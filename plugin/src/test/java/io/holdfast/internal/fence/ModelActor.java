@@ -500,7 +500,7 @@ final class ModelActor {
       stream.writingEpoch = Long.MAX_VALUE;
     }
     view.immediate = true;
-    writer.log().confirm();
+    writer.fence().isOwned(new CachedStream("other"), 1, writer.fence().now());
     cleanUp();
     view.immediate = false;
   }

@@ -82,4 +82,11 @@ class RevocationInboxTest {
     assertThat(inbox.openRevocations()).isEmpty();
     assertThat(cache.find("s")).isNotNull();
   }
+
+  @Test
+  void aLookForTheNoticeMarksNoStreamAsLost() {
+    inbox.readNotice().toCompletableFuture().join();
+    assertThat(inbox.isLogClosed()).isFalse();
+    assertThat(cache.acquire("s").isLost(CREATOR.epoch())).isFalse();
+  }
 }
