@@ -38,9 +38,7 @@ public final class KnownWriters {
     return last;
   }
 
-  /**
-   * @param number of a known entry
-   */
+  /** The entry with this number, which must be known. */
   public RegisteredWriter get(long number) {
     return requireNonNull(byNumber.get(number), () -> "writer " + number + " is not known");
   }

@@ -83,6 +83,8 @@ class ClosedLogsTest {
         JournalSystem paused = JournalSystem.start(CASSANDRA, keyspace, gate.settings())) {
       paused.store("idle", 1, "x");
       paused.store("busy", 1, "x");
+      // Without the marker, the sweep would claim the stream.
+      WriterLogs.awaitSettled(storage, entry(1).id());
       gate.freezeAt(CqlRequest.EVENT_WRITE.of("busy"), 1, CqlGate.Side.BEFORE);
       Supplier<JournalSystem.Written> inFlight = paused.send(JournalSystem.atomic("busy", 2, "x"));
       gate.awaitFrozen();
