@@ -151,7 +151,7 @@ final class Succession {
   private RejectedException refusal(Stored other) {
     return new RejectedException(
         SubscriptionFailures.ALL_STREAMS,
-        "subscription '%s' belongs to %s, last started at %s. It cannot be started by %s, because each would miss events: give it another name. If both are the same service, set holdfast.subscription.service = \"%s\""
+        "subscription '%s' belongs to %s, last started at %s. It cannot be started by %s, because each would miss events: give it another name. If both are the same service, set the store's subscription.service = \"%s\""
             .formatted(local.name(), other.build(), other.node(), own, other.build().service()));
   }
 
