@@ -146,9 +146,17 @@ public final class Writer<R> {
     return owned.thenCompose(mine -> mine ? completedFuture(stream) : load(stream, true));
   }
 
-  /** The state of a stream that this writer has recovered. */
+  /**
+   * The state of a stream that this writer has recovered. Its events stay settled if the stream is
+   * lost since, so a replay need not fail for that.
+   */
   public CompletionStage<RecoveredStream> current(String persistenceId) {
-    return inOrder(persistenceId, stream -> loaded(stream).thenApply(CachedStream::recovered));
+    return inOrder(
+        persistenceId,
+        stream ->
+            stream.known && !stream.inDoubt
+                ? completedFuture(stream.recovered())
+                : loaded(stream).thenApply(CachedStream::recovered));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.holdfast.internal.Clocks;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +24,7 @@ class ForgottenStreamTest {
   private static final UUID OTHER = UUID.fromString("8f3c0000-e7a2-11f0-8000-0123456789ab");
 
   private final List<String> requests = new ArrayList<>();
+  private final List<Revocation> inbox = new ArrayList<>();
   private StreamOwnership ownership = new StreamOwnership(WRITER, 7, 2, 0, null);
 
   private CompletionStage<?> answer(String request) {
@@ -40,7 +42,7 @@ class ForgottenStreamTest {
         ownership = new StreamOwnership(WRITER, 9, 2, 0, null);
         yield completedFuture(true);
       }
-      case "readRevocations" -> completedFuture(List.of());
+      case "readRevocations" -> completedFuture(inbox);
       case "revoke", "clearAfter" -> completedFuture(null);
       default -> throw new AssertionError(request);
     };
@@ -63,6 +65,15 @@ class ForgottenStreamTest {
   void claimsWhatAnotherWriterHasTakenWhileItsEndWasRead() {
     assertThat(writer.recover("s").toCompletableFuture().join().highestSequenceNr()).isEqualTo(2);
     assertThat(requests).contains("settleTail", "takeOwnership");
+  }
+
+  @Test
+  void replaysAStreamThatIsLostRightAfterItsRecovery() {
+    writer.recover("s").toCompletableFuture().join();
+    inbox.add(new Revocation(OTHER, Map.of("s", Long.MAX_VALUE)));
+    assertThatThrownBy(() -> writer.confirm("s").toCompletableFuture().join())
+        .hasMessageContaining("taken by another writer");
+    assertThat(writer.current("s").toCompletableFuture().join().highestSequenceNr()).isEqualTo(2);
   }
 
   @Test
