@@ -124,15 +124,25 @@ final class LedgerTransactions implements LedgerHandler {
   void rebuild(Optional<FeedOffset> from, JdbcWork clear) {
     AtomicBoolean isCommitting = new AtomicBoolean();
     try {
-      database.exclusively(
-          ledger -> {
-            offsets(ledger).reset(from);
-            clear(ledger, clear);
-            ledger.forgetEvents();
-            return isCommitting.getAndSet(true);
-          });
+      ParkedBeforeRebuild parked =
+          database.exclusively(
+              ledger -> {
+                offsets(ledger).reset(from);
+                ParkedBeforeRebuild found = ParkedBeforeRebuild.read(local(), ledger);
+                clear(ledger, clear);
+                ledger.forgetEvents();
+                isCommitting.set(true);
+                return found;
+              });
+      if (!parked.rows().isEmpty()) {
+        database.exclusively(
+            ledger -> {
+              parked.release(ledger);
+              return Done.getInstance();
+            });
+      }
     } catch (Exception e) {
-      if (e.getCause() instanceof RejectedException rejected) {
+      if (!isCommitting.get() && e.getCause() instanceof RejectedException rejected) {
         throw rejected;
       }
       throw isCommitting.get()

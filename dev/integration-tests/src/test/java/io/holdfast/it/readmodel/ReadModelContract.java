@@ -313,6 +313,39 @@ abstract class ReadModelContract {
   }
 
   @Test
+  void appliesParkedEventsAgainIfARestoreUndoesTheirRebuild() {
+    JdbcReadModel model = startWithAParkedStream();
+    backUp();
+    acceptUpgrades();
+    get(model.rebuild(EffectLog::clear));
+    assertComplete(model);
+    restore();
+    assertComplete(model);
+  }
+
+  @Test
+  void aRebuildFreesAStreamWhoseParkedEventsItLeavesOut() {
+    JdbcReadModel model = startWithAParkedStream();
+    get(model.rebuild(FeedOffset.now(), EffectLog::clear));
+    assertThat(get(model.subscription().parked())).isEmpty();
+    append("a", new Booked(3));
+    catchUp(model);
+    assertThat(log.count("effects")).isEqualTo(1);
+  }
+
+  @Test
+  void anEventThatARebuildParksAgainCanBeDiscarded() {
+    JdbcReadModel model = startWithAParkedStream();
+    get(model.rebuild(EffectLog::clear));
+    catchUp(model);
+    List<ParkedEvent> parked = get(model.subscription().parked());
+    assertThat(parked).extracting(ParkedEvent::version).containsExactly(2L, 3L);
+    get(model.subscription().discardParked(parked.get(0)));
+    awaitNoneParked(model);
+    assertThat(log.count("effects")).isEqualTo(3);
+  }
+
+  @Test
   void aReplayDoesNotOvertakeARebuild() {
     JdbcReadModel model = startWithAParkedStream();
     acceptUpgrades();
