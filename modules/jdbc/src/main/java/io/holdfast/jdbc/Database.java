@@ -3,11 +3,13 @@ package io.holdfast.jdbc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.subscription.HandlerCalls;
 import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -126,7 +128,10 @@ final class Database {
 
   /** Runs the application's code within a transaction. */
   void run(Connection connection, JdbcWork work) throws Exception {
-    binding.run(definition.dataSource(), guarded(connection), work);
+    try (Cancellation cancellation = new Cancellation(connection)) {
+      HandlerCalls.whenGivenUp(cancellation::cancel);
+      binding.run(definition.dataSource(), guarded(connection, cancellation), work);
+    }
   }
 
   /** Like {@link #run}, for code that may fail because of an event. */
@@ -162,7 +167,7 @@ final class Database {
   }
 
   /** A handler that ended the transaction would separate its effects from the offset. */
-  private static Connection guarded(Connection connection) {
+  private static Connection guarded(Connection connection, Cancellation cancellation) {
     return (Connection)
         Proxy.newProxyInstance(
             Database.class.getClassLoader(),
@@ -181,7 +186,13 @@ final class Database {
                 return switch (called) {
                   case "close" -> null;
                   case "equals" -> proxy == arguments[0];
-                  default -> method.invoke(connection, arguments);
+                  default -> {
+                    Object result = method.invoke(connection, arguments);
+                    if (result instanceof Statement statement) {
+                      cancellation.add(statement);
+                    }
+                    yield result;
+                  }
                 };
               } catch (InvocationTargetException e) {
                 throw requireNonNull(e.getCause());

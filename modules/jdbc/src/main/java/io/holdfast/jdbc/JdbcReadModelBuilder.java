@@ -12,6 +12,7 @@ import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,15 @@ public final class JdbcReadModelBuilder {
               .formatted(name));
     }
     subscription().onFailure(policy);
+    return this;
+  }
+
+  /**
+   * Sets how long a transaction may take; by default there is no limit. A longer one is cancelled
+   * and tried again, and parks nothing.
+   */
+  public JdbcReadModelBuilder handlerTimeout(Duration timeout) {
+    subscription().handlerTimeout(timeout);
     return this;
   }
 

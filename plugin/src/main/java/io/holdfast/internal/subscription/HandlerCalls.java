@@ -42,6 +42,8 @@ public final class HandlerCalls {
   private static final Executor THREADS =
       Executors.newCachedThreadPool(SharedThreads.named("holdfast-handler-"));
 
+  private static final ThreadLocal<CompletionStage<?>> RUNNING = new ThreadLocal<>();
+
   private final Executor executor;
   private final Optional<Duration> timeout;
   private final Set<Call<?>> inProgress = ConcurrentHashMap.newKeySet();
@@ -58,6 +60,22 @@ public final class HandlerCalls {
    */
   public static Executor threads() {
     return SharedThreads.withLoaderOfCaller(THREADS);
+  }
+
+  /**
+   * Runs an action, which may block, if the call that this thread is in is given up. It frees what
+   * an interrupt does not reach.
+   */
+  public static void whenGivenUp(Runnable action) {
+    CompletionStage<?> call = RUNNING.get();
+    if (call != null) {
+      call.whenComplete(
+          (value, failure) -> {
+            if (failure instanceof GivenUpException) {
+              THREADS.execute(action);
+            }
+          });
+    }
   }
 
   /** Calls the application. Its failure comes in the stage, without a wrapper. */
@@ -148,6 +166,7 @@ public final class HandlerCalls {
 
     private void run(Callable<? extends CompletionStage<? extends T>> handler) {
       hasThread = true;
+      RUNNING.set(result);
       try {
         requireNonNull(handler.call(), "the handler returned null in place of a stage")
             .handle(
@@ -158,6 +177,7 @@ public final class HandlerCalls {
       } catch (Throwable thrown) {
         result.completeExceptionally(thrown);
       } finally {
+        RUNNING.remove();
         hasThread = false;
       }
     }

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -41,6 +42,11 @@ class PostgresReadModelTest extends ReadModelContract {
   static void stop() {
     cluster.close();
     postgres.close();
+  }
+
+  @Test
+  void aTimeoutEndsAStatementThatHangs() {
+    assertATimeoutEnds("SELECT pg_sleep(3600)");
   }
 
   @Override

@@ -36,6 +36,7 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -214,6 +215,20 @@ abstract class ReadModelContract {
     get(rebuilt);
     assertComplete(model);
     assertThat(calls).hasValue(4);
+  }
+
+  void assertATimeoutEnds(String endlessStatement) {
+    then =
+        (connection, event) -> {
+          if (calls.get() == 1) {
+            try (Statement statement = connection.createStatement()) {
+              statement.execute(endlessStatement);
+            }
+          }
+        };
+    builder.handlerTimeout(Duration.ofSeconds(2));
+    append("a", new Booked(1));
+    assertComplete(start());
   }
 
   @Test
