@@ -58,7 +58,7 @@ class ForgottenStreamTest {
                   new Class<?>[] {FenceStorage.class},
                   (proxy, method, arguments) -> answer(method.getName())),
           Clocks.system(),
-          new WriterSettings(1, 0, 100, 0),
+          new WriterSettings(1, 0, 100, 100),
           WriterListener.NONE);
 
   @Test
