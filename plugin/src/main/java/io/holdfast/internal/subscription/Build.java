@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The properties of a subscription that a deployment may change. One build is stored, and only its
@@ -34,7 +35,6 @@ public record Build(
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
   private static final String EXCEPTED = "exceptStream";
-  private static final String TYPES = "eventType";
   private static final int TYPE_HASH_LENGTH = 10;
 
   /** The state of the node that has stored a build. */
@@ -52,8 +52,17 @@ public record Build(
    *
    * @param node the address of the node that has written it
    * @param token new with each write, so that a conditional write fails after any other one
+   * @param predecessor the id of the build that the start of this one has replaced
    */
-  public record Stored(Build build, String node, Phase phase, UUID token) {
+  public record Stored(
+      Build build, String node, Phase phase, UUID token, @Nullable String predecessor) {
+    /**
+     * Whether a start of the other build is a step back, so that it waits until this one is gone.
+     */
+    public boolean outranks(Build other) {
+      return !other.covers(build) && (build.covers(other) || other.id().equals(predecessor));
+    }
+
     public static Stored parse(String text) {
       try {
         return JSON.readValue(text.substring(text.indexOf(' ') + 1), Stored.class);
@@ -135,14 +144,6 @@ public record Build(
 
   public boolean hasFilterOf(Build other) {
     return filter.equals(other.filter) && slices.equals(other.slices);
-  }
-
-  /** Whether the filters differ at most in that one of them lists further event types. */
-  public boolean resembles(Build other) {
-    return filter.keySet().equals(other.filter.keySet())
-        && filter.keySet().stream()
-            .allMatch(name -> name.equals(TYPES) || values(name).equals(other.values(name)))
-        && (selectsAllOf(other) || other.selectsAllOf(this));
   }
 
   @Override

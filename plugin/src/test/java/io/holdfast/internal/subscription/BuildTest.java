@@ -29,7 +29,6 @@ class BuildTest {
     }
     assertThat(of(TRIPS.eventType("A", "B")).exceeds(of(TRIPS.eventType("A")))).isTrue();
     assertThat(of(TRIPS.eventType("A", "B")).covers(of(TRIPS.eventType("A", "C")))).isFalse();
-    assertThat(of(FeedFilter.all()).resembles(of(TRIPS))).isFalse();
   }
 
   @Test
@@ -55,7 +54,7 @@ class BuildTest {
         """
         1f {"build":{"id":"1f","service":"a b","filter":{"entityType":["Trip"]},"slices":{"min":0,"max":1023},\
         "types":["0123456789"],"keepsOrder":true},"node":"pekko://a","phase":"UP",\
-        "token":"00000000-0000-0000-0000-000000000001"}""";
+        "token":"00000000-0000-0000-0000-000000000001","predecessor":"2e"}""";
     assertThat(Build.Stored.parse(text).text()).isEqualTo(text);
     assertThat(Build.Stored.parse(text).build().hasFilterOf(of(TRIPS))).isTrue();
   }

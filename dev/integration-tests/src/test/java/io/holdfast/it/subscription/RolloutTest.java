@@ -61,6 +61,8 @@ class RolloutTest {
       pekko.cluster.sharded-daemon-process.keep-alive-interval = 1 s
       """;
 
+  private static final String SAME_SERVICE = "holdfast.subscription.service = test";
+
   private final String keyspace = KEYSPACES.empty();
   private final Handled handled = new Handled();
 
@@ -121,6 +123,22 @@ class RolloutTest {
     }
   }
 
+  @Test
+  void anOldNodeThatRestartsDoesNotDisplaceABuildWithOtherTypes() {
+    try (TestCluster cluster = cluster(3, "")) {
+      get(start(cluster.node(0), "Booked", "Paid"));
+      TestCluster.Node next = cluster.node(1);
+      DurableSubscription current = get(start(next, "Booked", "Upgraded"));
+      DurableSubscription restarted = get(start(cluster.node(2), "Booked", "Paid"));
+      get(current.awaitHandled(append(next, "Upgraded"), Patience.LIMIT));
+      assertThat(handled.all()).isEqualTo(upTo(1));
+
+      cluster.leave(next);
+      get(restarted.awaitHandled(append(cluster.node(0), "Paid"), Patience.LIMIT));
+      assertThat(handled.ofStream("Trip|1")).isEqualTo(upTo(2));
+    }
+  }
+
   private static void awaitHandled(List<DurableSubscription> all, AppendResult<?> appended) {
     all.forEach(subscription -> get(subscription.awaitHandled(appended, Patience.LIMIT)));
   }
@@ -143,7 +161,9 @@ class RolloutTest {
       DurableSubscription subscription = get(start(old, "Booked"));
       ActorSystem<Void> joining =
           ActorSystem.create(
-              Behaviors.empty(), "test", TestConfig.node(CASSANDRA, keyspace, SETTINGS));
+              Behaviors.empty(),
+              "test",
+              TestConfig.node(CASSANDRA, keyspace, SETTINGS + SAME_SERVICE));
       try {
         get(
             start(
@@ -204,8 +224,13 @@ class RolloutTest {
                 first.node(0).system().address().toString(),
                 "another name");
 
-        DurableSubscription replacing = get(start(second.node(0), "Booked", "Upgraded"));
-        get(replacing.awaitHandled(append(first.node(0), "Upgraded"), Patience.LIMIT));
+        failure(start(second.node(0), "Booked", "Paid"), RejectedException.class);
+        get(start(second.node(0), "Booked"));
+
+        try (TestCluster third = cluster(1, SAME_SERVICE)) {
+          DurableSubscription replacing = get(start(third.node(0), "Booked", "Upgraded"));
+          get(replacing.awaitHandled(append(first.node(0), "Upgraded"), Patience.LIMIT));
+        }
       }
     }
     try (TestCluster other = cluster(1, "holdfast.subscription.service = billing")) {

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * Decides when this node stores its {@link Build}.
  *
  * <ul>
- *   <li>A start stores it, unless the stored build exceeds it, or belongs to another service.
+ *   <li>A start stores it, unless the stored build exceeds it, has replaced it, or belongs to
+ *       another service.
  *   <li>Later it replaces a build that it exceeds, or one that has no nodes any more.
  * </ul>
  *
@@ -82,7 +83,7 @@ final class Succession {
   }
 
   /**
-   * Completes when the stored build covers that of this node. Fails with a {@link
+   * Completes when the stored build is or outranks that of this node. Fails with a {@link
    * RejectedException} for good, and with any other exception for now.
    */
   CompletionStage<Void> start() {
@@ -110,17 +111,18 @@ final class Succession {
     return requireSameService(other)
         .thenCompose(
             same ->
-                other.build().exceeds(own)
+                other.outranks(own)
                     ? follow(now).handle((done, failure) -> true)
-                    : store(now, phase()));
+                    : store(now, phase(), other.build().id()));
   }
 
   private CompletionStage<Void> requireSameService(Stored other) {
     boolean hasSameName = own.service().equals(other.build().service());
     boolean isNamed = !local.registry().settings().service().isEmpty();
-    if (hasSameName && (isNamed || own.resembles(other.build()))) {
+    boolean hasSameFilter = own.hasFilterOf(other.build());
+    if (hasSameName && (isNamed || hasSameFilter)) {
       return completedFuture(null);
-    } else if (isNamed && !own.hasFilterOf(other.build())) {
+    } else if (!hasSameName && !hasSameFilter) {
       throw refusal(other);
     }
     // Services may share the name of their actor systems, and one service may change it.
@@ -256,6 +258,15 @@ final class Succession {
    * store.
    */
   private CompletionStage<Boolean> store(Subscription before, Phase phase) {
+    String text = before.build();
+    return store(
+        before,
+        phase,
+        text != null && own.countsIn(before) ? Stored.parse(text).predecessor() : null);
+  }
+
+  private CompletionStage<Boolean> store(
+      Subscription before, Phase phase, @Nullable String predecessor) {
     if (!members.isHost()) {
       return completedFuture(true);
     }
@@ -266,7 +277,8 @@ final class Succession {
         .setBuild(
             local.name(),
             before.build(),
-            new Stored(own, members.self(), phase, SubscriptionStore.newOwner()).text())
+            new Stored(own, members.self(), phase, SubscriptionStore.newOwner(), predecessor)
+                .text())
         .thenCompose(
             isStored -> {
               if (isStored && !own.countsIn(before)) {
