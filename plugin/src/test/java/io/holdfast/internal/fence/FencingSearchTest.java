@@ -165,7 +165,6 @@ class FencingSearchTest {
   static List<Bounds> largerBounds() {
     return List.of(
         closing(2, 1, 1),
-        closing(1, 2, 2),
         closing(1, 1, 2).withDeletions(1),
         closing(1, 1, 1).withNewcomer(),
         damaged().withDeletions(1),

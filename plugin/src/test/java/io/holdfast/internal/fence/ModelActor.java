@@ -163,7 +163,7 @@ final class ModelActor {
       choices.add(choice("records what has failed", () -> writer.log().maintain()));
     }
     if (bounds.closing()) {
-      if (cleanUps > 0 && state == State.WRITING && hasLostStream()) {
+      if (cleanUps > 0 && state == State.WRITING && hasLostStream() && !readsInbox()) {
         choices.add(choice("reads its inbox and cleans up", this::cleanUpDuringBatch));
       }
     } else if (cleanUps > 0 && !writer.openRevocations().isEmpty()) {
@@ -486,6 +486,12 @@ final class ModelActor {
                 "W%s answers %s after %s were stored".formatted(index, known, acknowledged));
           }
         });
+  }
+
+  /** A further read would wait for this one, which no description of the state shows. */
+  private boolean readsInbox() {
+    return world.storage.requests().stream()
+        .anyMatch(request -> request.writer == index && request.label.startsWith("fence"));
   }
 
   private boolean hasLostStream() {
