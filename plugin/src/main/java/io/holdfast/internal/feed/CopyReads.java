@@ -114,6 +114,10 @@ final class CopyReads {
    * @param since when the reader began
    */
   CompletionStage<Copied> read(List<WantedBatch> batches, Lanes lanes, Moment since) {
+    if (readers.getAsInt() <= 1) {
+      // Later readers could not use these pages, and this one needs only its last ones again.
+      pages.trimTo(PageSize.BYTES);
+    }
     Lookup lookup = new Lookup(batches, lanes.with(lanesOfReaders.get()));
     return lookup
         .find(since)

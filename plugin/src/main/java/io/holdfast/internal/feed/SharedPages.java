@@ -143,9 +143,14 @@ final class SharedPages<K, V> {
       page.weight = pageWeight;
       weight += pageWeight;
     }
+    trimTo(maxWeight);
+  }
+
+  /** Drops pages that are too old, and the oldest ones beyond a weight. */
+  synchronized void trimTo(long limit) {
     for (Iterator<Page<V>> all = pages.values().iterator(); all.hasNext(); ) {
       Page<V> oldest = all.next();
-      if (weight <= maxWeight && !isOld(oldest)) {
+      if (weight <= limit && !isOld(oldest)) {
         return;
       }
       weight -= oldest.weight;
