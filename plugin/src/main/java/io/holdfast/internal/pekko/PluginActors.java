@@ -18,9 +18,14 @@ public final class PluginActors {
     return Persistence.get(system).journalFor(pluginId, ConfigFactory.empty());
   }
 
+  /** The entity type under which Sharding runs a Sharded Daemon Process. */
+  public static String entityTypeOfDaemons(String process) {
+    return "sharded-daemon-process-" + process;
+  }
+
   /** The path of an instance of a Sharded Daemon Process, below {@code /system}. */
   public static String pathOfDaemon(String process, int instance) {
-    return "sharding/sharded-daemon-process-%s/%s/%s"
-        .formatted(URLEncoder.encode(process, UTF_8), instance, instance);
+    return "sharding/%s/%s/%s"
+        .formatted(URLEncoder.encode(entityTypeOfDaemons(process), UTF_8), instance, instance);
   }
 }
