@@ -70,6 +70,8 @@ class ConcurrentAppendersTest {
             2,
             """
             holdfast.cassandra.partition-size = 64
+            # A shard cannot move while the valve holds its writes.
+            pekko.cluster.sharding.rebalance-interval = 1 hour
             holdfast.event-store.max-pending-appends = %s
             datastax-java-driver.basic.contact-points = ["127.0.0.1:%s"]
             """
@@ -153,11 +155,15 @@ class ConcurrentAppendersTest {
     EventStore store = cluster.store(0);
     get(store.getStreamVersion(stream));
 
+    List<CompletableFuture<Long>> appends;
     valve.hold();
-    List<CompletableFuture<Long>> appends = append(store, stream, MAX_PENDING);
-    // Answered by the stream itself, after it has taken them.
-    get(store.getStreamVersion(stream, ReadConsistency.OWNER));
-    valve.release();
+    try {
+      appends = append(store, stream, MAX_PENDING);
+      // Answered by the stream itself, after it has taken them.
+      get(store.getStreamVersion(stream, ReadConsistency.OWNER));
+    } finally {
+      valve.release();
+    }
     Set<Long> versions = appends.stream().map(append -> get(append)).collect(Collectors.toSet());
 
     assertThat(versions).hasSize(MAX_PENDING).contains(1L, (long) MAX_PENDING);
@@ -190,16 +196,24 @@ class ConcurrentAppendersTest {
   @Test
   @Tag("slow")
   void answersAppendsAboveTheBoundAsOverloadedAndStoresAllOthers() {
-    String stream = "flooded-" + UUID.randomUUID();
+    String prefix = "flooded-" + UUID.randomUUID();
+    String stream = prefix + "Aa";
     EventStore store = cluster.store(0);
+    // A shard needs a node that has reached Cassandra. Both ids have one hash code, so one shard.
+    get(store.getStreamVersion(prefix + "BB"));
+    List<CompletableFuture<Long>> appends;
     valve.hold();
-    List<CompletableFuture<Long>> appends = append(store, stream, 4 * MAX_PENDING);
-    await()
-        .until(
-            () ->
-                appends.stream().filter(CompletableFuture::isCompletedExceptionally).count()
-                    == 3 * MAX_PENDING);
-    valve.release();
+    try {
+      appends = append(store, stream, 4 * MAX_PENDING);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(appends)
+                      .filteredOn(CompletableFuture::isCompletedExceptionally)
+                      .hasSize(3 * MAX_PENDING));
+    } finally {
+      valve.release();
+    }
     long stored = 0;
     long overloaded = 0;
     for (CompletableFuture<Long> append : appends) {
