@@ -96,7 +96,9 @@ public final class Imprint {
   }
 
   void reportChanges() {
-    var unused = changed();
+    if (isMutable && !parts.hasReportedChange(nodes.get(0).object().getClass())) {
+      var unused = changed();
+    }
   }
 
   /** Whether any object has other parts now. */

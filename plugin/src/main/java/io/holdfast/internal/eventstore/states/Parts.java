@@ -161,8 +161,16 @@ record Parts(Class<?> decider, Class<?> eventType) {
     }
   }
 
+  private String changeOf(Class<?> state) {
+    return decider.getName() + " changes " + state.getName();
+  }
+
+  boolean hasReportedChange(Class<?> state) {
+    return REPORTED.contains(changeOf(state));
+  }
+
   void reportChange(Class<?> state) {
-    if (REPORTED.add(decider.getName() + " changes " + state.getName())) {
+    if (REPORTED.add(changeOf(state))) {
       LOG.warn(
           "A state of {}, a {}, was changed in place. That is safe only if no other stream or thread shares the changed objects, which cannot be checked; return a new state, or declare StatePolicy.copiedBy(...)",
           decider.getName(),
