@@ -131,18 +131,17 @@ class HoldfastMetricsTest {
 
   @Test
   void everyProblemIsExplained() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "operations.md"));
+    String page = Files.readString(Path.of("..", "docs", "monitoring.md"));
     HoldfastMetrics.get(system).bindTo(registry);
     assertThat(registry.get("holdfast.problems").counters())
         .hasSameSizeAs(Problem.values())
         .allSatisfy(
-            counter ->
-                assertThat(page).contains("\n| `" + counter.getId().getTag("problem") + "` |"));
+            counter -> assertThat(page).contains("`" + counter.getId().getTag("problem") + "`"));
   }
 
   @Test
   void everyMeterIsExplained() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "operations.md"));
+    String page = Files.readString(Path.of("..", "docs", "monitoring.md"));
     HoldfastMetrics.get(system).bindTo(registry);
     measurements.subscription("holdfast", "orders");
     assertThat(registry.getMeters()).isNotEmpty();
