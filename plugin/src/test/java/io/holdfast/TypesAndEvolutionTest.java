@@ -185,10 +185,10 @@ class TypesAndEvolutionTest {
   @Test
   void standsInTheGuide() throws Exception {
     String guide = Files.readString(Path.of("../docs/serialization.md"));
-    String types = guide.substring(0, guide.indexOf("\n## Erasing personal data\n"));
+
     String here =
         bare(Files.readString(Path.of("src/test/java/io/holdfast/TypesAndEvolutionTest.java")));
-    assertThat(Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(types).results())
+    assertThat(Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(guide).results())
         .hasSize(3)
         .allSatisfy(example -> assertThat(here).contains(bare(example.group(1))));
   }
