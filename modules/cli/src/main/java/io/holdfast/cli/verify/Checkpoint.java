@@ -17,8 +17,19 @@ import java.util.UUID;
 
 /** The file with which an interrupted verification goes on. It is replaced as a whole. */
 final class Checkpoint {
-  /** Changes whenever the passes or their parts do. */
+  /** Changes whenever the passes or their parts do. Files of releases must stay readable. */
   private static final int VERSION = 7;
+
+  /** The versions of the releases 7cf624b5 and 1908ca47, and of this build. */
+  private static final Set<Integer> READABLE = Set.of(4, 6, VERSION);
+
+  /** The first pass that version 4 lacks. It and all later ones may be run again. */
+  private static final int COPIES_PASS = 6;
+
+  /** The passes that had 16 parts before version 7. Each part is 16 of today's. */
+  private static final Set<Integer> COARSE_PASSES = Set.of(2, 6, 8, 9, 10);
+
+  private static final int FINER = 16;
 
   /**
    * The content of the file.
@@ -59,7 +70,7 @@ final class Checkpoint {
   /**
    * Reads the file, if it exists.
    *
-   * @throws IllegalArgumentException if it is of another keyspace or of another version
+   * @throws IllegalArgumentException if it is of another keyspace or of an unknown version
    */
   Optional<State> load() {
     if (!Files.exists(file)) {
@@ -71,7 +82,7 @@ final class Checkpoint {
     } catch (IOException e) {
       throw new IllegalArgumentException(file + " is no checkpoint: " + e.getMessage(), e);
     }
-    if (content.version() != VERSION || !content.keyspace().equals(keyspace)) {
+    if (!READABLE.contains(content.version()) || !content.keyspace().equals(keyspace)) {
       throw new IllegalArgumentException(
           "%s is the checkpoint of another keyspace (%s) or of another version of this program: delete it to begin anew"
               .formatted(file, content.keyspace()));
@@ -86,7 +97,19 @@ final class Checkpoint {
     knowledge.unknownWriters().addAll(content.unknownWriters());
     knowledge.streams().add(content.streams());
     knowledge.events().add(content.events());
-    return Optional.of(new State(knowledge, content.pass(), BitSet.valueOf(content.done())));
+    return Optional.of(progress(content, knowledge));
+  }
+
+  /** The file's progress in the passes and parts of this build. */
+  private static State progress(Content content, Knowledge knowledge) {
+    if (content.version() == 4 && content.pass() >= COPIES_PASS) {
+      return new State(knowledge, COPIES_PASS, new BitSet());
+    }
+    int factor = content.version() < 7 && COARSE_PASSES.contains(content.pass()) ? FINER : 1;
+    BitSet done = new BitSet();
+    BitSet.valueOf(content.done()).stream()
+        .forEach(part -> done.set(part * factor, (part + 1) * factor));
+    return new State(knowledge, content.pass(), done);
   }
 
   void save(State state) {
