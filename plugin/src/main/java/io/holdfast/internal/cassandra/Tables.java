@@ -92,7 +92,12 @@ public record Tables(
         copies,
         new CopyRemoval(requests, statements, new Partitions(settings.partitionSize()), copies),
         new UnloggedBatchesTable(requests, statements),
-        new WritersTable(requests, statements, address, Schema.VERSION),
+        new WritersTable(
+            requests,
+            statements,
+            address,
+            Schema.VERSION,
+            version.number() > Schema.CLAIMING_VERSION),
         new SnapshotWrites(snapshots, chunks, reads),
         new SnapshotLoads(snapshots, chunks, reads),
         new StreamSnapshotsTable(requests, statements, reads),

@@ -122,12 +122,21 @@ public final class WritersTable {
   private final Statements statements;
   private final String address;
   private final int schemaVersion;
+  private final boolean proposes;
 
   /**
    * @param address the address of this actor system, for people
    * @param schemaVersion the latest one that this build supports
+   * @param proposes whether rows may have only candidates. Nodes of schema version 2 cannot read
+   *     such a row. Without them, each writer enters itself
    */
-  public WritersTable(Requests requests, Statements statements, String address, int schemaVersion) {
+  public WritersTable(
+      Requests requests,
+      Statements statements,
+      String address,
+      int schemaVersion,
+      boolean proposes) {
+    this.proposes = proposes;
     this.requests = requests;
     this.statements = statements;
     this.address = address;
@@ -142,6 +151,9 @@ public final class WritersTable {
   }
 
   public CompletionStage<Void> propose(UUID writer, long number, Instant now) {
+    if (!proposes) {
+      return completedFuture(null);
+    }
     return send(
             "register writer " + writer,
             PROPOSE,
