@@ -37,6 +37,9 @@ final class ManyReaders implements AutoCloseable {
    */
   private static final int IN_FLIGHT_PER_NODE = 200;
 
+  /** A lighter load, which has no goal. */
+  private static final int FEW_IN_FLIGHT = 50;
+
   private static final int LATE_BATCHES = 99;
 
   /** After this time, writers and instances report as idle ones. */
@@ -64,7 +67,7 @@ final class ManyReaders implements AutoCloseable {
           large.add(cluster.subscribe(node, 32, FeedFilter.all()));
         }
 
-        cluster.appendAndHandle(STREAMS_PER_NODE * size);
+        cluster.appendAndHandle(STREAMS_PER_NODE * size, IN_FLIGHT_PER_NODE);
         TimeUnit.SECONDS.sleep(CALM_SECONDS);
         RequestCount.take();
         TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
@@ -78,9 +81,9 @@ final class ManyReaders implements AutoCloseable {
 
         long rows = cluster.logRows();
         bytes.take();
-        cluster.appendAndHandle(EVENTS);
+        cluster.appendAndHandle(EVENTS, IN_FLIGHT_PER_NODE);
         Map<String, Long> read = bytes.take();
-        double each = read.values().stream().mapToDouble(sum -> sum).sum() / EVENTS;
+        double each = forEachEvent(read);
         if (size == 2) {
           onTwo = each;
           counts.note(name + "feed bytes for each event", each);
@@ -89,15 +92,25 @@ final class ManyReaders implements AutoCloseable {
         }
         read.forEach((table, sum) -> counts.note("  from " + table, sum / (double) EVENTS));
         counts.note("  events for each log row", EVENTS / (double) (cluster.logRows() - rows));
+
+        bytes.take();
+        cluster.appendAndHandle(EVENTS, FEW_IN_FLIGHT);
+        counts.note(
+            "  bytes with only %s appends in flight on each node".formatted(FEW_IN_FLIGHT),
+            forEachEvent(bytes.take()));
       }
     }
+  }
+
+  private static double forEachEvent(Map<String, Long> bytes) {
+    return bytes.values().stream().mapToDouble(sum -> sum).sum() / EVENTS;
   }
 
   /** A second log gets one row with the batches of the first, and its marker two seconds later. */
   static void late(Contact cassandra, Counts counts) throws Exception {
     try (ManyReaders cluster = new ManyReaders()) {
       cluster.start(1, cassandra, "late", "");
-      cluster.append(LATE_BATCHES);
+      cluster.append(LATE_BATCHES, IN_FLIGHT_PER_NODE);
       CassandraStorage storage = CassandraStorage.of(cluster.nodes.get(0).system(), "holdfast");
       UUID first = get(storage.readWriters(1)).get(0).id();
       List<LogEntry> entries = new ArrayList<>();
@@ -178,9 +191,9 @@ final class ManyReaders implements AutoCloseable {
     return subscription;
   }
 
-  private void appendAndHandle(int events) throws Exception {
+  private void appendAndHandle(int events, int inFlight) throws Exception {
     handled.drainPermits();
-    append(events);
+    append(events, inFlight);
     if (!handled.tryAcquire(2 * events, LIMIT_SECONDS, TimeUnit.SECONDS)) {
       throw new IllegalStateException(
           "the subscriptions have not handled %s events within %s s"
@@ -188,8 +201,8 @@ final class ManyReaders implements AutoCloseable {
     }
   }
 
-  private void append(int events) throws Exception {
-    Semaphore free = new Semaphore(IN_FLIGHT_PER_NODE * nodes.size());
+  private void append(int events, int inFlight) throws Exception {
+    Semaphore free = new Semaphore(inFlight * nodes.size());
     List<CompletionStage<?>> appends = new ArrayList<>();
     for (int i = 0; i < events; i++) {
       free.acquire();

@@ -2,13 +2,16 @@
 package io.holdfast.it.query;
 
 import static io.holdfast.it.fixtures.Stages.get;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.log.CommitLogTable;
 import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.cassandra.log.LogPage;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.writerlog.CopyPlace;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -27,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -173,6 +177,43 @@ class ReaderCostsTest {
                             .flatMap(copies -> copies.batches().stream())
                             .map(LogEntry::persistenceId))
                     .containsExactlyInAnyOrderElementsOf(wanted));
+  }
+
+  @Test
+  void aLogIsReadWithFewColumnsWhileItsRowsAreStoredByLane() {
+    UUID other = logAllAgain();
+    CommitLogTable log =
+        get(
+            new CassandraStorage(reading.system())
+                .with(tables -> completedFuture(tables.commitLog())));
+    Lanes lanes = Lanes.ofSlices(0, 0);
+    LogRow first = get(log.read(other, 1, lanes)).rows().get(0);
+    get(log.insertByLane(other, marker(2, Set.of(1))));
+    get(log.replace(other, marker(2, Set.of(1, 2, 3))));
+    get(log.replace(other, marker(2, Set.of(1, 9))));
+
+    QueryLog.QUERIES.clear();
+    assertThat(get(log.read(other, 1, lanes)).rows())
+        .containsExactly(first, marker(2, Set.of(1, 2, 3)));
+    assertThat(QueryLog.QUERIES)
+        .anyMatch(query -> query.startsWith("SELECT lane_header, lane_entries["));
+
+    get(log.insertByLane(other, marker(4, Set.of(4))));
+    assertThat(get(log.read(other, 3, lanes)))
+        .as("a gap")
+        .isEqualTo(new LogPage(List.of(), true, 4));
+
+    get(log.insert(other, marker(3, Set.of(5))));
+    assertThat(get(log.read(other, 3, lanes)).rows())
+        .as("both forms")
+        .containsExactly(marker(3, Set.of(5)), marker(4, Set.of(4)));
+    assertThat(get(log.readEnd(other))).isEqualTo(5);
+    assertThat(get(log.readEnd(other, 4))).isEqualTo(5);
+  }
+
+  private static LogRow marker(long position, Set<Integer> voided) {
+    return new LogRow(
+        position, List.of(), position, Map.of(1L, voided), Map.of(), List.of(), 1, Instant.EPOCH);
   }
 
   @Test

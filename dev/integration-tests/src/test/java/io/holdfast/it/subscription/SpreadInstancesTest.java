@@ -64,7 +64,7 @@ class SpreadInstancesTest {
                                     .append(AppendEventInput.of("s-" + i * 37, "Noted", "text"))));
                 return CASSANDRA
                     .session()
-                    .execute("SELECT entry_lanes FROM " + keyspace + ".commit_log")
+                    .execute("SELECT lane_header FROM " + keyspace + ".commit_log")
                     .all()
                     .stream()
                     .anyMatch(row -> !row.isNull(0));

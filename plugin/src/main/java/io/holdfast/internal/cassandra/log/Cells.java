@@ -28,7 +28,7 @@ final class Cells {
    * @param maps in the native protocol: the number of cells, then each key and value after its
    *     length
    */
-  private Cells(List<ByteBuffer> maps) {
+  Cells(List<ByteBuffer> maps) {
     int size = 0;
     for (ByteBuffer map : maps) {
       size += map.getInt(0);

@@ -1,29 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
-import static java.util.Objects.requireNonNull;
+import static io.holdfast.internal.cassandra.log.LogColumns.COLUMNS;
+import static io.holdfast.internal.cassandra.log.LogColumns.HEAD_COLUMNS;
+import static io.holdfast.internal.cassandra.log.LogColumns.POSITION;
+import static io.holdfast.internal.cassandra.log.LogColumns.isByLane;
+import static io.holdfast.internal.cassandra.log.LogColumns.isComplete;
+import static io.holdfast.internal.cassandra.log.LogColumns.isWhole;
+import static io.holdfast.internal.cassandra.log.LogColumns.settledTo;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
-import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.cassandra.session.Requests;
-import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.writerlog.LogBegin;
-import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.SilentWriters.Silence;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,11 +42,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class CommitLogTable {
-  private static final String HEAD_COLUMNS =
-      "position, batch_entries, settled_to, voided, after, adopted_entries, deletable_to, logged_at,"
-          + " batches, adopted, entry_lanes, ";
-  private static final String COLUMNS = HEAD_COLUMNS + "lane_entries";
-
   public static final TableDefinition DEFINITION =
       new TableDefinition(
           "commit_log",
@@ -61,7 +59,7 @@ public final class CommitLogTable {
             batch_entries blob,
             adopted_entries blob,
             deletable_to bigint,
-            entry_lanes blob,
+            lane_header blob,
             lane_entries map<bigint, blob>,
             PRIMARY KEY ((writer_id, bucket), position))
           WITH read_repair = 'BLOCKING'"""
@@ -69,7 +67,7 @@ public final class CommitLogTable {
           "batch_entries blob",
           "adopted_entries blob",
           "deletable_to bigint",
-          "entry_lanes blob",
+          "lane_header blob",
           "lane_entries map<bigint, blob>");
 
   /**
@@ -79,7 +77,7 @@ public final class CommitLogTable {
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.commit_log (writer_id, bucket, position, batch_entries, settled_to, voided,"
-              + " after, adopted_entries, deletable_to, logged_at, entry_lanes, lane_entries)"
+              + " after, adopted_entries, deletable_to, logged_at, lane_header, lane_entries)"
               + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) USING TIMESTAMP ?");
 
   private static final TableStatement DELETE =
@@ -92,12 +90,15 @@ public final class CommitLogTable {
           + COLUMNS
           + " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ?";
 
+  private static final String FROM_RANGE =
+      " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ? AND position < ?";
   private static final LaneQuery SELECT =
-      LaneQuery.of(
-          DEFINITION,
-          "SELECT " + HEAD_COLUMNS,
-          "lane_entries",
-          " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ? AND position < ?");
+      LaneQuery.of(DEFINITION, "SELECT " + HEAD_COLUMNS, "lane_entries", FROM_RANGE);
+
+  /** Even an empty column costs each node four bytes in each row. */
+  private static final LaneQuery SELECT_BY_LANE =
+      SELECT.withColumns(DEFINITION, "SELECT lane_header, ", "lane_entries", FROM_RANGE);
+
   private static final TableStatement SCAN = DEFINITION.scan(SELECT_FROM);
   private static final TableStatement SELECT_ONE =
       DEFINITION.statement(
@@ -111,20 +112,6 @@ public final class CommitLogTable {
               + " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position < ?"
               + " ORDER BY position DESC LIMIT 1");
 
-  // Rows are read by position, since readers of the feed read thousands within a second.
-  private static final int POSITION = Columns.indexOf("position", COLUMNS);
-  private static final int ENTRIES = Columns.indexOf("batch_entries", COLUMNS);
-  private static final int FORMER_ENTRIES = Columns.indexOf("batches", COLUMNS);
-  private static final int SETTLED_TO = Columns.indexOf("settled_to", COLUMNS);
-  private static final int VOIDED = Columns.indexOf("voided", COLUMNS);
-  private static final int AFTER = Columns.indexOf("after", COLUMNS);
-  private static final int ADOPTED = Columns.indexOf("adopted_entries", COLUMNS);
-  private static final int FORMER_ADOPTED = Columns.indexOf("adopted", COLUMNS);
-  private static final int DELETABLE_TO = Columns.indexOf("deletable_to", COLUMNS);
-  private static final int LOGGED_AT = Columns.indexOf("logged_at", COLUMNS);
-  private static final int ENTRY_LANES = Columns.indexOf("entry_lanes", COLUMNS);
-  private static final int LANE_ENTRIES = Columns.indexOf("lane_entries", COLUMNS);
-
   public static final long BUCKET_SIZE = 10_000;
 
   /** The position of the row that says where the log begins. */
@@ -137,6 +124,7 @@ public final class CommitLogTable {
   private static final long LIMIT = -BUCKET_SIZE;
 
   private static final int MAX_PAGE_ROWS = 100;
+  private static final int MAX_LOGS_BY_LANE = 1_000;
 
   /** The most bytes in a page, if its rows are like the largest ones that were read recently. */
   private static final int PAGE_BYTES = 4 << 20;
@@ -144,20 +132,15 @@ public final class CommitLogTable {
   /** The most bytes in a page, except for single entries that are larger than a row should be. */
   public static final int MAX_PAGE_BYTES = MAX_PAGE_ROWS * LogRow.MAX_BYTES;
 
-  // Created once, since the driver would look them up for each row. Not static: PrintSchema
-  // initializes this class, and its output would have debug messages of the driver.
-  private final TypeCodec<Map<Long, Set<Integer>>> voidedType =
-      TypeCodecs.mapOf(TypeCodecs.BIGINT, TypeCodecs.setOf(TypeCodecs.INT));
-  private final TypeCodec<Map<UUID, Long>> afterType =
-      TypeCodecs.mapOf(TypeCodecs.TIMEUUID, TypeCodecs.BIGINT);
-
-  private final TypeCodec<Map<Long, ByteBuffer>> cellsType =
-      TypeCodecs.mapOf(TypeCodecs.BIGINT, TypeCodecs.BLOB);
-
+  private final LogColumns columns = new LogColumns();
   private final Requests requests;
 
   private final Statements statements;
   private final LargestLately largestRow = new LargestLately();
+
+  /** The logs whose last rows that were read are stored by lane. This only chooses a query. */
+  private final Set<UUID> logsByLane =
+      Collections.synchronizedSet(Collections.newSetFromMap(new RecentEntries<>(MAX_LOGS_BY_LANE)));
 
   public CommitLogTable(Requests requests, Statements statements) {
     this.requests = requests;
@@ -168,9 +151,15 @@ public final class CommitLogTable {
     return insert(writer, row, 1);
   }
 
-  /** Stores the entries by {@linkplain Lanes lane}. Attempts for one row may differ in this. */
+  /** Stores the row by {@linkplain Lanes lane}. Attempts for one row may differ in this. */
   public CompletionStage<Void> insertByLane(UUID writer, LogRow row) {
-    return insert(writer, row, 1, true);
+    LaneEntries lanes = LaneEntries.encode(row);
+    BoundStatementBuilder bound =
+        bindKey(writer, row, 1).setByteBuffer("lane_header", LaneHeader.encode(row, lanes.order()));
+    if (!row.entries().isEmpty()) {
+      bound.set("lane_entries", lanes.cells(), columns.cellsType);
+    }
+    return send(bound, writer, row);
   }
 
   /**
@@ -180,36 +169,37 @@ public final class CommitLogTable {
    * taken these entries.
    */
   public CompletionStage<Void> replace(UUID writer, LogRow row) {
-    return insert(writer, row, 2);
+    // The row may be stored by lane, and some readers then see only its header.
+    ByteBuffer header = LaneHeader.encode(row, LaneEntries.encode(row).order());
+    return send(bindColumns(writer, row, 2).setByteBuffer("lane_header", header), writer, row);
   }
 
   private CompletionStage<Void> insert(UUID writer, LogRow row, long writeTime) {
-    return insert(writer, row, writeTime, false);
+    return send(bindColumns(writer, row, writeTime), writer, row);
   }
 
-  private CompletionStage<Void> insert(UUID writer, LogRow row, long writeTime, boolean byLane) {
-    BoundStatementBuilder bound =
-        statements
-            .get(INSERT)
-            .boundStatementBuilder()
-            .setUuid("writer_id", writer)
-            .setLong("bucket", row.position() / BUCKET_SIZE)
-            .setLong("position", row.position())
-            .setLong("settled_to", row.settledTo())
-            .set("voided", row.voided(), voidedType)
-            .set("after", row.after(), afterType)
-            .setByteBuffer("adopted_entries", LogEntries.encode(row.adopted()))
-            .setLong("deletable_to", row.deletableTo())
-            .setInstant("logged_at", row.loggedAt())
-            .setLong("[timestamp]", writeTime);
-    if (byLane && !row.entries().isEmpty()) {
-      LaneEntries lanes = LaneEntries.encode(row);
-      bound
-          .setByteBuffer("entry_lanes", lanes.order())
-          .set("lane_entries", lanes.cells(), cellsType);
-    } else {
-      bound.setByteBuffer("batch_entries", LogEntries.encode(row.entries(), row.position()));
-    }
+  private BoundStatementBuilder bindKey(UUID writer, LogRow row, long writeTime) {
+    return statements
+        .get(INSERT)
+        .boundStatementBuilder()
+        .setUuid("writer_id", writer)
+        .setLong("bucket", row.position() / BUCKET_SIZE)
+        .setLong("position", row.position())
+        .setLong("[timestamp]", writeTime);
+  }
+
+  private BoundStatementBuilder bindColumns(UUID writer, LogRow row, long writeTime) {
+    return bindKey(writer, row, writeTime)
+        .setByteBuffer("batch_entries", LogEntries.encode(row.entries(), row.position()))
+        .setLong("settled_to", row.settledTo())
+        .set("voided", row.voided(), columns.voidedType)
+        .set("after", row.after(), columns.afterType)
+        .setByteBuffer("adopted_entries", LogEntries.encode(row.adopted()))
+        .setLong("deletable_to", row.deletableTo())
+        .setInstant("logged_at", row.loggedAt());
+  }
+
+  private CompletionStage<Void> send(BoundStatementBuilder bound, UUID writer, LogRow row) {
     return requests
         .send(bound.build(), "write row %d of the log of writer %s", row.position(), writer)
         .thenApply(stored -> null);
@@ -231,12 +221,59 @@ public final class CommitLogTable {
   public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
     long fitting = PAGE_BYTES / Math.max(1, largestRow.bytes());
     int rows = (int) Math.max(1, Math.min(MAX_PAGE_ROWS, fitting));
-    BoundStatement select =
-        SELECT
+    if (lanes.equals(Lanes.ALL) || !logsByLane.contains(writer)) {
+      return readAllColumns(writer, from, rows, lanes);
+    }
+    return select(SELECT_BY_LANE, writer, from, rows, lanes)
+        .thenCompose(
+            page -> {
+              List<LogRow> found = rowsByLane(writer, page.currentPage(), from, lanes);
+              return found == null || (found.isEmpty() && page.hasMorePages())
+                  ? readAllColumns(writer, from, rows, lanes)
+                  : completedFuture(pageOf(found, page.hasMorePages(), from, rows, 0));
+            });
+  }
+
+  private CompletionStage<AsyncResultSet> select(
+      LaneQuery query, UUID writer, long from, int rows, Lanes lanes) {
+    return requests.readPage(
+        query
             .bind(statements, lanes, writer, from / BUCKET_SIZE, from, from + rows)
-            .setPageSize(rows);
-    return requests
-        .readPage(select, "read the log of writer %s", writer)
+            .setPageSize(rows),
+        "read the log of writer %s",
+        writer);
+  }
+
+  /**
+   * Null if a row is missing, incomplete, malformed or in another form: all columns then tell more.
+   */
+  private @Nullable List<LogRow> rowsByLane(
+      UUID writer, Iterable<Row> page, long from, Lanes lanes) {
+    List<LogRow> rows = new ArrayList<>();
+    int largest = 0;
+    for (Row row : page) {
+      ByteBuffer bytes = row.getBytesUnsafe(0);
+      if (bytes == null) {
+        return null;
+      }
+      try {
+        LaneHeader header = LaneHeader.decode(bytes);
+        Cells cells = Cells.of(row, 1, row.size());
+        if (header.row().position() != from + rows.size() || !header.isComplete(cells, lanes)) {
+          return null;
+        }
+        rows.add(header.with(cells, writer));
+        largest = Math.max(largest, LogColumns.sizeOf(row, header));
+      } catch (BufferUnderflowException malformed) {
+        return null;
+      }
+    }
+    largestRow.saw(largest);
+    return rows;
+  }
+
+  private CompletionStage<LogPage> readAllColumns(UUID writer, long from, int rows, Lanes lanes) {
+    return select(SELECT, writer, from, rows, lanes)
         .thenCompose(
             page -> {
               LogPage first =
@@ -310,7 +347,7 @@ public final class CommitLogTable {
                 return completedFuture(OptionalLong.empty());
               }
               long position = row.getLong(POSITION);
-              return isWhole(row)
+              return isWhole(writer, row)
                   ? completedFuture(OptionalLong.of(position))
                   : find(writer, position + 1);
             });
@@ -322,15 +359,27 @@ public final class CommitLogTable {
     List<LogRow> rows = new ArrayList<>();
     int largest = 0;
     long storedTo = 0;
+    Row last = null;
     for (Row row : page) {
-      largest = Math.max(largest, Columns.sizeOf(row));
-      if (row.getLong(POSITION) == from + rows.size() && isComplete(row, lanes)) {
-        rows.add(row(writer, row));
-      } else if (isComplete(row, lanes)) {
-        storedTo = Math.max(storedTo, row.getLong(SETTLED_TO));
+      last = row;
+      largest = Math.max(largest, LogColumns.sizeOf(writer, row));
+      if (row.getLong(POSITION) == from + rows.size() && isComplete(writer, row, lanes)) {
+        rows.add(columns.row(writer, row));
+      } else if (isComplete(writer, row, lanes)) {
+        storedTo = Math.max(storedTo, settledTo(writer, row));
       }
     }
     largestRow.saw(largest);
+    if (last != null && isByLane(last)) {
+      logsByLane.add(writer);
+    } else if (last != null) {
+      logsByLane.remove(writer);
+    }
+    return pageOf(rows, hasMore, from, maxRows, storedTo);
+  }
+
+  private static LogPage pageOf(
+      List<LogRow> rows, boolean hasMore, long from, int maxRows, long storedTo) {
     boolean isFull = rows.size() == maxRows || hasMore;
     boolean endsBucket = (from + rows.size()) % BUCKET_SIZE == 0;
     return new LogPage(rows, rows.isEmpty() || !(isFull || endsBucket), storedTo);
@@ -354,8 +403,8 @@ public final class CommitLogTable {
         .thenApply(
             page ->
                 Optional.ofNullable(page.one())
-                    .filter(CommitLogTable::isWhole)
-                    .map(row -> row(writer, row)));
+                    .filter(row -> isWhole(writer, row))
+                    .map(row -> columns.row(writer, row)));
   }
 
   /**
@@ -456,10 +505,10 @@ public final class CommitLogTable {
               if (last == null
                   || position <= BEGIN
                   || position % BUCKET_SIZE >= ALMOST_FULL
-                  || !isWhole(last)) {
+                  || !isWhole(writer, last)) {
                 return readEnd(writer);
               }
-              long settledTo = last.getLong(SETTLED_TO);
+              long settledTo = settledTo(writer, last);
               return settledTo == position
                   ? completedFuture(position + 1)
                   : readBegin(writer)
@@ -504,67 +553,9 @@ public final class CommitLogTable {
               if (last == null) {
                 return completedFuture(0L);
               }
-              return isWhole(last)
-                  ? completedFuture(last.getLong(SETTLED_TO))
+              return isWhole(writer, last)
+                  ? completedFuture(settledTo(writer, last))
                   : readSettledTo(writer, bucket, last.getLong(POSITION));
             });
-  }
-
-  /**
-   * Whether the row is complete. A row that was stored at quorum is always read completely. For
-   * other rows, builds before schema version 3 may have left a replica with only the position, or
-   * with only the columns that they knew. A read of some lanes may leave only these. Every complete
-   * row has its entries and its adopted batches, in the columns of its build, even if they are
-   * empty.
-   */
-  private static boolean isWhole(Row row) {
-    return isComplete(row, Lanes.ALL);
-  }
-
-  private static boolean isComplete(Row row, Lanes selected) {
-    ByteBuffer order = laneOrder(row);
-    return !row.isNull(LOGGED_AT)
-        && (order == null
-            ? !(row.isNull(ENTRIES) && row.isNull(FORMER_ENTRIES))
-            : LaneEntries.isComplete(order, cells(row), selected))
-        && !(row.isNull(ADOPTED) && row.isNull(FORMER_ADOPTED));
-  }
-
-  /** Null unless the row's entries are stored by lane. */
-  private static @Nullable ByteBuffer laneOrder(Row row) {
-    return row.isNull(ENTRIES) ? row.getBytesUnsafe(ENTRY_LANES) : null;
-  }
-
-  private static Cells cells(Row row) {
-    return Cells.of(row, LANE_ENTRIES, row.size());
-  }
-
-  private LogRow row(UUID writer, Row row) {
-    return new LogRow(
-        row.getLong(POSITION),
-        entries(writer, row, ENTRIES, FORMER_ENTRIES),
-        row.getLong(SETTLED_TO),
-        requireNonNull(row.get(VOIDED, voidedType), "voided"),
-        requireNonNull(row.get(AFTER, afterType), "after"),
-        entries(writer, row, ADOPTED, FORMER_ADOPTED),
-        row.getLong(DELETABLE_TO),
-        requireNonNull(row.getInstant(LOGGED_AT), "logged_at"));
-  }
-
-  /** Rows of earlier builds have the same bytes in a column of another type. */
-  private static List<LogEntry> entries(UUID writer, Row row, int column, int formerColumn) {
-    long position = row.getLong(POSITION);
-    ByteBuffer order = column == ENTRIES ? laneOrder(row) : null;
-    try {
-      return order != null
-          ? LaneEntries.decode(order, cells(row), writer, position)
-          : LogEntries.decode(
-              row.getBytesUnsafe(row.isNull(column) ? formerColumn : column), writer, position);
-    } catch (BufferUnderflowException malformed) {
-      throw new DamageException(
-          null,
-          "row %s of the log of writer %s in the table 'commit_log' was changed after it was written: its entries are malformed. Restore the row from a backup, or begin with FeedOffset.streamsFirst, which needs no earlier rows"
-              .formatted(position, writer));
-    }
   }
 }

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * same for all readers.
  *
  * @param order a byte for each entry: its lane
- * @param cells the entries of each lane, as {@link LogEntries} encodes them
+ * @param cells the entries of each lane, as {@link LaneCell} encodes them
  */
 record LaneEntries(ByteBuffer order, Map<Long, ByteBuffer> cells) {
   private static final List<LogEntry> UNREAD =
@@ -43,8 +43,7 @@ record LaneEntries(ByteBuffer order, Map<Long, ByteBuffer> cells) {
     }
     Map<Long, ByteBuffer> cells = new TreeMap<>();
     byLane.forEach(
-        (lane, entries) ->
-            cells.put(Lanes.key(lane, 0), LogEntries.encode(entries, row.position())));
+        (lane, entries) -> cells.put(Lanes.key(lane, 0), LaneCell.encode(entries, row.position())));
     return new LaneEntries(order.flip(), cells);
   }
 
@@ -69,8 +68,7 @@ record LaneEntries(ByteBuffer order, Map<Long, ByteBuffer> cells) {
     List<List<LogEntry>> byLane = new ArrayList<>(Lanes.COUNT);
     for (int lane = 0; lane < Lanes.COUNT; lane++) {
       ByteBuffer cell = cells.find(Lanes.key(lane, 0));
-      byLane.add(LogEntries.decode(cell, writer, position));
-      require(cell == null || !byLane.get(lane).isEmpty());
+      byLane.add(cell == null ? List.of() : LaneCell.decode(cell, writer, position));
     }
     int[] taken = new int[Lanes.COUNT];
     List<LogEntry> entries = new ArrayList<>(order.remaining());

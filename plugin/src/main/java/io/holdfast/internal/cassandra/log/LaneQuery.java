@@ -19,8 +19,18 @@ record LaneQuery(TableStatement whole, TableStatement few, TableStatement many) 
    * @param after the text after it
    */
   static LaneQuery of(TableDefinition table, String before, String map, String after) {
+    return withRanges(table.statement(before + map + after), table, before, map, after);
+  }
+
+  /** A query for ranges with other columns. The form for the whole map stays. */
+  LaneQuery withColumns(TableDefinition table, String before, String map, String after) {
+    return withRanges(whole, table, before, map, after);
+  }
+
+  private static LaneQuery withRanges(
+      TableStatement whole, TableDefinition table, String before, String map, String after) {
     return new LaneQuery(
-        table.statement(before + map + after),
+        whole,
         table.statement(before + ranges(map, FEW_RANGES) + after),
         table.statement(before + ranges(map, Lanes.RANGES) + after));
   }

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.log;
+
+import static io.holdfast.internal.cassandra.log.Varints.number;
+import static io.holdfast.internal.cassandra.log.Varints.put;
+
+import io.holdfast.internal.cassandra.events.EventHeader;
+import io.holdfast.internal.writerlog.CopyPlace;
+import io.holdfast.internal.writerlog.LogEntry;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * The bytes of one lane's entries in a log row, as {@code docs/storage-format.md} describes them.
+ */
+final class LaneCell {
+  /** About how much shorter an entry is here than in {@link LogEntries}. */
+  static final int SAVED_BYTES = 50;
+
+  private LaneCell() {}
+
+  static ByteBuffer encode(List<LogEntry> entries, long position) {
+    ByteBuffer bytes =
+        ByteBuffer.allocate(3 * entries.stream().mapToInt(LogEntry::sizeInBytes).sum());
+    for (LogEntry entry : entries) {
+      putText(bytes, entry.persistenceId());
+      put(bytes, entry.firstSequenceNr(), entry.lastSequenceNr());
+      bytes.putLong(entry.epoch());
+      putTexts(bytes, entry.eventTypes());
+      putTexts(bytes, entry.tags());
+      CopyPlace copy = entry.copy();
+      put(bytes, copy == null ? 0 : 1 + position - copy.position());
+    }
+    return bytes.flip();
+  }
+
+  /**
+   * @throws BufferUnderflowException if the cell is malformed
+   */
+  static List<LogEntry> decode(ByteBuffer cell, UUID writer, long position) {
+    ByteBuffer bytes = cell.duplicate();
+    List<LogEntry> entries = new ArrayList<>();
+    do {
+      LogEntry entry =
+          new LogEntry(
+              text(bytes),
+              number(bytes),
+              number(bytes),
+              bytes.getLong(),
+              texts(bytes),
+              texts(bytes));
+      long distance = number(bytes);
+      entries.add(
+          distance == 0 ? entry : entry.copiedAt(new CopyPlace(writer, 1 + position - distance)));
+    } while (bytes.hasRemaining());
+    return entries;
+  }
+
+  private static void putText(ByteBuffer bytes, String text) {
+    byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+    put(bytes, encoded.length);
+    bytes.put(encoded);
+  }
+
+  private static void putTexts(ByteBuffer bytes, Set<String> texts) {
+    put(bytes, texts.size());
+    texts.forEach(text -> putText(bytes, text));
+  }
+
+  private static String text(ByteBuffer bytes) {
+    return EventHeader.text(bytes, (int) number(bytes));
+  }
+
+  private static Set<String> texts(ByteBuffer bytes) {
+    Set<String> texts = new HashSet<>();
+    for (long left = number(bytes); left > 0; left--) {
+      texts.add(text(bytes));
+    }
+    return texts;
+  }
+}

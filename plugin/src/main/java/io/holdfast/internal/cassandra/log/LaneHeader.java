@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.log;
+
+import static io.holdfast.internal.cassandra.log.Varints.number;
+import static io.holdfast.internal.cassandra.log.Varints.put;
+
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * All of a log row that is stored by {@linkplain Lanes lane}, except its entries. Each node reads
+ * each header, so it is one short value. {@code docs/storage-format.md} describes the bytes.
+ *
+ * @param row the row without its entries
+ * @param order a byte for each entry: its lane
+ */
+record LaneHeader(LogRow row, ByteBuffer order) {
+
+  /** Of two headers of a row, Cassandra keeps the greater one: that with more void entries. */
+  static ByteBuffer encode(LogRow row, ByteBuffer order) {
+    int voided = row.voided().values().stream().mapToInt(Set::size).sum();
+    ByteBuffer adopted = LogEntries.encode(row.adopted());
+    int numbers = 6 + 2 * voided + 3 * row.after().size();
+    ByteBuffer bytes =
+        ByteBuffer.allocate(numbers * Varints.MAX_BYTES + adopted.remaining() + order.remaining());
+    boolean hasLists = voided > 0 || !row.after().isEmpty() || !row.adopted().isEmpty();
+    bytes.put((byte) (hasLists ? 1 : 0));
+    if (hasLists) {
+      bytes.putInt(voided);
+      new TreeMap<>(row.voided())
+          .forEach(
+              (position, indexes) ->
+                  new TreeSet<>(indexes).forEach(index -> put(bytes, position, index)));
+      put(bytes, row.after().size());
+      new TreeMap<>(row.after())
+          .forEach(
+              (writer, position) -> {
+                bytes
+                    .putLong(writer.getMostSignificantBits())
+                    .putLong(writer.getLeastSignificantBits());
+                put(bytes, position);
+              });
+      bytes.put(adopted);
+    }
+    put(
+        bytes,
+        row.position(),
+        row.position() - row.settledTo(),
+        row.position() - row.deletableTo(),
+        row.loggedAt().toEpochMilli(),
+        order.remaining());
+    return bytes.put(order.duplicate()).flip();
+  }
+
+  /**
+   * @throws BufferUnderflowException if the value is malformed
+   */
+  static LaneHeader decode(ByteBuffer value) {
+    ByteBuffer bytes = value.duplicate();
+    Map<Long, Set<Integer>> voided = new HashMap<>();
+    Map<UUID, Long> after = new HashMap<>();
+    List<LogEntry> adopted = List.of();
+    if (bytes.get() != 0) {
+      for (int left = bytes.getInt(); left > 0; left--) {
+        voided.computeIfAbsent(number(bytes), first -> new TreeSet<>()).add((int) number(bytes));
+      }
+      for (long left = number(bytes); left > 0; left--) {
+        after.put(new UUID(bytes.getLong(), bytes.getLong()), number(bytes));
+      }
+      adopted = LogEntries.decode(bytes);
+    }
+    long position = number(bytes);
+    long settledTo = position - number(bytes);
+    long deletableTo = position - number(bytes);
+    Instant loggedAt = Instant.ofEpochMilli(number(bytes));
+    if (number(bytes) != bytes.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    return new LaneHeader(
+        new LogRow(position, List.of(), settledTo, voided, after, adopted, deletableTo, loggedAt),
+        bytes);
+  }
+
+  /** Whether each selected lane that has entries has its cell. */
+  boolean isComplete(Cells cells, Lanes selected) {
+    return LaneEntries.isComplete(order, cells, selected);
+  }
+
+  /** The row with the entries of the cells. */
+  LogRow with(Cells cells, UUID writer) {
+    return new LogRow(
+        row.position(),
+        LaneEntries.decode(order, cells, writer, row.position()),
+        row.settledTo(),
+        row.voided(),
+        row.after(),
+        row.adopted(),
+        row.deletableTo(),
+        row.loggedAt());
+  }
+}
