@@ -118,7 +118,7 @@ spec:
           resources:
             # No limit on the CPU: a node that is throttled for seconds looks dead to the others.
             requests:
-              cpu: "1"
+              cpu: "2"
               memory: 1536Mi
             limits:
               memory: 1536Mi

@@ -89,7 +89,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
 
   /**
    * The problems that this node has noticed in the last two minutes, whether or not it is ready.
-   * The keys are their names, such as {@code no-quorum}. {@code docs/operations.md} explains them.
+   * The keys are their names, such as {@code no-quorum}. {@code docs/monitoring.md} explains them.
    * The values say more, for people.
    */
   public Map<String, String> recentProblems() {

@@ -136,7 +136,22 @@ class HoldfastMetricsTest {
     assertThat(registry.get("holdfast.problems").counters())
         .hasSameSizeAs(Problem.values())
         .allSatisfy(
-            counter -> assertThat(page).contains("`" + counter.getId().getTag("problem") + "`"));
+            counter -> {
+              String problem = String.valueOf(counter.getId().getTag("problem"));
+              assertThat(page)
+                  .contains("`" + problem + "`")
+                  .containsIgnoringCase("\n| `Holdfast" + problem.replace("-", "") + "` |");
+            });
+  }
+
+  @Test
+  void everyAlertIsExplained() throws Exception {
+    String page = Files.readString(Path.of("..", "docs", "monitoring.md"));
+    assertThat(Files.readAllLines(Path.of("../sample-app/deploy/prometheus/holdfast-alerts.yml")))
+        .filteredOn(line -> line.contains("- alert: "))
+        .isNotEmpty()
+        .allSatisfy(
+            line -> assertThat(page).contains("`" + line.replace("- alert: ", "").strip() + "`"));
   }
 
   @Test

@@ -42,7 +42,8 @@ import org.xml.sax.InputSource;
  *       Holdfast.
  *   <li>Each block of XML or JSON parses; each block names its language.
  *   <li>Each link leads to a file that is there, and to a heading that this file has.
- *   <li>The README's table of documentation, which is also the menu of the website, has each page.
+ *   <li>The README's table of documentation, which is also the menu of the website, has each page,
+ *       apart from the pointers that error messages of releases name.
  * </ul>
  */
 class DocumentationTest {
@@ -147,7 +148,11 @@ class DocumentationTest {
     String table = readme.text().substring(readme.text().indexOf("\n## Documentation\n"));
     assertThat(new Page(readme.file(), table).localLinks())
         .containsAll(
-            pages().map(Page::toString).filter(page -> page.matches("docs/[^/]+")).toList());
+            pages()
+                .filter(page -> !page.text().startsWith("# Moved\n"))
+                .map(Page::toString)
+                .filter(page -> page.matches("docs/[^/]+"))
+                .toList());
   }
 
   @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A planned switch from "west" to "east", the loss of "east", and its return, as {@code
- * docs/operations.md} describes them. Each data centre has one node.
+ * docs/recovery.md} describes them. Each data centre has one node.
  */
 @Tag("exhaustive")
 class DatacentersTest {

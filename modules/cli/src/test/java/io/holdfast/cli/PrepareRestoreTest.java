@@ -54,6 +54,7 @@ class PrepareRestoreTest {
     assertThat(truncated.code()).isEqualTo(ExitCode.FINE);
     assertThat(truncated.out())
         .contains("warning: table " + tool.keyspace() + ".streams was truncated at 2")
+        .contains(". Until 2")
         .doesNotContain("commit_log");
     List<String> schema = schema();
     Map<String, UUID> ids = ids();

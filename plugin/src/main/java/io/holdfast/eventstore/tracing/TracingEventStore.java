@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  *     event -> TracingEventStore.contextOf(event).wrap(() -> handle(event)).run(), system);
  * }</pre>
  *
- * <p>{@code docs/operations.md} lists the spans and attributes. Conflicts and rejections do not
+ * <p>{@code docs/monitoring.md} lists the spans and attributes. Conflicts and rejections do not
  * mark a span as an error; unavailable, overloaded and unknown outcomes do.
  */
 public final class TracingEventStore implements EventStore {

@@ -4,6 +4,7 @@ package io.holdfast.internal.journal;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.session.DiskUsage;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import java.time.Duration;
@@ -80,7 +81,9 @@ public final class CassandraWatch {
         fullNodes.isEmpty()
             ? null
             : "The disks of these Cassandra nodes are almost full: "
-                + String.join(", ", fullNodes));
+                + String.join(", ", fullNodes)
+                + ". "
+                + DiskUsage.REMEDY);
   }
 
   /**

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.embedded.EmbeddedCassandraCluster;
+import io.holdfast.embedded.EmbeddedCassandraClusterBuilder;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.it.fixtures.Page;
@@ -42,8 +43,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/serialization.md on three replicas, and searches all their files for
- * the encrypted keys of erased subjects.
+ * Runs the commands of docs/erasure.md on three replicas, and searches all their files for the
+ * encrypted keys of erased subjects.
  */
 @Tag("exhaustive")
 class ErasedKeyFilesTest {
@@ -63,21 +64,41 @@ class ErasedKeyFilesTest {
 
   @Test
   void theDocumentedCommandsRemoveErasedKeysFromAllFiles() throws Exception {
-    var builder = EmbeddedCassandraCluster.builder().nodes(3).heap("400m");
+    removesErasedKeys(EmbeddedCassandraCluster.builder());
+  }
+
+  @Test
+  void theyAlsoDoSoIfPaxosRowsNeverExpire() throws Exception {
+    removesErasedKeys(
+        EmbeddedCassandraCluster.builder()
+            .setting("paxos_variant", "v2")
+            .setting("paxos_state_purging", "repaired"));
+  }
+
+  private void removesErasedKeys(EmbeddedCassandraClusterBuilder builder) throws Exception {
+    builder.nodes(3).heap("400m");
     jmx.jvmOptions().forEach(builder::jvmOption);
     try (EmbeddedCassandraCluster cassandra = builder.start()) {
-      createKeyspace(cassandra);
+      execute(
+          cassandra,
+          "CREATE KEYSPACE %s WITH replication = {'class': 'NetworkTopologyStrategy', '%s': 3}"
+              .formatted(KEYSPACE, cassandra.datacenter()));
       List<EmbeddedCassandra> nodes = cassandra.nodes();
       try (TestCluster application = start(cassandra)) {
         EventStore store = application.store(0);
         tell(store, "ann");
         tell(store, "kept");
+        execute(
+            cassandra,
+            "ALTER TABLE holdfast.subject_keys WITH compaction = {'class': 'SizeTieredCompactionStrategy',"
+                + " 'only_purge_repaired_tombstones': 'true'}");
         nodetool(nodes.get(0), "repair holdfast subject_keys");
         nodetool(nodes.get(0), "snapshot -t monday");
 
         // The third replica misses one erasure, and one key with its erasure.
         nodes.get(2).stop();
         tell(store, "bob");
+        tell(store, "eve");
         erase(store);
         await().until(() -> places(nodes, "bob").toString().contains("hints"));
         nodes.get(2).restart();
@@ -94,9 +115,17 @@ class ErasedKeyFilesTest {
         assertThat(places(nodes, "ann"))
             .contains("0 commitlog", "0 snapshots", "1 subject_keys", "2 paxos");
         erase(store);
+
+        // The table's option makes garbagecollect skip the unrepaired file with this key.
+        assertThat(get(store.subjects().erase("eve"))).isTrue();
+        nodetool(nodes.get(0), "flush holdfast subject_keys");
+        nodetool(nodes.get(0), "garbagecollect -g CELL holdfast subject_keys");
+        assertThat(places(nodes, "eve")).contains("0 subject_keys");
       }
 
-      for (Page.Block block : Page.ofDocs("serialization.md").blocks("sh")) {
+      execute(cassandra, Page.ofDocs("erasure.md").blocks("sql").get(0).code());
+
+      for (Page.Block block : Page.ofDocs("erasure.md").blocks("sh")) {
         if (block.code().startsWith("nodetool ")) {
           for (EmbeddedCassandra node : nodes) {
             for (String line : block.code().lines().toList()) {
@@ -111,6 +140,7 @@ class ErasedKeyFilesTest {
       assertThat(places(nodes, "kept")).contains("0 subject_keys", "2 subject_keys");
       assertThat(places(nodes, "ann")).isEmpty();
       assertThat(places(nodes, "bob")).isEmpty();
+      assertThat(places(nodes, "eve")).isEmpty();
     }
   }
 
@@ -128,16 +158,14 @@ class ErasedKeyFilesTest {
         > 0;
   }
 
-  private static void createKeyspace(EmbeddedCassandraCluster cassandra) {
+  private static void execute(EmbeddedCassandraCluster cassandra, String cql) {
     try (CqlSession session =
         CqlSession.builder()
             .addContactPoints(cassandra.contactPoints())
             .withLocalDatacenter(cassandra.datacenter())
             .withConfigLoader(TestConfig.driver(""))
             .build()) {
-      session.execute(
-          "CREATE KEYSPACE %s WITH replication = {'class': 'NetworkTopologyStrategy', '%s': 3}"
-              .formatted(KEYSPACE, cassandra.datacenter()));
+      session.execute(cql);
     }
   }
 

@@ -5,16 +5,19 @@ import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.schema.SchemaCheck.Truncation;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import io.holdfast.internal.cassandra.states.SubjectKeysTable;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -30,9 +33,6 @@ public final class RestoreCheck {
   public static final String PLAN = "restore_preparation";
 
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);
-
-  /** Rows of {@code system.paxos} live for the table's {@code gc_grace_seconds}, or this long. */
-  private static final int LEAST_PAXOS_SECONDS = 3 * 60 * 60;
 
   /** The tables in which a conditional write that is applied again may replace a restored row. */
   private static final Set<String> CONDITIONAL =
@@ -57,7 +57,13 @@ public final class RestoreCheck {
     // A truncation needs all replicas, so one node's record is enough.
     return requests
         .rows("SELECT truncated_at FROM system.local")
-        .thenAccept(rows -> rows.forEach(local -> checkTruncations(local, tables, check)))
+        .thenApply(rows -> truncations(rows.get(0), tables))
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? CompletableFuture.<Void>completedFuture(null)
+                    : paxosStatePurging(requests)
+                        .thenAccept(purging -> found.forEach(one -> check.truncated(one, purging))))
         .exceptionally(
             failure -> {
               LOG.info(
@@ -67,7 +73,15 @@ public final class RestoreCheck {
             });
   }
 
-  private static void checkTruncations(Row local, List<Row> tables, SchemaCheck check) {
+  private static CompletionStage<String> paxosStatePurging(SetupRequests requests) {
+    return requests
+        .rows("SELECT value FROM system_views.settings WHERE name = 'paxos_state_purging'")
+        .thenApply(rows -> String.valueOf(rows.get(0).getString("value")))
+        .exceptionally(failure -> "not readable in system_views.settings");
+  }
+
+  private static List<Truncation> truncations(Row local, List<Row> tables) {
+    List<Truncation> found = new ArrayList<>();
     Map<UUID, ByteBuffer> truncations =
         requireNonNull(local.getMap(0, UUID.class, ByteBuffer.class), "truncated_at");
     for (Row table : tables) {
@@ -75,13 +89,10 @@ public final class RestoreCheck {
       if (truncation != null && CONDITIONAL.contains(name(table))) {
         // A position in Cassandra's commit log, and then the time.
         Instant at = Instant.ofEpochMilli(truncation.getLong(truncation.limit() - Long.BYTES));
-        Instant until =
-            at.plusSeconds(Math.max(LEAST_PAXOS_SECONDS, table.getInt("gc_grace_seconds")));
-        if (until.isAfter(Instant.now())) {
-          check.truncated(name(table), at, until);
-        }
+        found.add(new Truncation(name(table), at, table.getInt("gc_grace_seconds")));
       }
     }
+    return found;
   }
 
   private static String name(Row table) {

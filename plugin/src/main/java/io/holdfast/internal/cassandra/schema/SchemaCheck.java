@@ -159,15 +159,29 @@ public final class SchemaCheck {
         "`holdfast prepare-restore` has not finished, so tables may be missing or have old rows. Run it again, and load the backup");
   }
 
+  record Truncation(String table, Instant at, int gcGraceSeconds) {}
+
   /**
-   * @param until when Cassandra has forgotten the conditional writes from before the truncation
+   * Warns unless Cassandra has certainly forgotten the conditional writes from before a truncation.
+   *
+   * @param purging Cassandra's {@code paxos_state_purging}. Only with {@code legacy} do Paxos rows
+   *     have a time to live: the table's {@code gc_grace_seconds}, and at least three hours
    */
-  void truncated(String table, Instant at, Instant until) {
+  void truncated(Truncation truncation, String purging) {
+    boolean expires = purging.equals("legacy");
+    Instant until = truncation.at().plusSeconds(Math.max(3 * 60 * 60, truncation.gcGraceSeconds()));
+    if (expires && until.isBefore(Instant.now())) {
+      return;
+    }
+    String period =
+        expires
+            ? "Until " + until
+            : "For an unknown time, because paxos_state_purging is " + purging;
     warnings.add(
-        ("table %s.%s was truncated at %s. Until %s, Cassandra may apply earlier conditional writes"
+        ("table %s.%s was truncated at %s. %s, Cassandra may apply earlier conditional writes"
                 + " again, which can delete or hide events. Stop all nodes, make a backup, and"
-                + " restore it with `holdfast prepare-restore`: docs/operations.md, \"Backup\"")
-            .formatted(settings.keyspace(), table, at, until));
+                + " restore it with `holdfast prepare-restore`: docs/recovery.md, \"Restore\"")
+            .formatted(settings.keyspace(), truncation.table(), truncation.at(), period));
   }
 
   void durableWrites(boolean durable) {

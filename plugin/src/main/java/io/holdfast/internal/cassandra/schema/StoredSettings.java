@@ -150,7 +150,7 @@ public final class StoredSettings {
     if (!there.equals(here)) {
       String change =
           name.equals(Schema.LOCAL_DATACENTER)
-              ? " `holdfast switch-datacenter`. If '%s' is lost, see docs/operations.md, \"Data centres\""
+              ? " `holdfast switch-datacenter`. If '%s' is lost, see docs/recovery.md, \"Data centres\""
                   .formatted(there)
               : ", with CONSISTENCY QUORUM: "
                   + SettingsTable.change(settings.keyspace(), name, there, here);

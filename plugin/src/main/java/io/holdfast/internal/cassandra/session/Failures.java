@@ -67,8 +67,10 @@ public final class Failures {
         harmless
             ? "Cassandra refused or never saw the request to %s: %s"
             : "Cassandra gave no clean answer to the request to %s: %s";
+    String remedy =
+        problem(cause).equals(Optional.of(Problem.DISK_FULL)) ? ". " + DiskUsage.REMEDY : "";
     return new StorageException(
-        String.format(Locale.ROOT, message, operation, cause),
+        String.format(Locale.ROOT, message, operation, cause) + remedy,
         harmless ? Effect.NONE : Effect.UNKNOWN,
         cause);
   }

@@ -7,6 +7,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Replication;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,14 @@ class SchemaCheckTest {
   private static final CassandraSettings SETTINGS = CassandraSettings.of(DEFAULTS, "holdfast");
 
   private final SchemaCheck check = new SchemaCheck(SETTINGS);
+
+  @ParameterizedTest
+  @CsvSource({"legacy, 9, 1", "legacy, 11, 0", "gc_grace, 11, 1", "repaired, 1000, 1"})
+  void forgetsATruncationOnlyIfPaxosRowsHaveExpired(String purging, int daysAgo, int warnings) {
+    Instant at = Instant.now().minus(daysAgo, ChronoUnit.DAYS);
+    check.truncated(new SchemaCheck.Truncation("streams", at, 864_000), purging);
+    assertThat(check.warnings()).hasSize(warnings);
+  }
 
   /** The end of a table's description in Cassandra 6. */
   private static String described(String mode, String former) {

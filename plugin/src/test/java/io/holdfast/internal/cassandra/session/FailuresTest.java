@@ -122,6 +122,16 @@ class FailuresTest {
 
   /** The driver repeats it at another node, and reports what the last one said. */
   @Test
+  void namesARemedyThatAFullDiskAllows() {
+    DriverException full =
+        new InvalidQueryException(
+            COORDINATOR, "Write request failed because disk usage exceeds failure threshold");
+    assertThat(Failures.translate("write", full, PLAIN))
+        .hasMessageContainingAll("Add disk space", "Deleting events does not help");
+    assertThat(Failures.translate("write", tooLarge, PLAIN)).hasMessageNotContaining("disk");
+  }
+
+  @Test
   void considersEarlierAttempts() {
     DriverException refused = new InvalidQueryException(COORDINATOR, "Batch too large");
     refused.setExecutionInfo(attempts(noAnswer));
