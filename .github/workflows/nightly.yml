@@ -21,10 +21,12 @@ jobs:
             options: -pl dev/integration-tests -Dtest=*TakeOverTest,KilledClaimersTest,DifferentClocksTest,StoppedProcessTest -Dholdfast.test.repetitions=100
           - name: random histories
             options: -pl dev/integration-tests -Dtest=RandomHistoriesTest -Dholdfast.test.seeds=100
+          - name: histories of the peer
+            options: -pl modules/cli -Dtest=PeerHistoriesTest -Dholdfast.test.seeds=200
           - name: replicas
             options: -pl dev/integration-tests -Pexhaustive -Dtest=LostReplicasTest,ThreeReplicasTest,RaisedReplicationTest,ManyStreamsMoveTest,StoppedProcessTest,ManyWritersTest,StartFailuresTest,MovedCassandraTest,CutOffClaimsTest,SharedStreamsTest
           - name: larger amounts
-            options: -pl dev/integration-tests -Pexhaustive -Dtest=CombinationsTest,ClusterEventStoreTest,LiveEventsTest,RebalancingTest,ConnectionCutTest,SnapshotStoreTest,ErasedKeyFilesTest,TestCassandraEndTest
+            options: -pl dev/integration-tests -Pexhaustive -Dtest=CombinationsTest,ClusterEventStoreTest,LiveEventsTest,RebalancingTest,ConnectionCutTest,SnapshotStoreTest,ErasedKeyFilesTest,KeptDeletionsExpiryTest,TestCassandraEndTest
           - name: backup and restore
             options: -pl modules/cli -Pexhaustive -Dtest=RunbookTest,RestoreInPlaceTest,DatacentersTest,LargeImportTest
           - name: embedded Cassandra

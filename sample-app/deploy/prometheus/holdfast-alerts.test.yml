@@ -53,6 +53,7 @@ tests:
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="subscription-stuck"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="clock-wrong"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="writer-expired"}', values: 0+3x30 }
+      - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="snapshot-unreadable"}', values: 0+3x30 }
       - { series: 'holdfast_eventstore_appends_seconds_count{job="holdfast",instance="a",outcome="success"}', values: 0+6000x30 }
       - { series: 'holdfast_eventstore_appends_seconds_count{job="holdfast",instance="a",outcome="unavailable"}', values: 0+600x30 }
       - { series: 'holdfast_eventstore_appends_seconds_count{job="holdfast",instance="a",outcome="unknown"}', values: 0+1x30 }
@@ -89,6 +90,7 @@ tests:
           - { labels: '{alertname="HoldfastSubscriptionStuck"}', value: 1 }
           - { labels: '{alertname="HoldfastClockWrong"}', value: 1 }
           - { labels: '{alertname="HoldfastWriterExpired"}', value: 1 }
+          - { labels: '{alertname="HoldfastSnapshotUnreadable"}', value: 1 }
           - { labels: '{alertname="HoldfastAppendsUnavailable"}', value: 1 }
           - { labels: '{alertname="HoldfastAppendsUnknown"}', value: 1 }
           - { labels: '{alertname="HoldfastAppendsSlow"}', value: 1 }

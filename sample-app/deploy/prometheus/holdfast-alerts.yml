@@ -73,6 +73,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.instance }}: its clock differs from that of Cassandra by more than ten seconds"
+      - alert: HoldfastSnapshotUnreadable
+        expr: sum by (instance) (increase(holdfast_problems_total{job="holdfast",problem="snapshot-unreadable"}[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.instance }}: actors recover from older snapshots"
       - alert: HoldfastWriterExpired
         expr: sum by (instance) (increase(holdfast_problems_total{job="holdfast",problem="writer-expired"}[10m])) > 0
         labels: { severity: warning }

@@ -68,6 +68,7 @@ class ReferenceConfigTest {
     read("io.holdfast.internal.query.QuerySettings", Section.of(root, "holdfast"));
     read("io.holdfast.internal.feed.FeedSettings", Section.of(root, "holdfast"));
     read("io.holdfast.internal.journal.HealthCheckSettings", root);
+    read("io.holdfast.internal.journal.DeletionSettings", Section.of(root, "holdfast"));
     read(
         "io.holdfast.internal.subscription.SubscriptionSettings",
         Section.of(root, "holdfast.subscription"));

@@ -12,6 +12,7 @@ import io.holdfast.internal.journal.JournalParts;
 import io.holdfast.internal.journal.Maintenance;
 import io.holdfast.internal.journal.MisconfiguredPlugin;
 import io.holdfast.internal.journal.OwnerRequest;
+import io.holdfast.internal.journal.PartsRequest;
 import io.holdfast.internal.journal.ReplayBackpressure;
 import io.holdfast.internal.journal.ScalaFutures;
 import io.holdfast.internal.journal.StateWrite;
@@ -144,6 +145,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     return ReceiveBuilder.create()
         .match(OwnerRequest.class, request -> parts().ownerRequests().execute(request))
         .match(StateWrite.class, write -> write.run(parts().writer()))
+        .match(PartsRequest.class, request -> request.result().complete(parts()))
         .match(UnsettledStream.class, stream -> parts().maintenance().cutOffClaims().add(stream))
         .match(ActorIdentity.class, ReplayBackpressure::onIdentity)
         .matchEquals(Maintain.INSTANCE, ignored -> parts().maintenance().run())

@@ -4,13 +4,13 @@ package io.holdfast.journal;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.typesafe.config.Config;
-import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.journal.MisconfiguredPlugin;
 import io.holdfast.internal.journal.ScalaFutures;
+import io.holdfast.internal.journal.SnapshotSelection;
 import io.holdfast.internal.journal.SnapshotStoreSettings;
 import io.holdfast.internal.journal.Stopwatch;
 import io.holdfast.internal.metrics.Measurements;
@@ -19,12 +19,10 @@ import io.holdfast.internal.metrics.TimedOperation;
 import io.holdfast.internal.serialization.ObjectSerialization;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.internal.settings.Section;
-import io.holdfast.serialization.SerializationException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
@@ -56,7 +54,7 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
   private SnapshotStoreSettings settings;
   private ObjectSerialization objects;
   private Measurements measurements;
-  private Executor executor;
+  private SnapshotSelection selection;
 
   /** The snapshot whose save has just failed; see {@link #doDeleteAsync(SnapshotMetadata)}. */
   private @Nullable SnapshotMetadata failed;
@@ -78,14 +76,11 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
   private void initialize(Config config) {
     ActorSystem system = context().system();
     this.settings = SnapshotStoreSettings.of(Section.at(config, path));
-    this.storage =
-        new SnapshotStorage(
-            system,
-            Section.storeAround(system.settings().config(), path, config),
-            settings.patience());
+    String store = Section.storeAround(system.settings().config(), path, config);
+    this.storage = new SnapshotStorage(system, store, settings.patience());
     this.objects = new ObjectSerialization(context().system());
     this.measurements = Measurements.get(context().system());
-    this.executor = context().dispatcher();
+    this.selection = new SnapshotSelection(system, store, storage, objects, context().dispatcher());
   }
 
   @Override
@@ -110,42 +105,7 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
       String persistenceId, SnapshotSelectionCriteria criteria) {
     return ScalaFutures.of(
         Stopwatch.start(measurements, TimedOperation.SNAPSHOT_LOAD)
-            .stopAfter(
-                storage.load(
-                    PersistenceIds.checked(persistenceId),
-                    criteria(criteria),
-                    found -> completedFuture(found).thenComposeAsync(this::selected, executor))));
-  }
-
-  private CompletableFuture<Optional<SelectedSnapshot>> selected(Optional<SnapshotRow> found) {
-    return found.isEmpty()
-        ? completedFuture(Optional.empty())
-        : selected(found.get()).thenApply(Optional::of);
-  }
-
-  private CompletableFuture<SelectedSnapshot> selected(SnapshotRow row) {
-    SnapshotMetadata metadata =
-        SnapshotMetadata.apply(row.persistenceId(), row.sequenceNr(), row.timestampMillis());
-    SerializedObject extra = row.metadata();
-    CompletableFuture<SnapshotMetadata> whole =
-        extra == null
-            ? completedFuture(metadata)
-            : objects.deserialize(extra).thenApply(metadata::withMetadata);
-    return whole
-        .thenCombine(objects.deserialize(row.snapshot()), SelectedSnapshot::create)
-        .exceptionally(
-            failure -> {
-              Throwable cause = Stages.unwrap(failure);
-              throw new SerializationException(
-                  "the snapshot of '%s' at %s (serializer %s, manifest '%s') cannot be read: %s. Mend its serializer. Delete the snapshot only if there is an earlier one, or if no events are deleted: otherwise the actor recovers a wrong state"
-                      .formatted(
-                          row.persistenceId(),
-                          row.sequenceNr(),
-                          row.snapshot().serializerId(),
-                          row.snapshot().manifest(),
-                          cause),
-                  cause);
-            });
+            .stopAfter(selection.load(PersistenceIds.checked(persistenceId), criteria(criteria))));
   }
 
   @Override

@@ -2,6 +2,7 @@
 package io.holdfast.query;
 
 import com.typesafe.config.Config;
+import io.holdfast.internal.pekko.PekkoVersion;
 import io.holdfast.internal.query.QuerySettings;
 import io.holdfast.internal.settings.Section;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -20,6 +21,7 @@ public final class HoldfastReadJournalProvider implements ReadJournalProvider {
    * @param path the path of that section
    */
   public HoldfastReadJournalProvider(ExtendedActorSystem system, Config config, String path) {
+    PekkoVersion.check();
     Config root = system.settings().config();
     String store = Section.storeAround(root, path, config);
     this.javaDsl =

@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra;
 
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.ReadBudget;
+import io.holdfast.internal.pekko.PekkoVersion;
 import io.holdfast.internal.settings.Section;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +44,7 @@ final class CassandraConnections implements Extension {
     if (known != null) {
       return known;
     }
+    PekkoVersion.check();
     CassandraSettings settings = CassandraSettings.of(system.settings().config(), store);
     for (CassandraStorage other : byStore.values()) {
       if (other.keyspace().equals(settings.keyspace())) {

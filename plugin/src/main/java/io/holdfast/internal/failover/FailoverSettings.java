@@ -3,6 +3,7 @@ package io.holdfast.internal.failover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.internal.pekko.PluginActors;
 import java.net.URLEncoder;
 import java.time.Duration;
 import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
@@ -49,7 +50,7 @@ public record FailoverSettings(
   String pathOf(Route route, String guardian, String shard) {
     String system = Node.addressOf(route.node()) + "/system/";
     return route.kind() == Route.Kind.HOME
-        ? system + guardian + "/" + URLEncoder.encode(entityType, UTF_8) + "/" + shard
+        ? system + PluginActors.pathOfShard(guardian, entityType, shard)
         : system + standInsName();
   }
 }

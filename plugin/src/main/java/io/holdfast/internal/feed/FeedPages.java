@@ -71,6 +71,7 @@ final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedRow>> {
 
     Logic() {
       super(shape);
+      wanted.onDeleted(events -> measurements.add(Quantity.FEED_DELETED, events));
       setHandlers(
           in,
           out,

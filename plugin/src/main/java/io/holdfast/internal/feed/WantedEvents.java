@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 
 /**
  * The events that one reader has taken from the logs, as pages. They come from copies, or else from
@@ -50,12 +51,18 @@ final class WantedEvents implements PageCursor<FeedRow> {
   private final Deque<WantedBatch> unread = new ArrayDeque<>();
   private long size;
   private volatile Estimate estimate = Estimate.FIRST;
+  private volatile LongConsumer onDeleted = events -> {};
 
   WantedEvents(CopyReads copies, EntryReads streams, FeedFilter filter, Moment began) {
     this.copies = copies;
     this.streams = streams;
     this.filter = filter;
     this.began = began;
+  }
+
+  /** Tells the listener how many deleted events each page has passed. */
+  void onDeleted(LongConsumer listener) {
+    onDeleted = listener;
   }
 
   synchronized void add(WantedRow row) {
@@ -133,6 +140,7 @@ final class WantedEvents implements PageCursor<FeedRow> {
                 return drop(batches, room);
               }
               putBack(page.rest());
+              onDeleted.accept(page.deleted());
               return page.events();
             });
   }

@@ -22,10 +22,11 @@ final class Window {
    * @param events without those that the filter excludes
    * @param bytes their size
    * @param rest the batches from there on
+   * @param deleted the number of deleted events that were passed
    */
-  record Page(List<FeedRow> events, long bytes, List<WantedBatch> rest) {}
+  record Page(List<FeedRow> events, long bytes, List<WantedBatch> rest, long deleted) {}
 
-  private static final Part UNREAD = new Part(List.of(), 0);
+  private static final Part UNREAD = new Part(List.of(), 0, 0);
 
   private final List<WantedBatch> batches;
   private final List<@Nullable List<EventRow>> copies;
@@ -74,6 +75,7 @@ final class Window {
   Page page(List<Part> read, FeedFilter filter) {
     List<FeedRow> events = new ArrayList<>();
     long bytes = 0;
+    long deleted = 0;
     int[] usedRows = new int[ranges.size()];
     for (int i = 0; i < batches.size(); i++) {
       WantedBatch batch = batches.get(i);
@@ -81,7 +83,7 @@ final class Window {
       List<EventRow> copy = copyOf(i);
       Part source =
           copy != null
-              ? new Part(copy, last)
+              ? new Part(copy, last, 0)
               : rangeOf[i] < read.size() ? read.get(rangeOf[i]) : UNREAD;
       int next = copy == null ? usedRows[rangeOf[i]] : 0;
       for (; next < source.rows().size() && source.rows().get(next).sequenceNr() <= last; next++) {
@@ -92,14 +94,16 @@ final class Window {
           bytes += event.sizeInBytes();
         }
       }
+      deleted +=
+          Math.max(0, Math.min(last, source.deletedTo()) - batch.part().fromSequenceNr() + 1);
       if (source.readTo() < last) {
         List<WantedBatch> rest = new ArrayList<>(batches.subList(i, batches.size()));
         rest.set(0, batch.inStreamFrom(source.readTo() + 1));
-        return new Page(events, bytes, rest);
+        return new Page(events, bytes, rest, deleted);
       } else if (copy == null) {
         usedRows[rangeOf[i]] = next;
       }
     }
-    return new Page(events, bytes, List.of());
+    return new Page(events, bytes, List.of(), deleted);
   }
 }

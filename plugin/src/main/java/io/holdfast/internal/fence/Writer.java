@@ -61,6 +61,9 @@ public final class Writer<R> {
   /** The state of a stream, and the epoch in which its owner knows that state. */
   private record Standing(long epoch, RecoveredStream state) {}
 
+  /** The arguments of {@link #change(String, long, Optional)}. */
+  public record Change(long deleteTo, Optional<String> properties) {}
+
   /**
    * @param id a fresh time UUID
    */
@@ -108,6 +111,12 @@ public final class Writer<R> {
 
   public UUID id() {
     return id;
+  }
+
+  /** Whether a stream's row names this writer, or its predecessor. */
+  public boolean isNamedIn(StreamOwnership row) {
+    Writer<R> former = predecessor;
+    return row.isOwnedBy(id) || (former != null && row.isOwnedBy(former.id));
   }
 
   /**
@@ -321,12 +330,25 @@ public final class Writer<R> {
    */
   public CompletionStage<RecoveredStream> change(
       String persistenceId, long deleteTo, Optional<String> properties) {
+    return change(persistenceId, stream -> completedFuture(new Change(deleteTo, properties)));
+  }
+
+  /** Makes a change that depends on the stream. No other operation on it runs in between. */
+  public CompletionStage<RecoveredStream> change(
+      String persistenceId, Function<RecoveredStream, CompletionStage<Change>> decide) {
     Moment asked = fence.now();
     return inOrder(
         persistenceId,
         stream ->
             reloaded(stream)
-                .thenCompose(known -> streamChange.run(known, deleteTo, properties, asked))
+                .thenCompose(
+                    known ->
+                        decide
+                            .apply(known.recovered())
+                            .thenCompose(
+                                change ->
+                                    streamChange.run(
+                                        known, change.deleteTo(), change.properties(), asked)))
                 .thenApply(changed -> stream.recovered()));
   }
 

@@ -5,6 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
+import io.holdfast.internal.cassandra.session.ReadAhead;
 import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.fence.RecoveredStream;
@@ -21,6 +24,7 @@ public record ActorRecoveries(
     CassandraStorage storage,
     CurrentWriter writer,
     JournalSettings settings,
+    OwnDeletions deletions,
     EventReplay events,
     ReplayBackpressure replays,
     Measurements measurements) {
@@ -61,6 +65,7 @@ public record ActorRecoveries(
         .stopAfter(
             writer
                 .use(w -> w.current(persistenceId))
+                .thenApply(KeptDeletions::applyTo)
                 .thenCompose(
                     stream -> {
                       long from = Math.max(Math.max(1, fromSequenceNr), stream.deletedTo() + 1);
@@ -93,6 +98,45 @@ public record ActorRecoveries(
   }
 
   private CompletionStage<Long> recoverStream(String persistenceId) {
-    return writer.use(w -> w.recover(persistenceId)).thenApply(RecoveredStream::highestSequenceNr);
+    return writer
+        .use(w -> w.recover(persistenceId))
+        .thenApply(stream -> deletions.note(persistenceId, stream))
+        .thenApply(KeptDeletions::applyTo)
+        .thenApply(RecoveredStream::highestSequenceNr);
+  }
+
+  /**
+   * Whether a replay will have an event for each sequence number of a range. A filler does not
+   * count, because it may stand for imported state. The stream is recovered first, so that no
+   * earlier actor can delete these events afterwards.
+   */
+  CompletionStage<Boolean> hasEvents(String persistenceId, long from, long to) {
+    return writer
+        .use(w -> w.recover(persistenceId))
+        .thenApply(KeptDeletions::applyTo)
+        .thenCompose(
+            stream ->
+                stream.deletedTo() >= from || stream.highestSequenceNr() < to
+                    ? completedFuture(false)
+                    : storage
+                        .readEvents(
+                            persistenceId,
+                            new EventPages.Range(
+                                from, to, Long.MAX_VALUE, settings.replayPageSize(), false),
+                            Use.byNode(settings.replayPatience()))
+                        .thenCompose(
+                            pages ->
+                                count(pages, 0).whenComplete((count, failure) -> pages.close()))
+                        .thenApply(count -> count == to - from + 1));
+  }
+
+  private static CompletionStage<Long> count(ReadAhead<EventRow> pages, long before) {
+    return pages
+        .next()
+        .thenCompose(
+            page ->
+                page.isEmpty()
+                    ? completedFuture(before)
+                    : count(pages, before + page.get().size()));
   }
 }

@@ -21,6 +21,7 @@ import org.apache.pekko.persistence.AtomicWrite;
 public record ActorWrites(
     CurrentWriter writer,
     EventWrites writes,
+    ActorDeletions deletions,
     WriteRequests requests,
     EventMapper mapper,
     JournalSettings settings,
@@ -30,7 +31,8 @@ public record ActorWrites(
   public CompletionStage<Void> deleteTo(String persistenceId, long toSequenceNr) {
     return Stopwatch.start(measurements, TimedOperation.DELETION)
         .stopAfter(
-            writer.change(w -> w.deleteTo(PersistenceIds.checked(persistenceId), toSequenceNr)));
+            writer.change(
+                w -> deletions.delete(w, PersistenceIds.checked(persistenceId), toSequenceNr)));
   }
 
   /**

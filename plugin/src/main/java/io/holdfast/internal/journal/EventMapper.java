@@ -154,7 +154,9 @@ public final class EventMapper {
     return row.named(
         metadata == null
             ? event
-            : event.thenCombine(objects.deserialize(metadata), PersistentRepr::withMetadata));
+            : event.thenCombine(
+                objects.metadata(metadata, row.persistenceId(), row.sequenceNr()),
+                (plain, extra) -> extra.map(plain::withMetadata).orElse(plain)));
   }
 
   private static PersistentRepr toRepr(EventRow row, Object payload) {

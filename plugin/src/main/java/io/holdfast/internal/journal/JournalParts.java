@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record JournalParts(
     CurrentWriter writer,
     ActorWrites writes,
+    ActorDeletions deletions,
     ActorRecoveries recoveries,
     OwnerRequests ownerRequests,
     Maintenance maintenance) {
@@ -41,6 +42,7 @@ public record JournalParts(
     Section sections = Section.of(system.settings().config(), store);
     JournalSettings settings = JournalSettings.of(sections, journal, storage.partitionSize());
     Duration callTimeout = journal.positiveTime("circuit-breaker.call-timeout");
+    DeletionSettings kept = DeletionSettings.of(sections);
     LogRetention retention = new LogRetention(storage, sections);
     Measurements measurements = Measurements.get(system);
     EventMapper mapper = new EventMapper(system, clocks.wall());
@@ -60,13 +62,20 @@ public record JournalParts(
     CurrentWriter writer =
         new CurrentWriter(writers::newWriter, doubts, storage.shutdown(), measurements);
     EventWrites writes = new EventWrites(writer, measurements, log);
+    OwnDeletions own =
+        new OwnDeletions(kept.time().isPresent() ? settings.writer().maxRememberedStreams() : 0);
+    ActorDeletions deletions =
+        new ActorDeletions(storage, kept, clocks, own, () -> writers.newWriter(null));
     return new JournalParts(
         writer,
-        new ActorWrites(writer, writes, requests, mapper, settings, callTimeout, measurements),
+        new ActorWrites(
+            writer, writes, deletions, requests, mapper, settings, callTimeout, measurements),
+        deletions,
         new ActorRecoveries(
             storage,
             writer,
             settings,
+            own,
             new EventReplay(mapper, measurements, system.dispatcher()),
             new ReplayBackpressure(context.self()),
             measurements),
@@ -79,6 +88,7 @@ public record JournalParts(
             log,
             new CassandraWatch(storage, clocks, measurements),
             retention,
+            new DeletionExpiry(deletions, writer),
             new CutOffClaims(store, clocks, () -> writers.newAdoption(owner -> true)),
             new StreamSweep(storage, clocks, writers::newAdoption)));
   }

@@ -18,6 +18,7 @@ public record Maintenance(
     WriterLog writerLog,
     CassandraWatch watch,
     LogRetention retention,
+    DeletionExpiry expiry,
     CutOffClaims cutOffClaims,
     StreamSweep sweep) {
   /** The time between calls of {@link #run}. */
@@ -36,6 +37,7 @@ public record Maintenance(
     writerLog.sumUp();
     watch.maintain();
     retention.maintain();
+    expiry.maintain();
     cutOffClaims.maintain();
     if (settings.feed()) {
       sweep.maintain();
@@ -53,6 +55,7 @@ public record Maintenance(
   /** Ends the writer when the requests in progress are answered. */
   public void stop() {
     sweep.close();
+    expiry.close();
     writerLog.close();
     writer.stop(requests.close());
   }

@@ -40,6 +40,8 @@ public final class MisconfiguredPlugin {
               self);
     } else if (request instanceof StateWrite write) {
       write.result().completeExceptionally(failure);
+    } else if (request instanceof PartsRequest parts) {
+      parts.result().completeExceptionally(failure);
     } else {
       Refusals.answer(request, failure, sender, self);
     }

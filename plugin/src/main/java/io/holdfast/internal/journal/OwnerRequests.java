@@ -4,9 +4,11 @@ package io.holdfast.internal.journal;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.RecoveredStream;
+import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.journal.EventWrites.EventRange;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.TimedOperation;
@@ -86,16 +88,28 @@ public final class OwnerRequests {
         request instanceof OwnerRequest.Change change
             ? Stopwatch.start(measurements, TimedOperation.DELETION)
                 .stopAfter(
-                    writer.change(
-                        w -> w.change(persistenceId, change.deleteTo(), change.properties())))
+                    writer.change(w -> w.change(persistenceId, stream -> erasing(change, stream))))
             : Stopwatch.start(measurements, TimedOperation.RECOVERY)
                 .stopAfter(
                     writer.use(
                         w -> expectsNew ? w.recoverNew(persistenceId) : w.recover(persistenceId)));
-    return state.thenApply(
-        now ->
-            new OwnerAnswer.State(
-                request.correlation(), now.highestSequenceNr(), now.deletedTo(), now.properties()));
+    return state
+        .thenApply(KeptDeletions::applyTo)
+        .thenApply(
+            now ->
+                new OwnerAnswer.State(
+                    request.correlation(),
+                    now.highestSequenceNr(),
+                    now.deletedTo(),
+                    now.properties()));
+  }
+
+  /** The event store keeps no deleted events, even in a stream that an actor has written. */
+  private static CompletionStage<Writer.Change> erasing(
+      OwnerRequest.Change change, RecoveredStream stream) {
+    return CompletableFuture.completedFuture(
+        new Writer.Change(
+            KeptDeletions.deletedTo(change.deleteTo(), stream.properties()), change.properties()));
   }
 
   private CompletionStage<OwnerAnswer> append(OwnerRequest.Append request) {

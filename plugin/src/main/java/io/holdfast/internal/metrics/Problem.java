@@ -27,7 +27,9 @@ public enum Problem {
   /** An instance of a durable subscription has failed several times in a row. */
   SUBSCRIPTION_FAILING,
   /** An instance of a durable subscription has parked events. */
-  SUBSCRIPTION_PARKED;
+  SUBSCRIPTION_PARKED,
+  /** An actor recovers from an older snapshot, because a newer one cannot be read. */
+  SNAPSHOT_UNREADABLE;
 
   /** The name in metrics and health checks. */
   String id() {

@@ -33,6 +33,11 @@ public enum Quantity {
       "Batches that each row of this node's log tells of; 0 for a marker"),
   FEED_ROWS("holdfast.feed.rows", "rows", false, "Rows of logs that readers of the feed have used"),
   FEED_EVENTS("holdfast.feed.events", "events", false, "Events delivered to readers of the feed"),
+  FEED_DELETED(
+      "holdfast.feed.deleted",
+      "events",
+      false,
+      "Events that were deleted before a reader of the feed came to them"),
   FEED_DUPLICATES(
       "holdfast.feed.duplicates",
       "batches",

@@ -18,6 +18,11 @@ public final class PluginActors {
     return Persistence.get(system).journalFor(pluginId, ConfigFactory.empty());
   }
 
+  /** The path of a shard of Cluster Sharding, below {@code /system}. */
+  public static String pathOfShard(String guardian, String entityType, String shard) {
+    return guardian + "/" + URLEncoder.encode(entityType, UTF_8) + "/" + shard;
+  }
+
   /** The entity type under which Sharding runs a Sharded Daemon Process. */
   public static String entityTypeOfDaemons(String process) {
     return "sharded-daemon-process-" + process;

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.query;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.serialization.ObjectSerialization;
-import io.holdfast.internal.serialization.SerializedObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +13,6 @@ import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.journal.EventAdapters;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
-import org.jspecify.annotations.Nullable;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -137,10 +133,9 @@ public final class EventEnvelopes {
   }
 
   private CompletableFuture<Option<Object>> metadata(EventRow row) {
-    @Nullable SerializedObject metadata = row.metadata();
-    return metadata == null
-        ? completedFuture(Option.empty())
-        : objects.deserialize(metadata).thenApply(Option::apply);
+    return objects
+        .metadata(row.metadata(), row.persistenceId(), row.sequenceNr())
+        .thenApply(found -> Option.apply(found.orElse(null)));
   }
 
   private List<Object> adapted(Object payload, String manifest) {

@@ -9,6 +9,7 @@ import io.holdfast.internal.Polling;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.session.ReadAhead;
 import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.fence.SettledReads;
@@ -173,7 +174,9 @@ public final class SettledEvents {
     }
   }
 
-  /** One event. Empty if it is deleted, was rejected or is not stored yet. */
+  /**
+   * One event of the feed. Empty if it is deleted and not kept, was rejected or is not stored yet.
+   */
   public CompletionStage<Optional<EventRow>> find(String persistenceId, long sequenceNr) {
     return settle(persistenceId, sequenceNr)
         .thenCompose(
@@ -182,7 +185,9 @@ public final class SettledEvents {
                 throw unsettled(persistenceId, settled);
               }
               return open(
-                  persistenceId, SequenceNrRange.of(sequenceNr, sequenceNr, settled), Use.byNode());
+                  persistenceId,
+                  SequenceNrRange.stored(sequenceNr, sequenceNr, settled),
+                  Use.byNode());
             })
         .thenCompose(pages -> pages.next().whenComplete((found, failure) -> pages.close()))
         .thenApply(rows -> rows.map(found -> found.get(0)));
@@ -261,6 +266,12 @@ public final class SettledEvents {
   /** Sequence numbers to read, both inclusive. */
   private record SequenceNrRange(long from, long to) {
     static SequenceNrRange of(long from, long to, SettledStream settled) {
+      return stored(
+          Math.max(from, KeptDeletions.deletedTo(0, settled.properties()) + 1), to, settled);
+    }
+
+    /** Includes the deleted events that are kept for the feed. */
+    static SequenceNrRange stored(long from, long to, SettledStream settled) {
       return new SequenceNrRange(
           Math.max(Math.max(1, from), settled.deletedTo() + 1), Math.min(to, settled.sequenceNr()));
     }

@@ -7,9 +7,11 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.holdfast.internal.Stages;
 import io.holdfast.serialization.SerializationException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.serialization.AsyncSerializer;
@@ -19,6 +21,9 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.Function0;
 import scala.Option;
 import scala.concurrent.ExecutionContext;
@@ -38,6 +43,10 @@ public final class ObjectSerialization {
   /** Who waits for a serializer keeps later operations waiting, or holds memory for reads. */
   private static final Duration LONGEST = Duration.ofMinutes(1);
 
+  private static final Logger LOG = LoggerFactory.getLogger(ObjectSerialization.class);
+  private static final long WARNING_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private final AtomicLong nextWarning = new AtomicLong(System.nanoTime());
   private final Serialization serialization;
   private final Duration limit;
 
@@ -88,6 +97,34 @@ public final class ObjectSerialization {
               : completedFuture(
                   serialization.deserialize(bytes, object.serializerId(), object.manifest()).get());
         });
+  }
+
+  /** The metadata of an event or a snapshot; empty if there is none, or if it cannot be read. */
+  public CompletableFuture<Optional<Object>> metadata(
+      @Nullable SerializedObject metadata, String persistenceId, long sequenceNr) {
+    if (metadata == null) {
+      return completedFuture(Optional.empty());
+    }
+    return deserialize(metadata)
+        .handle(
+            (value, failure) -> {
+              if (failure != null && mayWarn()) {
+                LOG.warn(
+                    "The metadata of '{}' at {} (serializer {}, manifest '{}') cannot be read, and is left out: {}. This is logged once a minute",
+                    persistenceId,
+                    sequenceNr,
+                    metadata.serializerId(),
+                    metadata.manifest(),
+                    Stages.unwrap(failure).toString());
+              }
+              return Optional.ofNullable(value);
+            });
+  }
+
+  private boolean mayWarn() {
+    long now = System.nanoTime();
+    long next = nextWarning.get();
+    return now - next >= 0 && nextWarning.compareAndSet(next, now + WARNING_PAUSE_NANOS);
   }
 
   private <T> CompletableFuture<T> translated(Function0<Future<T>> call) {

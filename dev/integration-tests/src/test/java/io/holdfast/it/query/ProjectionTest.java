@@ -117,6 +117,7 @@ class ProjectionTest {
           blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 4
         }
         cassandra.offset-store.keyspace = "%s"
+        at-least-once.save-offset-after-envelopes = 10
         restart-backoff { min-backoff = 100 ms, max-backoff = 500 ms }
       }
       """
@@ -211,20 +212,25 @@ class ProjectionTest {
     }
   }
 
-  static class AtLeastOnce {
-    static CompletionStage<Done> createTables(ActorSystem<?> system) {
-      return CassandraProjection.createTablesIfNotExists(system);
-    }
-
-    static Projection<EventEnvelope<RecordedEvent>> projection(
-        ActorSystem<?> system,
-        Pair<Integer, Integer> slices,
-        Supplier<Handler<EventEnvelope<RecordedEvent>>> handler) {
-      return CassandraProjection.atLeastOnce(
-              ProjectionId.of("orders", slices.first() + "-" + slices.second()),
-              Orders.events(system, slices),
-              handler)
-          .withSaveOffset(10, Duration.ofMillis(100));
+  static class RunningOrders {
+    static <E> void start(ActorSystem<?> system, Supplier<Handler<EventEnvelope<E>>> handler) {
+      String journal = HoldfastReadJournal.IDENTIFIER;
+      var ranges = EventSourcedProvider.sliceRanges(system, journal, 4);
+      ShardedDaemonProcess.get(system)
+          .init(
+              ProjectionBehavior.Command.class,
+              "orders",
+              ranges.size(),
+              instance -> {
+                int min = ranges.get(instance).first();
+                int max = ranges.get(instance).second();
+                return ProjectionBehavior.create(
+                    CassandraProjection.atLeastOnce(
+                        ProjectionId.of("orders", min + "-" + max),
+                        EventSourcedProvider.<E>eventsBySlices(system, journal, "Order", min, max),
+                        handler));
+              },
+              ProjectionBehavior.stopMessage());
     }
   }
 
@@ -567,10 +573,9 @@ class ProjectionTest {
     IntStream.range(0, STREAMS).forEach(i -> expected.put("Order|" + i, 4L));
     try (TestCluster cluster = TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, SETTINGS)) {
       ActorSystem<?> system = cluster.node(0).system();
-      get(AtLeastOnce.createTables(system));
+      get(CassandraProjection.createTablesIfNotExists(system));
       append(cluster.store(0), 1);
-      OrderProjections.run(
-          system, slices -> AtLeastOnce.projection(system, slices, LastVersions::new));
+      RunningOrders.start(system, LastVersions::new);
       append(cluster.store(0), 2);
       await().until(() -> Map.copyOf(SEEN).equals(expected));
       Set<String> offsets = ConcurrentHashMap.newKeySet();
@@ -665,6 +670,7 @@ class ProjectionTest {
 
   @Test
   void standsInTheGuide() {
-    Guide.assertStandsIn("pekko.md", TypedOrders.class, RetryingSessionProvider.class);
+    Guide.assertStandsIn(
+        "pekko.md", RunningOrders.class, TypedOrders.class, RetryingSessionProvider.class);
   }
 }

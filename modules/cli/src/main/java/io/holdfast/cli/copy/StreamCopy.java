@@ -10,10 +10,12 @@ import io.holdfast.cli.common.WritingNode;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.SettledStream;
+import io.holdfast.internal.journal.ActorDeletions;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,6 +64,12 @@ final class StreamCopy {
    */
   Outcome run(String id) {
     SettledStream original = source.settled(id);
+    if (KeptDeletions.deletedTo(0, original.properties()) > original.deletedTo()
+        && !ActorDeletions.mayKeep(Answers.get(target.storage().connect()).version())) {
+      return new Outcome(
+          0,
+          "it keeps deleted events: raise the target's schema version with 'holdfast schema migrate'");
+    }
     SettledStream found = target.node().settled(id);
     long first = original.deletedTo() + 1;
     EventDigest wanted = new EventDigest();

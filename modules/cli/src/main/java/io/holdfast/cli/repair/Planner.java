@@ -8,6 +8,7 @@ import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.cli.verify.LoggedBatch;
 import io.holdfast.cli.verify.Report;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
@@ -327,7 +328,11 @@ final class Planner {
       Optional<String> loss =
           consent.snapshots().contains(persistenceId)
               ? Optional.empty()
-              : lossOfState(all, kept, owner.get().deletedTo(), highest);
+              : lossOfState(
+                  all,
+                  kept,
+                  KeptDeletions.deletedTo(owner.get().deletedTo(), owner.get().properties()),
+                  highest);
       if (loss.isPresent()) {
         leave(
             findings,

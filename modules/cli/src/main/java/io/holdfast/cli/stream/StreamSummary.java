@@ -10,6 +10,7 @@ import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.StreamProperties;
@@ -63,7 +64,7 @@ record StreamSummary(
     StreamProperties properties = StreamProperties.of(settled.properties());
     return new StreamReply.Info(
         settled.sequenceNr(),
-        settled.deletedTo(),
+        KeptDeletions.deletedTo(settled.deletedTo(), settled.properties()),
         properties.closed(),
         properties.metadata(),
         properties.metadataRevision());

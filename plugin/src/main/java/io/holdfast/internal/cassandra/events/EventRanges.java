@@ -30,8 +30,9 @@ public final class EventRanges {
    * @param rows in order, without deleted events, which may still be stored for a while
    * @param readTo the sequence number up to which the range was read; below the range if nothing
    *     was read
+   * @param deletedTo the events of the stream up to here are deleted
    */
-  public record Part(List<EventRow> rows, long readTo) {}
+  public record Part(List<EventRow> rows, long readTo, long deletedTo) {}
 
   /**
    * The result.
@@ -46,10 +47,11 @@ public final class EventRanges {
   private record Reading(
       int index, EventPages pages, List<EventRow> rows, CompletableFuture<Long> deletedTo) {
     Part part() {
-      long gone = deletedTo.getNow(0L);
+      long gone = Math.max(deletedTo.getNow(0L), pages.goneTo());
       return new Part(
           rows.stream().filter(row -> row.sequenceNr() > gone).toList(),
-          Math.max(gone, pages.readTo()));
+          Math.max(gone, pages.readTo()),
+          gone);
     }
   }
 

@@ -2,7 +2,9 @@
 package io.holdfast.internal.cassandra.schema;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.StorageException;
@@ -34,6 +36,11 @@ public final class SettingsTable {
   private static final TableStatement SELECT =
       DEFINITION.statement("SELECT value, now() AS server_time FROM %s.settings WHERE name = ?");
 
+  private static final TableStatement REPLACE =
+      DEFINITION.statement("UPDATE %s.settings SET value = ? WHERE name = ? IF value = ?");
+
+  private static final String EXPIRY_SCAN = "expiry-scan";
+
   /** The beginning of the comment on the table. */
   private static final String REPLICATION = "replication: ";
 
@@ -60,6 +67,24 @@ public final class SettingsTable {
   public CompletionStage<SchemaVersion> version() {
     return readVersion(null)
         .thenApply(row -> new SchemaVersion(Integer.parseInt(String.valueOf(row.getString(0)))));
+  }
+
+  /** Whether the caller is the one node that scans for expired deletions in this interval. */
+  public CompletionStage<Boolean> takeExpiryScan(Instant now, Duration interval) {
+    return requests
+        .send(statements.get(SELECT).bind(EXPIRY_SCAN), "read a setting")
+        .thenCompose(
+            read -> {
+              Row row = read.one();
+              String last = row == null ? null : row.getString(0);
+              return last != null && Instant.parse(last).plus(interval).isAfter(now)
+                  ? completedFuture(false)
+                  : requests
+                      .send(
+                          statements.get(REPLACE).bind(now.toString(), EXPIRY_SCAN, last),
+                          "take the scan for expired deletions")
+                      .thenApply(AsyncResultSet::wasApplied);
+            });
   }
 
   private CompletionStage<Row> readVersion(@Nullable Duration timeout) {

@@ -20,6 +20,15 @@ public record SnapshotCriteria(
     return new SnapshotCriteria(minSequenceNr, maxSequenceNr, Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
+  /** Selects those of the snapshots that are below a sequence number. */
+  public SnapshotCriteria below(long sequenceNr) {
+    return new SnapshotCriteria(
+        minSequenceNr,
+        Math.min(maxSequenceNr, sequenceNr - 1),
+        minTimestampMillis,
+        maxTimestampMillis);
+  }
+
   /** Whether the timestamp matters. Every timestamp is above 0. */
   boolean hasTimeBounds() {
     return minTimestampMillis > 0 || maxTimestampMillis < Long.MAX_VALUE;

@@ -14,6 +14,7 @@ import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.LargestLately;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -142,6 +143,12 @@ public final class SnapshotLoads {
   public CompletionStage<Long> highestAfter(String persistenceId, long sequenceNr) {
     return rows.find(persistenceId, SnapshotCriteria.between(sequenceNr + 1, Long.MAX_VALUE), 1)
         .thenApply(found -> found.isEmpty() ? 0L : found.get(0).key().sequenceNr());
+  }
+
+  /** The keys of all snapshots of an id, the latest first. */
+  public CompletionStage<List<SnapshotKey>> keys(String persistenceId) {
+    return rows.find(persistenceId, SnapshotCriteria.between(0, Long.MAX_VALUE), Integer.MAX_VALUE)
+        .thenApply(found -> found.stream().map(SnapshotsTable.Found::key).toList());
   }
 
   /** Whether a snapshot has all its parts, and does not match its checksum. */

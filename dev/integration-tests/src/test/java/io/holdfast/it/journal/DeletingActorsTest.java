@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.journal;
+
+import static io.holdfast.it.fixtures.Stages.get;
+import static io.holdfast.it.journal.Diary.inFeed;
+import static io.holdfast.it.journal.Diary.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.it.fixtures.Guide;
+import io.holdfast.it.fixtures.JournalSystem;
+import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.TestEvent;
+import io.holdfast.it.journal.Diary.Delete;
+import io.holdfast.it.journal.Diary.Save;
+import io.holdfast.it.journal.Diary.Write;
+import io.holdfast.journal.Cleanup;
+import io.holdfast.journal.HoldfastHealthCheck;
+import io.holdfast.journal.JournalException;
+import io.holdfast.metrics.HoldfastMetrics;
+import io.holdfast.test.Patience;
+import io.holdfast.testkit.CassandraExtension;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.SnapshotProtocol;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
+import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Actors that save snapshots and delete events, in a store whose feed keeps deleted events. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DeletingActorsTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+  @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
+
+  private static final Save SAVE = new Save(true);
+  private static final Save UNREADABLE = new Save(false);
+
+  private final String keyspace = KEYSPACES.empty();
+  private JournalSystem node;
+
+  static class Housekeeping {
+    static CompletionStage<Done> prune(ActorSystem system, List<String> ids) {
+      return new Cleanup(system).cleanupBeforeSnapshot(ids, 2);
+    }
+  }
+
+  @BeforeAll
+  void start() {
+    node = JournalSystem.start(CASSANDRA, keyspace, "holdfast.feed.keep-deleted-events = forever");
+  }
+
+  @AfterAll
+  void stop() {
+    node.close();
+  }
+
+  @Test
+  void aLiveQueryGetsAllEventsOfActorsThatDeleteThem() {
+    Source<EventEnvelope, NotUsed> live =
+        Diary.queries(node)
+            .eventsByTag(Diary.TAG, Offset.noOffset())
+            .filter(event -> event.persistenceId().startsWith("live-"))
+            .takeWhile(event -> !event.persistenceId().equals("live-end"));
+    CompletionStage<List<EventEnvelope>> following = live.runWith(Sink.seq(), node.system());
+    for (int i = 0; i < 20; i++) {
+      run(node, "live-" + i, new Write("abcde"), new Delete(5));
+    }
+    run(node, "live-end", new Write("z"));
+
+    assertThat(get(following).size()).isEqualTo(100);
+    assertThat(get(live.runWith(Sink.seq(), node.system())).size())
+        .as("a late reader")
+        .isEqualTo(100);
+  }
+
+  @Test
+  void onlyTheFeedHasDeletedEvents() {
+    run(
+        node,
+        "kept",
+        new Write("abc"),
+        new Delete(Long.MAX_VALUE),
+        new Write("de"),
+        new Delete(4),
+        new Delete(1));
+
+    assertThat(run(node, "kept")).isEqualTo("e at 5");
+    assertThat(
+            get(
+                Diary.queries(node)
+                    .currentEventsByPersistenceId("kept", 0, Long.MAX_VALUE)
+                    .map(EventEnvelope::event)
+                    .runWith(Sink.seq(), node.system())))
+        .containsExactly("e");
+    assertThat(inFeed(node, "kept")).isEqualTo("abcde");
+    assertThat(get(Diary.queries(node).<String>loadEnvelope("kept", 2)).event()).isEqualTo("b");
+  }
+
+  @Test
+  void recoversFromOneOfTheLastThreeSnapshots() {
+    run(
+        node,
+        "back",
+        new Write("ab"),
+        SAVE,
+        new Delete(2),
+        new Write("c"),
+        UNREADABLE,
+        new Write("d"),
+        UNREADABLE,
+        new Write("e"));
+
+    assertThat(run(node, "back", UNREADABLE)).isEqualTo("abcde at 5");
+    assertThat(new HoldfastHealthCheck(node.system()).recentProblems().get("snapshot-unreadable"))
+        .contains("'back' at 4", "the one at 2");
+    assertThatThrownBy(() -> run(node, "back")).hasMessageContaining("'back' at 5");
+  }
+
+  @Test
+  void usesNoOlderSnapshotWithoutTheEventsAfterIt() {
+    run(node, "pruned", new Write("a"), SAVE, new Write("bc"), UNREADABLE, new Delete(2));
+    // As after an import: the snapshot has a state for which there are only fillers.
+    run(node, "filled", new Write("a"), SAVE);
+    node.store("filled", 4, "d");
+    run(node, "filled", UNREADABLE);
+
+    for (String id : List.of("pruned", "filled")) {
+      assertThatThrownBy(() -> run(node, id))
+          .hasMessageContainingAll("cannot be read", "the events after the snapshot at 1");
+    }
+  }
+
+  @Test
+  void cleansUpBeforeSnapshots() {
+    Cleanup cleanup = new Cleanup(node.system());
+    run(
+        node,
+        "old",
+        new Write("a"),
+        SAVE,
+        new Write("b"),
+        SAVE,
+        new Write("c"),
+        SAVE,
+        new Write("d"));
+    run(node, "plain", new Write("ab"));
+
+    get(cleanup.dryRun().cleanupBeforeSnapshot("old", 1));
+    assertThat(get(cleanup.deleteBeforeSnapshot("old", 1, 0)).map(SnapshotMetadata::sequenceNr))
+        .contains(1L);
+    get(Housekeeping.prune(node.system(), List.of("plain", "absent", "old")));
+
+    assertThat(rows("snapshots", "old")).isEqualTo(2);
+    assertThat(rows("streams", "absent")).isZero();
+    assertThat(run(node, "plain")).isEqualTo("ab at 2");
+    assertThat(run(node, "old")).isEqualTo("abcd at 4");
+    get(cleanup.deleteAllSnapshots("old"));
+    assertThat(run(node, "old")).isEqualTo("cd at 4");
+    assertThat(inFeed(node, "old")).isEqualTo("abcd");
+    get(cleanup.eraseDeletedEvents("old"));
+    assertThat(inFeed(node, "old")).isEqualTo("cd");
+    Guide.assertStandsIn("pekko.md", Housekeeping.class);
+  }
+
+  @Test
+  void erasesAnIdWithItsKeptEventsAndFencesItsActor() {
+    Cleanup cleanup = new Cleanup(node.system());
+    @SuppressWarnings("unchecked")
+    DurableStateUpdateStore<Object> states =
+        DurableStateStoreRegistry.get(node.system())
+            .getDurableStateStoreFor(DurableStateUpdateStore.class, "holdfast.durable-state-store");
+    get(states.upsertObject("state", 1, "s", ""));
+    run(node, "erased", new Write("ab"), SAVE, new Delete(2));
+    ActorRef running = Diary.open(node, "erased");
+    List<String> ids = List.of("erased", "state");
+
+    get(cleanup.dryRun().deleteAll(ids));
+    assertThatThrownBy(() -> cleanup.deleteAll(List.of("erased", "")))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> cleanup.cleanupBeforeSnapshot(ids, 0))
+        .hasMessage("snapshotsToKeep = 0: must be 1 or above");
+    assertThat(Diary.ask(running, new Write("c"))).isEqualTo("abc at 3");
+    assertThat(get(states.getObject("state")).value()).contains("s");
+    get(cleanup.deleteAll(ids));
+
+    assertThat(inFeed(node, "erased")).isEmpty();
+    for (String table : List.of("events", "snapshots", "durable_states")) {
+      assertThat(rows(table, "erased")).as(table).isZero();
+    }
+    assertThat(get(states.getObject("state")).value()).isEmpty();
+    assertThatThrownBy(() -> Diary.ask(running, new Write("d")))
+        .isInstanceOf(JournalException.class);
+  }
+
+  @Test
+  void aReaderCountsTheDeletedEventsThatItPasses() {
+    run(node, "Counted|1", new Write("ab"), new Write("cde"), new Delete(3));
+    get(new Cleanup(node.system()).eraseDeletedEvents("Counted|1"));
+    try (JournalSystem reader = JournalSystem.start(CASSANDRA, keyspace, "")) {
+      SimpleMeterRegistry meters = new SimpleMeterRegistry();
+      HoldfastMetrics.get(reader.system()).bindTo(meters);
+
+      assertThat(
+              get(
+                  Diary.queries(reader)
+                      .currentEventsBySlices("Counted", 0, 1023, Offset.noOffset())
+                      .runWith(Sink.seq(), reader.system())))
+          .hasSize(2);
+      assertThat(meters.get("holdfast.feed.deleted").counter().count()).isEqualTo(3);
+    }
+  }
+
+  private int rows(String table, String id) {
+    return CASSANDRA
+        .session()
+        .execute(
+            "SELECT * FROM %s.%s WHERE persistence_id = ? ALLOW FILTERING"
+                .formatted(keyspace, table),
+            id)
+        .all()
+        .size();
+  }
+
+  @Test
+  void leavesOutMetadataWhoseClassIsGone() {
+    TestEvent gone = new TestEvent(TestEvent.UNLINKED);
+    node.replay("meta");
+    node.write(
+        JournalSystem.atomic(
+            List.of(
+                JournalSystem.event("meta", 1, new Tagged("a", Set.of(Diary.TAG)))
+                    .withMetadata(gone))));
+    assertThat(run(node, "meta")).isEqualTo("a at 1");
+    assertThat(inFeed(node, "meta")).isEqualTo("a");
+
+    get(
+        Patterns.ask(
+            Persistence.get(node.system())
+                .snapshotStoreFor("holdfast.snapshot-store", ConfigFactory.empty()),
+            new SnapshotProtocol.SaveSnapshot(
+                SnapshotMetadata.apply("meta", 1).withMetadata(gone), "A"),
+            Patience.LIMIT));
+    assertThat(run(node, "meta")).isEqualTo("A at 1");
+  }
+}

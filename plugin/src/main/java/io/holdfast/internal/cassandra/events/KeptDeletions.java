@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.events;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.internal.fence.RecoveredStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deletions of a persistent actor whose events are kept for the feed. They are a field of the
+ * stream's properties, so the fence, the logs and the copies treat these events as existing ones.
+ * Immutable.
+ */
+public final class KeptDeletions {
+  private static final String FIELD = "kept";
+  private static final int MAX_MARKS = 32;
+  private static final JsonMapper JSON = new JsonMapper();
+
+  /** The events up to a sequence number were deleted at this time, or earlier. */
+  private record Mark(long sequenceNr, long millis) {}
+
+  private final ObjectNode others;
+
+  /** In the order of their sequence numbers. */
+  private final List<Mark> marks = new ArrayList<>();
+
+  private KeptDeletions(ObjectNode properties) {
+    for (JsonNode mark : properties.path(FIELD)) {
+      marks.add(new Mark(mark.path(0).asLong(), mark.path(1).asLong()));
+    }
+    properties.remove(FIELD);
+    this.others = properties;
+  }
+
+  /** Properties that are no JSON object have no deletions. The event store reports them. */
+  public static KeptDeletions in(@Nullable String properties) {
+    try {
+      return new KeptDeletions(
+          properties != null && JSON.readTree(properties) instanceof ObjectNode fields
+              ? fields
+              : JSON.createObjectNode());
+    } catch (JsonProcessingException e) {
+      return in(null);
+    }
+  }
+
+  /** The sequence number up to which events are deleted for everybody but the feed. */
+  public static long deletedTo(long erasedTo, @Nullable String properties) {
+    return properties == null
+        ? erasedTo
+        : Math.max(erasedTo, in(properties).madeBy(Long.MAX_VALUE));
+  }
+
+  /**
+   * A stream as its actor sees it. Deleted numbers stay used up, even if a restore has lost their
+   * events.
+   */
+  public static RecoveredStream applyTo(RecoveredStream stream) {
+    long to = deletedTo(stream.deletedTo(), stream.properties());
+    return new RecoveredStream(Math.max(to, stream.highestSequenceNr()), to, stream.properties());
+  }
+
+  /** Whether the event store has stored properties. */
+  public static boolean hasOtherProperties(@Nullable String properties) {
+    KeptDeletions kept = in(properties);
+    return properties != null
+        && (!kept.others.isEmpty() || !properties.equals(kept.json(kept.marks)));
+  }
+
+  /**
+   * The highest sequence number that was deleted by a time, in milliseconds since 1970; 0 for none.
+   */
+  public long madeBy(long millis) {
+    return marks.stream()
+        .takeWhile(mark -> mark.millis() <= millis)
+        .mapToLong(Mark::sequenceNr)
+        .max()
+        .orElse(0);
+  }
+
+  /** The time of the first deletion, in milliseconds since 1970. */
+  public OptionalLong firstMillis() {
+    return marks.stream().mapToLong(Mark::millis).findFirst();
+  }
+
+  /**
+   * The properties after a deletion beyond all earlier ones. A dropped mark only delays an erasure.
+   *
+   * @param step deletions within one such period share a mark
+   */
+  public String with(long sequenceNr, long millis, Duration step) {
+    List<Mark> next = new ArrayList<>(marks);
+    Mark last = next.isEmpty() ? null : next.get(next.size() - 1);
+    long time = last == null ? millis : Math.max(millis, last.millis());
+    if (last != null
+        && (next.size() >= MAX_MARKS
+            || last.millis() / step.toMillis() == time / step.toMillis())) {
+      next.remove(last);
+    }
+    next.add(new Mark(sequenceNr, time));
+    return json(next);
+  }
+
+  /** The properties without the deletions whose events are erased; empty if there are none. */
+  public Optional<String> without(long erasedTo) {
+    List<Mark> left = marks.stream().filter(mark -> mark.sequenceNr() > erasedTo).toList();
+    return left.size() == marks.size() ? Optional.empty() : Optional.of(json(left));
+  }
+
+  private String json(List<Mark> kept) {
+    ObjectNode properties = others.deepCopy();
+    ArrayNode field = properties.putArray(FIELD);
+    kept.forEach(mark -> field.addArray().add(mark.sequenceNr()).add(mark.millis()));
+    return properties.toString();
+  }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.journal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
+import io.holdfast.internal.fence.RecoveredStream;
+import io.holdfast.internal.fence.Writer;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Deletes the events of persistent actors. An <em>erased</em> event is gone from the feed and from
+ * storage, too. Thread-safe.
+ *
+ * @param temporaryWriters creates writers that nobody else uses
+ */
+public record ActorDeletions(
+    CassandraStorage storage,
+    DeletionSettings settings,
+    Clocks clocks,
+    OwnDeletions own,
+    Supplier<Writer<EventRow>> temporaryWriters) {
+
+  /** Whether every node leaves kept events out of recoveries. */
+  public static boolean mayKeep(SchemaVersion version) {
+    return version.number() >= 9;
+  }
+
+  /** Deletes events, and erases them unless the feed keeps them. */
+  public CompletionStage<Void> delete(Writer<?> owner, String persistenceId, long toSequenceNr) {
+    return settings.keeps()
+        ? owner
+            .change(persistenceId, stream -> keeping(stream, toSequenceNr))
+            .thenAccept(changed -> own.note(persistenceId, changed))
+        : owner.deleteTo(persistenceId, toSequenceNr);
+  }
+
+  private CompletionStage<Writer.Change> keeping(RecoveredStream stream, long toSequenceNr) {
+    long to = Math.min(toSequenceNr, stream.highestSequenceNr());
+    if (to <= KeptDeletions.applyTo(stream).deletedTo()) {
+      return completedFuture(new Writer.Change(0, Optional.empty()));
+    }
+    String properties =
+        KeptDeletions.in(stream.properties()).with(to, clocks.wall().millis(), settings.step());
+    return StorageException.withoutEffect(
+            storage.with(tables -> tables.allows(ActorDeletions::mayKeep)))
+        .thenApply(
+            allowed -> {
+              if (!allowed) {
+                throw new StorageException(
+                    "nothing is deleted: %s needs schema version 9 in keyspace '%s', because earlier builds would replay the kept events. Run 'holdfast schema migrate' when all nodes run this build, or turn the setting off"
+                        .formatted(settings.path(), storage.keyspace()),
+                    StorageException.Effect.NONE);
+              }
+              return new Writer.Change(0, Optional.of(properties));
+            });
+  }
+
+  /**
+   * Erases the events that were deleted by a time, in milliseconds since 1970. Their marks go last,
+   * so that an interrupted erasure is found again.
+   */
+  public CompletionStage<Void> eraseDeleted(Writer<?> owner, String persistenceId, long millis) {
+    return owner
+        .change(
+            persistenceId,
+            stream ->
+                completedFuture(
+                    new Writer.Change(
+                        KeptDeletions.in(stream.properties()).madeBy(millis), Optional.empty())))
+        .thenCompose(
+            erased ->
+                StorageException.ofUnknownEffect(
+                    owner.change(
+                        persistenceId,
+                        stream ->
+                            completedFuture(
+                                new Writer.Change(
+                                    0,
+                                    KeptDeletions.in(stream.properties())
+                                        .without(stream.deletedTo()))))))
+        .thenAccept(changed -> own.note(persistenceId, changed));
+  }
+
+  /**
+   * Takes a stream from its owner for a change. The node's own writer must not do that: it would
+   * then confirm the outdated state of a running actor.
+   */
+  public CompletionStage<Void> takeOver(
+      String persistenceId, Function<Writer<?>, CompletionStage<Void>> change) {
+    return storage
+        .shutdown()
+        .admit(
+            () -> {
+              Writer<EventRow> writer = temporaryWriters.get();
+              // After a failed claim the writer is not retired, so that a sweep inspects its
+              // stream.
+              return StorageException.withoutEffect(writer.recover(persistenceId))
+                  .thenCompose(owned -> change.apply(writer))
+                  .whenComplete((changed, failure) -> writer.close())
+                  .thenCompose(changed -> StorageException.ofUnknownEffect(writer.end()));
+            });
+  }
+}

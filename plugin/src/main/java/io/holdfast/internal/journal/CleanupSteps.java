@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.journal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.SnapshotStorage;
+import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
+import io.holdfast.internal.cassandra.snapshots.SnapshotKey;
+import io.holdfast.internal.fence.Writer;
+import io.holdfast.internal.settings.Section;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
+import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps of a cleanup, each for one id. In a dry run, a step only logs its change. Thread-safe.
+ */
+public final class CleanupSteps {
+  private static final Logger LOG = LoggerFactory.getLogger(CleanupSteps.class);
+
+  private final ActorSystem system;
+  private final String store;
+  private final boolean isDryRun;
+  private final SnapshotStorage snapshots;
+
+  public CleanupSteps(ActorSystem system, String store, boolean isDryRun) {
+    Section sections = Section.ofStore(system.settings().config(), store);
+    this.system = system;
+    this.store = store;
+    this.isDryRun = isDryRun;
+    this.snapshots =
+        new SnapshotStorage(
+            system, store, SnapshotStoreSettings.of(sections.section("snapshot-store")).patience());
+  }
+
+  public CleanupSteps dryRun() {
+    return new CleanupSteps(system, store, true);
+  }
+
+  /** Deletes events as their actor would. */
+  public CompletionStage<Void> deleteEvents(String id, long to) {
+    return asOwner(
+        id,
+        to == Long.MAX_VALUE ? "all events" : "the events up to " + to,
+        (deletions, owner) -> deletions.delete(owner, id, to));
+  }
+
+  public CompletionStage<Void> eraseDeletedEvents(String id) {
+    return asOwner(
+        id,
+        "the deleted events that the feed keeps",
+        (deletions, owner) -> deletions.eraseDeleted(owner, id, Long.MAX_VALUE));
+  }
+
+  public CompletionStage<Void> eraseAllEvents(String id) {
+    return asOwner(
+        id,
+        "all events, also from the feed",
+        (deletions, owner) ->
+            owner
+                .deleteTo(id, Long.MAX_VALUE)
+                .thenCompose(erased -> deletions.eraseDeleted(owner, id, Long.MAX_VALUE)));
+  }
+
+  public CompletionStage<Void> deleteSnapshots(String id, long to) {
+    return to < 0
+        ? completedFuture(null)
+        : change(
+            id,
+            to == Long.MAX_VALUE ? "all snapshots" : "the snapshots up to " + to,
+            () -> snapshots.delete(id, SnapshotCriteria.between(0, to)));
+  }
+
+  @SuppressWarnings("deprecation") // only this form needs no revision
+  public CompletionStage<Void> deleteState(String id) {
+    return change(
+        id,
+        "the durable state",
+        () -> {
+          DurableStateUpdateStore<?> states =
+              DurableStateStoreRegistry.get(system)
+                  .getDurableStateStoreFor(
+                      DurableStateUpdateStore.class, store + ".durable-state-store");
+          return states.deleteObject(id).thenAccept(deleted -> {});
+        });
+  }
+
+  /**
+   * Returns the oldest snapshot that remains. It is loaded first, so that nothing is deleted in
+   * favour of an incomplete or damaged one.
+   */
+  public CompletionStage<Optional<SnapshotMetadata>> deleteOldSnapshots(
+      String id, int keep, Instant keepAfter) {
+    return CassandraStorage.of(system, store)
+        .with(tables -> tables.snapshotLoads().keys(id))
+        .thenCompose(keys -> latest(id, oldestToKeep(keys, keep, keepAfter)))
+        .thenCompose(
+            oldest ->
+                deleteSnapshots(id, oldest.map(SnapshotMetadata::sequenceNr).orElse(0L) - 1)
+                    .thenApply(deleted -> oldest));
+  }
+
+  private CompletionStage<Optional<SnapshotMetadata>> latest(String id, long to) {
+    return snapshots.load(
+        id,
+        SnapshotCriteria.between(0, to),
+        found ->
+            completedFuture(
+                found.map(
+                    row -> SnapshotMetadata.apply(id, row.sequenceNr(), row.timestampMillis()))));
+  }
+
+  private static long oldestToKeep(List<SnapshotKey> latestFirst, int keep, Instant keepAfter) {
+    long oldest = 0;
+    Set<Long> kept = new HashSet<>();
+    for (SnapshotKey key : latestFirst) {
+      Instant savedAt = key.savedAt();
+      if (savedAt != null && (kept.size() < keep || savedAt.isAfter(keepAfter))) {
+        oldest = key.sequenceNr();
+        kept.add(oldest);
+      }
+    }
+    return oldest;
+  }
+
+  private CompletionStage<Void> asOwner(
+      String id, String what, BiFunction<ActorDeletions, Writer<?>, CompletionStage<Void>> change) {
+    return change(
+        id,
+        what,
+        () ->
+            PartsRequest.ask(system, store)
+                .thenApply(JournalParts::deletions)
+                .thenCompose(
+                    deletions -> deletions.takeOver(id, owner -> change.apply(deletions, owner))));
+  }
+
+  private CompletionStage<Void> change(
+      String id, String what, Supplier<CompletionStage<Void>> change) {
+    LOG.info(
+        "Cleanup of '{}' {} {}", id, isDryRun ? "is a dry run, and would delete" : "deletes", what);
+    return isDryRun ? completedFuture(null) : change.get();
+  }
+}

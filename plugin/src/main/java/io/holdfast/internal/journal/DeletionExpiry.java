@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.journal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
+import io.holdfast.internal.cassandra.events.StoredStream;
+import io.holdfast.internal.cassandra.table.TableScan;
+import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.internal.fence.Parallel;
+import io.holdfast.internal.fence.StreamOwnership;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Erases the deleted events that the feed has kept long enough. An owner erases them in the streams
+ * that it remembers, which disturbs no actor. For the others, one node in each interval scans the
+ * table {@code streams}. It takes a stream over only if the owner has missed its turns. A claim is
+ * safe at any time, so a wrong suspicion only costs that owner a recovery. Thread-safe.
+ */
+public final class DeletionExpiry {
+  private static final Logger LOG = LoggerFactory.getLogger(DeletionExpiry.class);
+
+  private static final Duration SCAN_INTERVAL = Duration.ofHours(6);
+
+  /** The time that an owner gets for its turns, in addition to two pauses. */
+  private static final Duration GRACE = Duration.ofHours(1);
+
+  private final ActorDeletions deletions;
+  private final CassandraStorage storage;
+  private final CurrentWriter writer;
+  private final Clocks clocks;
+  private final List<Task> tasks;
+  private volatile boolean closed;
+
+  DeletionExpiry(ActorDeletions deletions, CurrentWriter writer) {
+    this.deletions = deletions;
+    this.storage = deletions.storage();
+    this.writer = writer;
+    this.clocks = deletions.clocks();
+    this.tasks =
+        List.of(
+            new Task(deletions.settings().interval(), Pass::overOwn),
+            new Task(SCAN_INTERVAL.dividedBy(6), Pass::overAll));
+  }
+
+  /** Must be called every few seconds. */
+  void maintain() {
+    deletions.settings().time().ifPresent(time -> tasks.forEach(task -> task.runIfDue(time)));
+  }
+
+  /** Gives up the passes that are running. */
+  void close() {
+    closed = true;
+  }
+
+  /** Runs one pass at a time, with pauses. */
+  private final class Task {
+    private final Duration pause;
+    private final Function<Pass, CompletionStage<Void>> work;
+    private volatile boolean running;
+    private volatile @Nullable Moment lastRun;
+
+    Task(Duration pause, Function<Pass, CompletionStage<Void>> work) {
+      this.pause = pause;
+      this.work = work;
+    }
+
+    /** Goes by the earlier of two clocks, so that one which is ahead erases nothing too early. */
+    synchronized void runIfDue(Duration time) {
+      if (running || (lastRun != null && !clocks.remaining(pause, lastRun).isZero())) {
+        return;
+      }
+      running = true;
+      storage
+          .probe(null)
+          .thenApply(
+              cassandra ->
+                  new Pass(Math.min(cassandra.toEpochMilli(), clocks.wall().millis()), time))
+          .thenCompose(work)
+          .whenComplete((done, failure) -> ended(failure));
+    }
+
+    private void ended(@Nullable Throwable failure) {
+      lastRun = clocks.now();
+      running = false;
+      if (failure != null && !closed) {
+        LOG.warn(
+            "Some deleted events may be kept longer than {} says; their erasure is retried later: {}",
+            deletions.settings().path(),
+            Stages.unwrap(failure).toString());
+      }
+    }
+  }
+
+  /** One pass over streams. A failure at one stream does not stop the others. */
+  private final class Pass {
+    private final long nowMillis;
+    private final long expiredMillis;
+    private volatile @Nullable Throwable failure;
+
+    Pass(long nowMillis, Duration time) {
+      this.nowMillis = nowMillis;
+      this.expiredMillis = nowMillis - time.toMillis();
+    }
+
+    CompletionStage<Void> overOwn() {
+      return Parallel.forEach(
+          deletions.own().take(expiredMillis),
+          id ->
+              storage
+                  .readOwnership(id)
+                  .thenCompose(row -> eraseIfOwn(new StoredStream(id, row)))
+                  .whenComplete(
+                      (erased, failed) -> {
+                        if (failed != null) {
+                          deletions.own().add(id, expiredMillis);
+                        }
+                      }));
+    }
+
+    CompletionStage<Void> overAll() {
+      return storage.with(
+          tables ->
+              tables
+                  .settings()
+                  .takeExpiryScan(Instant.ofEpochMilli(nowMillis), SCAN_INTERVAL)
+                  .thenCompose(
+                      taken ->
+                          taken
+                              ? scan(tables.streams().scan(TokenRange.part(0, 1)))
+                              : completedFuture(null)));
+    }
+
+    private CompletionStage<Void> scan(TableScan<StoredStream> streams) {
+      return streams
+          .next()
+          .thenCompose(
+              page -> {
+                if (page.isEmpty() || closed) {
+                  Throwable known = failure;
+                  return known == null
+                      ? completedFuture(null)
+                      : CompletableFuture.failedFuture(known);
+                }
+                List<StoredStream> overdue =
+                    page.stream()
+                        .filter(one -> one.owner().filter(this::isOverdue).isPresent())
+                        .toList();
+                return Parallel.forEach(overdue, this::erase)
+                    .exceptionally(
+                        failed -> {
+                          failure = failed;
+                          return null;
+                        })
+                    .thenCompose(done -> scan(streams));
+              });
+    }
+
+    private boolean isOverdue(StreamOwnership row) {
+      long turns = deletions.settings().interval().multipliedBy(2).plus(GRACE).toMillis();
+      return TimeUnit.MICROSECONDS.toMillis(row.epoch()) < nowMillis - turns
+          && KeptDeletions.in(row.properties()).madeBy(expiredMillis - turns) > 0;
+    }
+
+    private CompletionStage<Void> erase(StoredStream stream) {
+      String id = stream.persistenceId();
+      return eraseIfOwn(stream)
+          .exceptionally(failed -> false)
+          .thenCompose(
+              erased ->
+                  erased || closed
+                      ? completedFuture(null)
+                      : deletions.takeOver(
+                          id, owner -> deletions.eraseDeleted(owner, id, expiredMillis)));
+    }
+
+    private CompletionStage<Boolean> eraseIfOwn(StoredStream stream) {
+      return writer.change(
+          own ->
+              !closed && stream.owner().filter(own::isNamedIn).isPresent()
+                  ? deletions
+                      .eraseDeleted(own, stream.persistenceId(), expiredMillis)
+                      .thenApply(done -> true)
+                  : completedFuture(false));
+    }
+  }
+}
