@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "NAME",
     subcommands = {
+      LatencyCommand.class,
       JobCommand.class,
       CompareCommand.class,
       PageCommand.class,

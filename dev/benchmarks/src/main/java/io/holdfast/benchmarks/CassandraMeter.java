@@ -100,6 +100,11 @@ final class CassandraMeter implements AutoCloseable {
     return sumOfAllNodes("SELECT request_count FROM system_views.clients");
   }
 
+  /** The writes to a partition that all replicas have applied. */
+  long mutations() {
+    return sumOfAllNodes("SELECT count FROM system_views.local_write_latency");
+  }
+
   private long messages() {
     return sumOfAllNodes("SELECT sent_count FROM system_views.internode_outbound");
   }

@@ -9,10 +9,12 @@ import io.holdfast.embedded.EmbeddedCassandraClusterBuilder;
 import io.holdfast.test.FreePort;
 import io.holdfast.test.TcpRelay;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The embedded Cassandra nodes of a run, perhaps behind a network with a delay. */
 final class CassandraNodes implements AutoCloseable {
@@ -40,6 +42,12 @@ final class CassandraNodes implements AutoCloseable {
    * @param settings as in {@code cassandra.yaml}
    */
   CassandraNodes(int nodes, Duration roundTrip, Map<String, String> settings) {
+    this(nodes, roundTrip, settings, null);
+  }
+
+  /** The same with another Java than the default one, if one is given. */
+  CassandraNodes(
+      int nodes, Duration roundTrip, Map<String, String> settings, @Nullable Path javaHome) {
     if (roundTrip.isNegative()) {
       throw new IllegalArgumentException(
           "the round trip is %s; it must not be negative".formatted(roundTrip));
@@ -51,6 +59,9 @@ final class CassandraNodes implements AutoCloseable {
       builder.commitLogSync(SYNC);
     }
     settings.forEach(builder::setting);
+    if (javaHome != null) {
+      builder.javaHome(javaHome);
+    }
     // The nodes never start again. A flush of the schema would cost seconds for each keyspace.
     builder.jvmOption("-Dcassandra.test.flush_local_schema_changes=false");
     if (!roundTrip.isZero()) {

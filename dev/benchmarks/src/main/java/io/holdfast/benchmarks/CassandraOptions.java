@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that describe the embedded Cassandra. */
@@ -38,15 +40,28 @@ final class CassandraOptions {
     return new CassandraNodes(replicas, roundTrip, settings);
   }
 
-  /** Starts the nodes with a mode of the commit log. */
-  CassandraNodes start(JobPlan.Sync sync) {
-    Map<String, String> all = new LinkedHashMap<>(settings);
-    String named = all.put("commitlog_sync", sync == JobPlan.Sync.DURABLE ? "batch" : "periodic");
-    if (named != null) {
+  /**
+   * Starts the nodes. Durable ones have the manual's settings by default.
+   *
+   * @param sync the {@code commitlog_sync}, unless a setting names another one that is as durable
+   */
+  CassandraNodes start(String sync, @Nullable Path javaHome) {
+    boolean isDurable = !sync.equals("periodic");
+    String mode = settings.getOrDefault("commitlog_sync", sync);
+    if (mode.equals("periodic") == isDurable) {
       throw new IllegalArgumentException(
-          "--cassandra-setting has commitlog_sync=%s; use --sync instead".formatted(named));
+          "--cassandra-setting has commitlog_sync=%s, but the run needs %s; leave it out, or use job --sync"
+              .formatted(mode, sync));
     }
-    return new CassandraNodes(replicas, Duration.ZERO, all);
+    Map<String, String> all = new LinkedHashMap<>(settings);
+    all.put("commitlog_sync", mode);
+    if (mode.equals("group")) {
+      all.putIfAbsent("commitlog_sync_group_window", "1ms");
+    }
+    if (isDurable) {
+      all.putIfAbsent("concurrent_writes", "128");
+    }
+    return new CassandraNodes(replicas, Duration.ZERO, all, javaHome);
   }
 
   /** These options as {@link JobCommand} takes them. */

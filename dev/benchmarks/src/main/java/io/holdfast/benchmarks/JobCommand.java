@@ -160,7 +160,11 @@ final class JobCommand implements Callable<Integer> {
         workers.put(
             subject,
             WorkerProcess.start(
-                subject.toString(), classPath(subject), JobWorker.class, start, jvmOptions));
+                subject.toString(),
+                classPath(subject, baseline),
+                JobWorker.class,
+                start,
+                jvmOptions));
       }
       return new JobBenchmark(plan, workers, postgresql).run(cassandra);
     } finally {
@@ -184,7 +188,7 @@ final class JobCommand implements Callable<Integer> {
     return subjects;
   }
 
-  private String classPath(JobSubject subject) throws IOException {
+  static String classPath(JobSubject subject, @Nullable Path baseline) throws IOException {
     Path jar = WorkerProcess.self();
     if (subject != JobSubject.BASELINE) {
       return WorkerProcess.classPath(jar, subject.isPeer() ? "peer-lib" : "lib");

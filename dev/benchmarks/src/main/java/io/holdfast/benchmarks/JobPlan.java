@@ -21,7 +21,7 @@ record JobPlan(
     int events,
     int otherEvents,
     int warmUpEvents) {
-  private static final int MAX_EVENTS = 10_000_000;
+  static final int MAX_EVENTS = 10_000_000;
 
   /** When a database acknowledges a write. */
   enum Sync {
@@ -42,7 +42,7 @@ record JobPlan(
     require("--warm-up-events", warmUpEvents, 0, MAX_EVENTS);
   }
 
-  private static void require(String option, int value, int min, int max) {
+  static void require(String option, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
           "%s is %s; it must be from %s to %s".formatted(option, value, min, max));

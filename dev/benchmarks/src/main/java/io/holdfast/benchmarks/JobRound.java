@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,16 +87,33 @@ final class JobRound {
     }
     CpuTimes before = CpuTimes.now(store.database().processes());
     double seconds =
-        seconds(subscribers == 0 ? writer::write : () -> consume(job, sources, writer::write));
+        seconds(
+            subscribers == 0 ? writer::write : () -> consume(prefix(job), sources, writer::write));
     double background = store.database().settle().toNanos() / 1e9;
     report(job, pass(job, seconds, before));
-    // A consumer cannot end before the writer, however much less the delay was than its limit.
-    double delay = subscribers == 0 ? 0 : store.delay().toNanos() / 1e9;
-    double steady = Math.max(seconds - delay, writer.seconds());
+    double steady = subscribers == 0 ? seconds : steady(seconds, writer);
     if (job == JobCase.FOLLOW) {
       add(RATES, "follow, steady", workload.events() / steady);
     }
     add(SETTLED_RATES, job.toString(), workload.events() / (steady + background));
+  }
+
+  /** A consumer cannot end before the writer, however much less the delay was than its limit. */
+  private double steady(double seconds, WorkloadWriter writer) {
+    return Math.max(seconds - store.delay().toNanos() / 1e9, writer.seconds());
+  }
+
+  /** Runs only {@link JobCase#FOLLOW}, under a name that is new in the store. */
+  Latencies follow(String name) throws Exception {
+    WorkloadWriter writer = new WorkloadWriter(workload, name + "-", store.prepareWriting(name));
+    List<Source<Delivered, NotUsed>> sources = store.follow(name, 1);
+    CpuTimes before = CpuTimes.now(store.database().processes());
+    Pass pass =
+        pass(JobCase.FOLLOW, seconds(() -> consume(name + "-", sources, writer::write)), before);
+    return new Latencies(
+            workload.events(),
+            Map.of(Latencies.RATE, workload.events() / steady(pass.seconds(), writer)))
+        .with(Latencies.CLIENT_CPU, microsPerEvent(pass.cpu().clientNanos()));
   }
 
   private void read(JobCase job, Source<Delivered, NotUsed> source, boolean isWarmUp)
@@ -105,7 +123,7 @@ final class JobRound {
     List<Pass> passes = new ArrayList<>();
     do {
       CpuTimes before = CpuTimes.now(store.database().processes());
-      double seconds = seconds(() -> consume(JobCase.WRITE, List.of(source), () -> {}));
+      double seconds = seconds(() -> consume(prefix(JobCase.WRITE), List.of(source), () -> {}));
       passes.add(pass(job, seconds, before));
     } while (passes.size() < least
         || (isWarmUp && System.nanoTime() - began < WARM_UP_READS.toNanos()));
@@ -126,16 +144,16 @@ final class JobRound {
               }
               return event;
             });
-    consume(JobCase.WRITE, List.of(probed), () -> {});
+    consume(prefix(JobCase.WRITE), List.of(probed), () -> {});
     // The workload and the consumer have an int for each event and two for each stream.
     long own = (workload.events() + 2L * workload.streams()) * Integer.BYTES;
     add(SIZES, Figures.HEAP, (most.get() - own) / 1e6);
   }
 
   /** Runs the sources during some work, and then until they have delivered a case's events. */
-  private void consume(JobCase job, List<Source<Delivered, NotUsed>> sources, Work work)
+  private void consume(String prefix, List<Source<Delivered, NotUsed>> sources, Work work)
       throws Exception {
-    WorkloadConsumer consumer = new WorkloadConsumer(workload, prefix(job));
+    WorkloadConsumer consumer = new WorkloadConsumer(workload, prefix);
     SharedKillSwitch end = KillSwitches.shared("consumers");
     try {
       for (Source<Delivered, NotUsed> source : sources) {

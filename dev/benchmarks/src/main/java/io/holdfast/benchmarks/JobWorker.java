@@ -42,7 +42,8 @@ public final class JobWorker {
           Start start = new ObjectMapper().readValue(arguments[0], Start.class);
           EventLog log = EventLog.of(start.log());
           return round -> {
-            try (JobStore store = open(start.subject(), round)) {
+            try (JobStore store =
+                open(start.subject(), round.keyspace(), round.postgresql(), round.sync())) {
               return new JobRound(
                       start.subject(), store, new Workload(log, round.events(), round.order()))
                   .run(round.cases(), round.warmUp());
@@ -51,14 +52,18 @@ public final class JobWorker {
         });
   }
 
-  private static JobStore open(JobSubject subject, Round round) throws Exception {
+  static JobStore open(
+      JobSubject subject,
+      CassandraKeyspace keyspace,
+      @Nullable String postgresql,
+      JobPlan.Sync sync)
+      throws Exception {
     return switch (subject) {
-      case HOLDFAST, BASELINE -> new HoldfastJobStore(round.keyspace());
-      case PEER_CASSANDRA -> new CassandraPeerJobStore(round.keyspace());
+      case HOLDFAST, BASELINE -> new HoldfastJobStore(keyspace);
+      case PEER_CASSANDRA -> new CassandraPeerJobStore(keyspace);
       case PEER_JDBC -> {
-        String url = requireNonNull(round.postgresql());
-        yield new JdbcPeerJobStore(
-            round.keyspace().cassandra(), url, new PostgresSchema(url), round.sync());
+        String url = requireNonNull(postgresql);
+        yield new JdbcPeerJobStore(keyspace.cassandra(), url, new PostgresSchema(url), sync);
       }
     };
   }

@@ -11,6 +11,7 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -25,6 +26,7 @@ public final class Postgres implements AutoCloseable {
 
   private final Path programs;
   private final Path folder;
+  private final Map<String, String> environment;
   private final int port = FreePort.on("127.0.0.1");
   private final String password = UUID.randomUUID().toString();
   private final Thread hook = new Thread(this::remove);
@@ -32,6 +34,12 @@ public final class Postgres implements AutoCloseable {
 
   /** Creates a database and starts it. */
   public Postgres() throws IOException {
+    this(Map.of());
+  }
+
+  /** The same with more environment variables for its processes. */
+  public Postgres(Map<String, String> environment) throws IOException {
+    this.environment = Map.copyOf(environment);
     programs =
         programs()
             .orElseThrow(
@@ -122,6 +130,7 @@ public final class Postgres implements AutoCloseable {
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
+    builder.environment().putAll(environment);
     builder.environment().put("PGPASSWORD", password);
     try {
       if (builder.start().onExit().join().exitValue() != 0) {

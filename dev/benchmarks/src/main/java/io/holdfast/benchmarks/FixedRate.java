@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+
+/**
+ * Appends at random moments with a fixed mean rate, while one consumer follows. Times count from
+ * the moment when an append was due, so a stall hides nothing. Not thread-safe.
+ */
+final class FixedRate {
+  private static final String NAME = "fixed";
+  private static final int STREAMS = 20;
+
+  private record Event(int stream, long version) {}
+
+  private final JobStore store;
+  private final Appends.Streams streams;
+  private final long[] versions = new long[STREAMS];
+  private final Map<Event, Runnable> onDelivery = new ConcurrentHashMap<>();
+
+  FixedRate(JobStore store) throws Exception {
+    this.store = store;
+    this.streams = store.prepareWriting(NAME);
+  }
+
+  Latencies measure(int perSecond, Duration window) throws Exception {
+    Bulk.send(STREAMS, stream -> append(stream, () -> {}));
+    Progress subscribed = new Progress(1);
+    int appends = (int) Math.max(1, perSecond * window.toMillis() / 1_000);
+    Progress acknowledged = new Progress(appends);
+    Progress delivered = new Progress(appends);
+    SharedKillSwitch end = KillSwitches.shared(NAME);
+    try {
+      store
+          .follow(NAME, 1)
+          .get(0)
+          .via(end.flow())
+          .runForeach(this::deliver, store.system())
+          .exceptionally(
+              failure -> {
+                subscribed.fail(failure);
+                delivered.fail(failure);
+                return null;
+              });
+      Bulk.send(1, stream -> append(stream, subscribed::advance));
+      subscribed.await("delivered");
+
+      Measurement.Recorder answers = new Measurement.Recorder();
+      Measurement.Recorder deliveries = new Measurement.Recorder();
+      Random random = new Random(StreamChooser.SEED);
+      long next = System.nanoTime();
+      for (int i = 0; i < appends; i++) {
+        next += (long) (random.nextExponential() * 1e9 / perSecond);
+        long due = next;
+        while (due - System.nanoTime() > 0) {
+          LockSupport.parkNanos(due - System.nanoTime());
+        }
+        append(i % STREAMS, () -> record(due, deliveries, delivered))
+            .thenRun(() -> record(due, answers, acknowledged))
+            .exceptionally(
+                failure -> {
+                  acknowledged.fail(failure);
+                  return null;
+                });
+      }
+      acknowledged.await("acknowledged");
+      Latencies result = Latencies.of(appends + STREAMS + 1L, answers.close());
+      delivered.await("delivered");
+      return result.withPercentiles("handler ", deliveries.close());
+    } finally {
+      end.shutdown();
+      onDelivery.clear();
+    }
+  }
+
+  private static void record(long dueNanos, Measurement.Recorder recorder, Progress progress) {
+    recorder.record(System.nanoTime() - dueNanos);
+    progress.advance();
+  }
+
+  private CompletionStage<?> append(int stream, Runnable delivered) {
+    onDelivery.put(new Event(stream, ++versions[stream]), delivered);
+    return streams.append(NAME + "-" + stream, Appends.ANY_VERSION, StreamEvent.written(1));
+  }
+
+  private void deliver(WorkloadConsumer.Delivered event) {
+    int stream = Integer.parseInt(event.stream().substring(event.stream().lastIndexOf('-') + 1));
+    Runnable awaited = onDelivery.remove(new Event(stream, event.version()));
+    if (awaited != null) {
+      awaited.run();
+    }
+  }
+}
