@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import io.holdfast.benchmarks.report.Tables;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,15 @@ record Latencies(long appends, Map<String, Double> figures) {
     Map<String, Double> more = new LinkedHashMap<>(figures);
     more.put(figure, value);
     return new Latencies(appends, more);
+  }
+
+  @Override
+  public String toString() {
+    return String.join(
+        ", ",
+        figures.entrySet().stream()
+            .map(figure -> Tables.number(figure.getValue()) + " " + figure.getKey())
+            .toList());
   }
 
   /** Runs the clients of a case. Their first appends, which may load streams, are not measured. */

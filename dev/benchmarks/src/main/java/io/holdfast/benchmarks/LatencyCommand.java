@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -190,11 +189,7 @@ final class LatencyCommand implements Callable<Integer> {
                     measured
                         .figures()
                         .forEach((figure, value) -> results.add(scenario, figure, subject, value));
-                    System.err.printf(
-                        Locale.ROOT,
-                        "  %-18s%,8.0f appends/s%n",
-                        subject,
-                        measured.figures().get(Latencies.RATE));
+                    System.err.printf("  %s: %s%n", subject, measured);
                   });
         }
       }

@@ -109,6 +109,7 @@ final class CassandraConnection {
 
   private volatile boolean closed;
   private volatile boolean makesCopies;
+  private volatile boolean hasEarlyEntries;
 
   /** See {@link #get}. */
   CassandraConnection(ActorSystem system, CassandraSettings settings, ReadBudget reads) {
@@ -143,6 +144,15 @@ final class CassandraConnection {
   /** Whether this node copies small batches; false until it is connected. */
   boolean makesCopies() {
     return makesCopies;
+  }
+
+  boolean waitsForDisk() {
+    return commitLogSync.waitsForDisk();
+  }
+
+  /** See {@link SchemaVersion#hasEarlyEntries}; false until this node is connected. */
+  boolean hasEarlyEntries() {
+    return hasEarlyEntries;
   }
 
   Measurements measurements() {
@@ -426,9 +436,11 @@ final class CassandraConnection {
             settings,
             replication::check,
             reconnection::admission,
+            this::waitsForDisk,
             shared != null,
             measurements::report);
     makesCopies = settings.copies() && SchemaVersion.of(stored).hasCopies();
+    hasEarlyEntries = SchemaVersion.of(stored).hasEarlyEntries();
     return Tables.of(requests, statements, settings, reads, stored, address());
   }
 

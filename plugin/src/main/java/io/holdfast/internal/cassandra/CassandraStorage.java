@@ -331,6 +331,16 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
+  public boolean waitsForDisk() {
+    return connection.waitsForDisk();
+  }
+
+  @Override
+  public boolean logsEarly(long rows) {
+    return rows == 1 && connection.hasEarlyEntries() && waitsForDisk();
+  }
+
+  @Override
   public void insertCopies(List<BatchCopy> copies) {
     connection
         .tables()

@@ -336,7 +336,9 @@ public final class Feed {
           .thenCompose(all -> new TimestampSearch(system, storage, since.get()).logPositions(all));
     }
     return from.isStreamsFirst()
-        ? snapshot().thenApply(now -> now.logPositions().withStreams(StreamPlace.BEGINNING))
+        ? snapshot()
+            .thenCompose(new FinalRows(storage, clocks, settings.settleDelay())::awaitOrPrecede)
+            .thenApply(now -> now.logPositions().withStreams(StreamPlace.BEGINNING))
         : snapshot()
             .thenCompose(new FinalRows(storage, clocks, settings.settleTimeout())::await)
             .thenApply(FeedSnapshot::logPositions);

@@ -9,12 +9,15 @@ import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Polling;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Waits until the rows before a place in the feed are final. Before that, their events may still be
@@ -43,6 +46,25 @@ record FinalRows(CassandraStorage storage, Clocks clocks, Duration limit) {
                         .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(logs).thenApply(done -> place);
+  }
+
+  /** Waits likewise, and then moves the place back before the rows that are still not final. */
+  CompletionStage<FeedSnapshot> awaitOrPrecede(FeedSnapshot place) {
+    Map<UUID, Long> positions = new ConcurrentHashMap<>();
+    LogSearch search = new LogSearch(storage);
+    return await(place)
+        .thenCompose(
+            waited ->
+                CompletableFuture.allOf(
+                    place.positions().entrySet().stream()
+                        .map(
+                            log ->
+                                search
+                                    .firstOpen(log.getKey(), log.getValue())
+                                    .thenAccept(open -> positions.put(log.getKey(), open))
+                                    .toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new)))
+        .thenApply(done -> new FeedSnapshot(place.writers(), place.lastWriter(), positions));
   }
 
   /**

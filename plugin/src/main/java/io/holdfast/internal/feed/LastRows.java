@@ -4,6 +4,7 @@ package io.holdfast.internal.feed;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
@@ -33,11 +34,18 @@ final class LastRows {
   private final Clocks clocks;
   private final Duration retryDelay;
 
+  /** How long a missing batch is awaited. A revocation would fail a write that is only slow. */
+  private final Duration revocationDelay;
+
+  private final Map<Key, Moment> firstAsked =
+      Collections.synchronizedMap(new RecentEntries<>(MAX_REMEMBERED));
+
   /** Those in flight, and those that are decided: they never change. */
   private final Map<Key, CompletionStage<Optional<Set<Integer>>>> verdicts =
       Collections.synchronizedMap(new RecentEntries<>(MAX_REMEMBERED));
 
   LastRows(CassandraStorage storage, Clocks clocks, Duration retryDelay) {
+    this.revocationDelay = retryDelay.multipliedBy(3);
     this.storage = storage;
     this.clocks = clocks;
     this.retryDelay = retryDelay;
@@ -76,10 +84,12 @@ final class LastRows {
         Lanes.ALL.areIn(List.of(row))
             ? completedFuture(List.of(row))
             : storage.readLog(writer, row.position());
+    Moment asked = firstAsked.computeIfAbsent(new Key(writer, row.position()), key -> clocks.now());
     return whole.thenCompose(
         rows ->
             rows.isEmpty()
                 ? completedFuture(Optional.<Set<Integer>>empty())
-                : new LastRowResolver(storage).settle(rows.get(0)));
+                : new LastRowResolver(storage, clocks.hasPassed(revocationDelay, asked))
+                    .settle(writer, rows.get(0)));
   }
 }

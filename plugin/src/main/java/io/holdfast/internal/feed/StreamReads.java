@@ -50,9 +50,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * positions on. Thread-safe.
  *
  * <p>No event is missed. If the entry of a batch is after the positions, the reader gets the batch
- * from the logs. If it is before them, it was logged before any stream was read. The rows of a
- * batch are stored before its entry, so the batch is in its stream, where it is settled or in
- * doubt. {@link SettledStream#isContinuedByLogs} says how a batch in doubt is read.
+ * from the logs. If it is before them, its row was final before any stream was read. So the batch
+ * is in its stream, where it is settled or in doubt. {@link SettledStream#isContinuedByLogs} says
+ * how a batch in doubt is read.
  *
  * <p>{@link StreamGroups} reads most streams. If it does not find all events of a stream, or cannot
  * show that they are settled, the rest of that stream is read by itself.

@@ -64,7 +64,7 @@ final class UnsettledRows {
     String problem =
         String.format(
             Locale.ROOT,
-            "row %d of the log of writer %s is the last one, and one of its streams (of %s) has been claimed by another writer for more than %,d ms (%s); whether its last events are part of its history is not decided. A node that reads the stream completes that claim within a minute; try again",
+            "row %d of the log of writer %s is the last one, and one of its streams (of %s) has been claimed by another writer for more than %,d ms (%s); whether its last events are part of its history is not decided. A node that reads the stream completes that claim within a minute; try again. If this role must not write, the row may also wait some minutes for a node to close that log",
             row.position(),
             writer,
             row.entries().stream().map(LogEntry::persistenceId).limit(10).toList(),

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes one batch to a stream that the writer owns. It stores the rows. Then it starts two
  * requests in parallel: the batch's entry in the writer's log, and a fence read that begins after
- * the rows were stored. The stream is in doubt from before the first request until the fence is
+ * the rows were stored. If {@linkplain FenceStorage#logsEarly storage allows it}, the entry is sent
+ * beside the rows instead. The stream is in doubt from before the first request until the fence is
  * passed. If anything fails, it stays in doubt.
  *
  * <p>Sequence numbers of rejected events before the batch are filled as part of the batch if it has
@@ -32,14 +33,17 @@ import org.jspecify.annotations.Nullable;
  * numbers were deleted.
  */
 final class BatchWrite<R> {
-  /** Acknowledges a batch whose rows are stored. */
+  /** Acknowledges a batch whose rows are in flight. */
   @FunctionalInterface
   private interface Acknowledgement {
     /**
-     * @param fenced completes when the batch has passed the fence
+     * @param fence begins the fence read, which must follow {@code stored}
      */
     CompletionStage<Void> begin(
-        LogEntry entry, @Nullable BatchCopy copy, CompletionStage<Void> fenced);
+        LogEntry entry,
+        @Nullable BatchCopy copy,
+        CompletionStage<?> stored,
+        Supplier<CompletionStage<Void>> fence);
   }
 
   /** The most sequence numbers that are filled before a batch. Each takes a row. */
@@ -71,7 +75,13 @@ final class BatchWrite<R> {
   }
 
   CompletionStage<Void> run(CachedStream stream, Batch<R> batch) {
-    return run(stream, batch, log::append);
+    return run(
+        stream,
+        batch,
+        (entry, copy, stored, pass) ->
+            storage.logsEarly(entry.lastSequenceNr() - entry.firstSequenceNr() + 1)
+                ? log.appendEarly(entry, copy, stored, pass)
+                : stored.thenCompose(rows -> log.append(entry, copy, pass.get())));
   }
 
   /**
@@ -84,8 +94,9 @@ final class BatchWrite<R> {
     return run(
         stream,
         part,
-        (entry, copy, fenced) ->
-            fenced
+        (entry, copy, stored, pass) ->
+            stored
+                .thenCompose(rows -> pass.get())
                 .thenCompose(passed -> decision.get())
                 .thenCompose(
                     decided ->
@@ -172,14 +183,11 @@ final class BatchWrite<R> {
       return log.issue(
           entry,
           position ->
-              storage
-                  .insert(batch, next, epoch, writer, position)
-                  .thenCompose(
-                      stored ->
-                          acknowledgement.begin(
-                              entry,
-                              copy(stream, batch, entry, position),
-                              fence.pass(stream, epoch, issued))));
+              acknowledgement.begin(
+                  entry,
+                  copy(stream, batch, entry, position),
+                  storage.insert(batch, next, epoch, writer, position),
+                  () -> fence.pass(stream, epoch, issued)));
     }
     long lastFiller = hasEvents ? batch.firstSequenceNr() - 1 : batch.lastSequenceNr();
     long fillTo = Math.min(lastFiller, next + maxBatchSize - 1);

@@ -25,6 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @param <R> an event's row, opaque to the protocol
  */
 public interface FenceStorage<R> extends LogStorage, TailReads {
+  /**
+   * Whether a batch of this many rows is to be logged beside them. That is safe only for one row
+   * (see {@link LostBatches}), and only if all readers know such entries.
+   */
+  default boolean logsEarly(long rows) {
+    return false;
+  }
 
   /**
    * Adds a birth to the stream's row, without a condition. All reads that begin after the end of

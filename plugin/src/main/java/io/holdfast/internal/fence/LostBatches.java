@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 /**
  * Tells a last batch that has lost data from one that never reached a quorum. Their rows look
  * alike. But a batch is logged, and its transaction is committed, only after it was stored whole.
+ * Only a batch of one row, which is stored whole or not at all, may be logged earlier.
  *
  * <p>The reads have this order: the log or the decision; the batch again, which may have been in
  * flight before; the stream's row again, which records each claim and deletion before rows vanish.

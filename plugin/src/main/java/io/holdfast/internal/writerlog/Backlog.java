@@ -82,7 +82,8 @@ final class Backlog {
   @Override
   public String toString() {
     StringBuilder state = new StringBuilder();
-    entries.forEach(one -> state.append(one.entries).append(one.fencePassed));
+    entries.forEach(
+        one -> state.append(one.entries).append(one.fencePassed).append(one.awaitsRows));
     adoptions.forEach(one -> state.append(one.entries));
     return state.toString();
   }

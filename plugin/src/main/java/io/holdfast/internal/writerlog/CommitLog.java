@@ -45,8 +45,11 @@ import org.jspecify.annotations.Nullable;
  * stay the last one of its stream for any time. So it is recorded as unlogged before the rows say
  * that its place may be deleted.
  *
+ * <p>An {@linkplain #appendEarly early entry} joins a row while the rows of its batch are in
+ * flight.
+ *
  * <p>When a row is settled, the {@linkplain BatchCopy copies} of its acknowledged batches are sent
- * together, just before the row that lets readers take them.
+ * together. If writes wait for the disk, they go with the next row, and share its sync.
  *
  * <p>A claim leaves its results here. The next row, whichever stream it is for, says how far
  * readers must have come in other logs before they read on in this one. Batches that may be in no
@@ -55,6 +58,8 @@ import org.jspecify.annotations.Nullable;
 public final class CommitLog {
   /** Delay before a marker row is written. */
   static final Duration MARKER_DELAY = Duration.ofMillis(10);
+
+  private static final Duration MAX_WRITE_TIME = Duration.ofMillis(100);
 
   /** Delay before a row that got no answer is sent again. */
   public static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -75,6 +80,14 @@ public final class CommitLog {
   private final Backlog backlog = new Backlog();
   private final Deque<OpenRow> open = new ArrayDeque<>();
   private final NextRow next = new NextRow();
+
+  /** The copies of settled rows that are not sent yet. */
+  private final List<BatchCopy> copies = new ArrayList<>();
+
+  /**
+   * The time within which a write is expected to end: twice that of the last row, within limits.
+   */
+  private volatile Duration writeTime = MARKER_DELAY;
 
   /** The position that the awaited marker would have; 0 if no marker is awaited. */
   private long markerPosition;
@@ -175,17 +188,75 @@ public final class CommitLog {
     if (!enabled) {
       return fenced;
     }
+    return answer(enter(entry, copy, false), fenced);
+  }
+
+  /**
+   * Logs a batch beside the write of its rows, so that both can share a sync. If this <em>early
+   * entry</em> becomes void before the rows are stored, the batch is logged again after them.
+   *
+   * @param stored completes when the rows are stored
+   * @param fence begins the fence read
+   * @return completes when the batch is acknowledged, and never before {@code stored}; fails like
+   *     {@code stored}, or with effect {@code UNKNOWN}
+   */
+  public CompletionStage<Void> appendEarly(
+      LogEntry entry,
+      @Nullable BatchCopy copy,
+      CompletionStage<?> stored,
+      Supplier<CompletionStage<Void>> fence) {
+    if (!enabled) {
+      return stored.thenCompose(rows -> append(entry, copy, fence.get()));
+    }
+    Pending batch = enter(entry, copy, true);
+    return stored
+        .whenComplete(
+            (rows, failure) -> {
+              if (failure != null) {
+                fail(List.of(batch), failure);
+              }
+            })
+        .thenCompose(
+            rows -> keep(batch) ? answer(batch, fence.get()) : append(entry, copy, fence.get()));
+  }
+
+  private Pending enter(LogEntry entry, @Nullable BatchCopy copy, boolean isEarly) {
     Pending batch = new Pending(List.of(copy == null ? entry : copy.entry()));
     batch.copy = copy;
+    batch.awaitsRows = isEarly;
     synchronized (this) {
       if (ending != null || abandoned) {
-        return failedFuture(ended());
+        batch.fail();
+        batch.answer.completeExceptionally(ended());
+        return batch;
       }
       backlog.add(batch);
     }
     DeferredActions.defer(send);
+    return batch;
+  }
+
+  private CompletionStage<Void> answer(Pending batch, CompletionStage<Void> fenced) {
     fenced.whenComplete((passed, failure) -> fenced(batch, failure));
     return batch.answer;
+  }
+
+  /** Notes that the rows of an early entry are stored. Returns false if it is void already. */
+  private synchronized boolean keep(Pending batch) {
+    batch.awaitsRows = false;
+    return !batch.decided;
+  }
+
+  /** Voids the early entries whose rows are overdue, so that one slow stream holds up no other. */
+  private void withdraw(OpenRow row) {
+    synchronized (this) {
+      List<Pending> overdue = row.awaitingRows();
+      if (overdue.isEmpty()) {
+        return;
+      }
+      overdue.forEach(Pending::fail);
+    }
+    settle();
   }
 
   /**
@@ -289,7 +360,19 @@ public final class CommitLog {
     return issued.firstNeeded(open.isEmpty() ? next.position() : open.element().row.position());
   }
 
+  private void sendCopies() {
+    List<BatchCopy> due;
+    synchronized (this) {
+      due = List.copyOf(copies);
+      copies.clear();
+    }
+    if (!due.isEmpty()) {
+      storage.insertCopies(due);
+    }
+  }
+
   private void insert(OpenRow row) {
+    sendCopies();
     registration
         .number()
         .thenCompose(
@@ -446,8 +529,12 @@ public final class CommitLog {
 
   private void stored(OpenRow stored) {
     List<Pending> acknowledged = new ArrayList<>();
+    long nanos = Math.min(MAX_WRITE_TIME.toNanos(), 2 * clocks.nanosSince(stored.made));
+    writeTime = Duration.ofNanos(Math.max(MARKER_DELAY.toNanos(), nanos));
+    boolean awaitsRows;
     synchronized (this) {
       stored.stored = true;
+      awaitsRows = !stored.awaitingRows().isEmpty();
       for (OpenRow row : open) {
         if (!row.stored) {
           break;
@@ -462,13 +549,15 @@ public final class CommitLog {
         }
       }
     }
+    if (awaitsRows) {
+      clocks.pause(writeTime).thenAccept(paused -> withdraw(stored));
+    }
     settle();
     acknowledged.forEach(batch -> batch.answer.complete(null));
   }
 
   /** Settles the rows in which every batch is decided, and continues with the next ones. */
   private void settle() {
-    List<BatchCopy> copies = new ArrayList<>();
     synchronized (this) {
       while (!open.isEmpty() && open.element().isDecided()) {
         OpenRow row = open.remove();
@@ -480,8 +569,8 @@ public final class CommitLog {
         next.settle(row);
       }
     }
-    if (!copies.isEmpty()) {
-      storage.insertCopies(copies);
+    if (!storage.waitsForDisk()) {
+      sendCopies();
     }
     send();
     awaitMarker();
@@ -495,7 +584,17 @@ public final class CommitLog {
       }
       markerPosition = next.position();
     }
-    clocks.pause(MARKER_DELAY).thenAccept(paused -> mark());
+    clocks.pause(MARKER_DELAY).thenCompose(paused -> yieldToBatches()).thenAccept(paused -> mark());
+  }
+
+  /** A batch in flight brings a row soon, and a marker would cost it a sync. */
+  private CompletionStage<?> yieldToBatches() {
+    Duration more = writeTime.minus(MARKER_DELAY);
+    boolean yields;
+    synchronized (this) {
+      yields = !more.isZero() && next.position() == markerPosition && issued.isAnyInFlight();
+    }
+    return yields && storage.waitsForDisk() ? clocks.pause(more) : completedFuture(null);
   }
 
   private void mark() {
@@ -521,6 +620,7 @@ public final class CommitLog {
   public synchronized String toString() {
     StringBuilder state = new StringBuilder();
     state.append(next).append(markerPosition).append(open).append(backlog);
+    copies.forEach(copy -> state.append(copy.entry()));
     state.append('#').append(issued);
     open.forEach(row -> state.append(row.row.deletableTo()));
     return state.toString();

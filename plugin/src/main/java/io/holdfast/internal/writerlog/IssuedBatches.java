@@ -52,6 +52,11 @@ final class IssuedBatches {
     positions.computeIfPresent(position, (at, batches) -> batches == 1 ? null : batches - 1);
   }
 
+  /** Whether a batch is being written. */
+  synchronized boolean isAnyInFlight() {
+    return positions.values().stream().mapToInt(batches -> batches).sum() > failed.size();
+  }
+
   /** The first position that one of these batches needs, if that is below the given one. */
   synchronized long firstNeeded(long position) {
     return positions.isEmpty() ? position : Math.min(position, positions.firstKey());

@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A row of one writer's log. A row with entries logs batches whose writes had been answered. It is
- * <em>final</em> once a later row settles it. A row without entries is final immediately.
+ * A row of one writer's log. A row with entries logs batches whose writes had been answered, or
+ * were in flight if they have one row. It is <em>final</em> once a later row settles it. A row
+ * without entries is final immediately.
  *
  * @param position 1, 2, 3, … without gaps
  * @param entries the batches of one round

@@ -65,7 +65,10 @@ public final class LogSearch {
         : find(batch.writer(), from, from + MAX_ROWS, batch.entry()::isSame);
   }
 
-  /** The first entry that matches. No page is read that begins at {@code to} or later. */
+  /**
+   * The first entry that matches, or the later one that replaces an early entry. No page is read
+   * that begins at {@code to} or later.
+   */
   public CompletionStage<Optional<Found>> find(
       UUID writer, long from, long to, Predicate<LogEntry> wanted) {
     return find(writer, from, to, wanted, null);
@@ -79,9 +82,7 @@ public final class LogSearch {
             rows -> {
               Found found = scan(rows, wanted, open);
               long next = from + rows.size();
-              return rows.isEmpty()
-                      || next >= to
-                      || (found != null && found.outcome() != Outcome.OPEN)
+              return rows.isEmpty() || next >= to || (found != null && found.isAcknowledged())
                   ? completedFuture(Optional.ofNullable(found))
                   : find(writer, next, to, wanted, found);
             });
@@ -91,23 +92,62 @@ public final class LogSearch {
       List<LogRow> rows, Predicate<LogEntry> wanted, @Nullable Found open) {
     Found found = open;
     for (LogRow row : rows) {
-      if (found != null && row.settledTo() > found.position()) {
+      if (found != null && found.outcome() == Outcome.OPEN && row.settledTo() > found.position()) {
         boolean isVoid =
             row.voided().getOrDefault(found.position(), Set.of()).contains(found.index());
-        return new Found(
-            found.entry(),
-            found.position(),
-            found.index(),
-            isVoid ? Outcome.VOID : Outcome.ACKNOWLEDGED,
-            rows);
+        found =
+            new Found(
+                found.entry(),
+                found.position(),
+                found.index(),
+                isVoid ? Outcome.VOID : Outcome.ACKNOWLEDGED,
+                rows);
+        if (!isVoid) {
+          return found;
+        }
       }
-      for (int i = 0; found == null && i < row.entries().size(); i++) {
-        if (wanted.test(row.entries().get(i))) {
-          found = new Found(row.entries().get(i), row.position(), i, Outcome.OPEN, rows);
+      for (int i = 0; i < row.entries().size(); i++) {
+        LogEntry entry = row.entries().get(i);
+        if (found == null ? wanted.test(entry) : found.entry().isSame(entry)) {
+          found = new Found(entry, row.position(), i, Outcome.OPEN, rows);
         }
       }
     }
     return found;
+  }
+
+  /**
+   * The position of the first row before an end that is not final; otherwise the end. From that row
+   * on, the batches of early entries may not be stored yet.
+   */
+  public CompletionStage<Long> firstOpen(UUID writer, long end) {
+    return end == LogRow.FIRST_POSITION
+        ? completedFuture(end)
+        : storage
+            .readLog(writer, end - 1)
+            .thenCompose(
+                last -> {
+                  long from =
+                      last.stream()
+                          .mapToLong(row -> Math.max(row.settledTo(), row.deletableTo()))
+                          .max()
+                          .orElse(end);
+                  return firstWithEntries(writer, from, end);
+                });
+  }
+
+  private CompletionStage<Long> firstWithEntries(UUID writer, long from, long end) {
+    return from >= end
+        ? completedFuture(end)
+        : storage
+            .readLog(writer, from)
+            .thenCompose(
+                rows -> {
+                  long empty = rows.stream().takeWhile(row -> row.entries().isEmpty()).count();
+                  return empty < rows.size()
+                      ? completedFuture(Math.min(end, from + empty))
+                      : firstWithEntries(writer, from + Math.max(1, empty), end);
+                });
   }
 
   /**

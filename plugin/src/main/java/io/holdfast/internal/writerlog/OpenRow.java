@@ -34,6 +34,11 @@ final class OpenRow {
     this.undecided = waiting.size();
   }
 
+  /** The early entries that keep this row open. */
+  List<Pending> awaitingRows() {
+    return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
+  }
+
   boolean isDecided() {
     return stored && undecided == 0;
   }
@@ -60,7 +65,8 @@ final class OpenRow {
     state.append(row.position()).append(row.entries()).append(row.settledTo());
     state.append(row.voided()).append(row.after()).append(row.adopted());
     state.append(stored).append(perhapsStored).append(voided);
-    waiting.forEach(one -> state.append(one.fencePassed).append(one.decided));
+    waiting.forEach(
+        one -> state.append(one.decided ? "decided" : one.fencePassed + " " + one.awaitsRows));
     return state.toString();
   }
 }

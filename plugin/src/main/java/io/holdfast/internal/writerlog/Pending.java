@@ -12,6 +12,10 @@ final class Pending {
   final CompletableFuture<Void> answer = new CompletableFuture<>();
   @Nullable BatchCopy copy;
   @Nullable OpenRow row;
+
+  /** Whether the entry is early, and the write of its batch has not succeeded so far. */
+  boolean awaitsRows;
+
   boolean fencePassed;
   boolean decided;
 

@@ -44,6 +44,7 @@ final class Bounds {
   private boolean sweep;
   private boolean closing;
   private boolean damage;
+  private boolean earlyEntries;
   private boolean snapshots;
 
   private Bounds(int writers, int activations, int writes, String description) {
@@ -98,6 +99,7 @@ final class Bounds {
     copy.sweep = sweep;
     copy.closing = closing;
     copy.damage = damage;
+    copy.earlyEntries = earlyEntries;
     copy.amnesia = amnesia;
     change.accept(copy);
     return copy;
@@ -285,6 +287,15 @@ final class Bounds {
   /** An acknowledged last batch may lose cells or rows. Needs a feed, and one replica. */
   Bounds withDamage() {
     return with("damage", copy -> copy.damage = true);
+  }
+
+  /** Batches of one event are logged beside their rows. Needs a feed. */
+  Bounds withEarlyEntries() {
+    return with("early entries", copy -> copy.earlyEntries = true);
+  }
+
+  boolean earlyEntries() {
+    return earlyEntries;
   }
 
   boolean damage() {

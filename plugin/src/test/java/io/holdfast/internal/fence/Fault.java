@@ -93,6 +93,12 @@ enum Fault {
   VOID_NOT_PUBLISHED,
   /** A reader of the logs takes the last row before it is final. */
   DELIVERY_BEFORE_FINAL,
+  /** A reader passes an early entry whose batch is missing, and does not revoke its epoch. */
+  EARLY_ENTRY_PASSED,
+  /** A reader that reads the streams first begins after rows that are not final. */
+  POSITIONS_AFTER_OPEN_ROWS,
+  /** Batches of several rows get early entries, so that a part of one looks like damage. */
+  SEVERAL_ROWS_LOGGED_EARLY,
   /** A reader that reads the streams first takes its positions in the logs after that. */
   POSITIONS_AFTER_STREAMS,
   /** A reader that is to read the streams first goes on in the logs before it has read them. */

@@ -153,6 +153,25 @@ class FencingSearchTest {
     findsNoViolation(bounds);
   }
 
+  private static Bounds early(int writers, int activations, int writes) {
+    return Bounds.of(writers, activations, writes).withFeed(1).withEarlyEntries();
+  }
+
+  static List<Bounds> earlyBounds() {
+    return List.of(
+        early(1, 1, 2),
+        early(1, 1, 1).withNewcomer(),
+        early(1, 1, 1).withClosing(),
+        early(2, 1, 1).withQuietWriter().withDamage());
+  }
+
+  @ParameterizedTest
+  @MethodSource("earlyBounds")
+  @Tag("slow")
+  void anEntryMayPrecedeItsBatch(Bounds bounds) {
+    findsNoViolation(bounds);
+  }
+
   /** The fence needs replicas that keep what they have acknowledged. */
   @Test
   void aClaimClearsTheLastCopyOfAnEventThatAReplicaHasForgotten() {
@@ -164,6 +183,13 @@ class FencingSearchTest {
 
   static List<Bounds> largerBounds() {
     return List.of(
+        early(1, 2, 1),
+        early(1, 1, 2).withFeed(2),
+        early(1, 1, 1).withParts(1),
+        early(1, 1, 1).withSlowNewcomer(),
+        early(1, 1, 1).withNewcomer().withLogDeletions(1),
+        early(2, 1, 1).withQuietWriter().withSweep(),
+        early(2, 1, 1).withQuietWriter().withNewcomer(),
         closing(2, 1, 1),
         closing(1, 1, 2).withDeletions(1),
         closing(1, 1, 1).withNewcomer(),
@@ -295,6 +321,10 @@ class FencingSearchTest {
         Arguments.of(Fault.NO_ADOPTION, once.withFeed(1)),
         Arguments.of(Fault.NO_ADOPTION, Bounds.of(2, 1, 0).withParts(1).withFeed(1)),
         Arguments.of(Fault.TAIL_ADOPTED_ALONE, Bounds.of(2, 1, 2).withFeed(1)),
+        Arguments.of(Fault.EARLY_ENTRY_PASSED, early(1, 1, 1)),
+        Arguments.of(Fault.POSITIONS_AFTER_OPEN_ROWS, early(1, 1, 1).withNewcomer()),
+        Arguments.of(Fault.SEVERAL_ROWS_LOGGED_EARLY, damaged().withEarlyEntries()),
+        Arguments.of(Fault.STALE_FENCE_READ, early(1, 1, 1)),
         Arguments.of(Fault.VOID_NOT_PUBLISHED, once.withFeed(1)),
         Arguments.of(Fault.DELIVERY_BEFORE_FINAL, once.withFeed(1)),
         Arguments.of(
@@ -368,6 +398,7 @@ class FencingSearchTest {
         once.withEarlyBirths(),
         Bounds.of(1, 2, 1).withEarlyBirths().forgetful(),
         Bounds.of(1, 1, 2).withReplicas().withHints().withReplacement().withPartReads(1),
+        early(1, 1, 1),
         Bounds.of(1, 1, 2).withFeed(1),
         closing(1, 1, 1),
         Bounds.of(1, 1, 2).withFeed(1).withLogDeletions(1),

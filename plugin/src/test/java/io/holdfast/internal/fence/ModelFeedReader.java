@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.fence.ModelStorage.Violation;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -14,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -64,18 +69,41 @@ final class ModelFeedReader {
   private final ModelStorage storage;
   private final ModelStorage.View view;
   private final Fault fault;
+  private final boolean earlyEntries;
   private final Progress eager = new Progress();
   private final @Nullable Progress free;
   private final @Nullable ModelNewcomer newcomer;
   private final ModelLogDeletion deletion;
+  private final ModelStorage.View revoker;
+
+  /** The revocations that the eager reader has sent. Each may arrive at any later time. */
+  private final Set<Owner> revocations = new TreeSet<>();
+
+  private boolean isReadingOn;
 
   ModelFeedReader(ModelStorage storage, World world, Bounds bounds, Fault fault) {
     this.storage = storage;
     this.fault = fault;
+    this.earlyEntries = bounds.earlyEntries();
     this.free = bounds.freeFeedReader() ? new Progress() : null;
     this.newcomer = bounds.newcomer() ? new ModelNewcomer(storage, world, bounds, fault) : null;
     this.deletion = new ModelLogDeletion(storage, bounds, this::needed);
-    this.view = storage.new View(bounds.writers() + 1, new ArrayList<>());
+    this.revoker = storage.new View(bounds.writers() + 1, new ArrayList<>());
+    this.view =
+        storage.new View(bounds.writers() + 1, new ArrayList<>()) {
+          /** The reader waits, and settles the row again in a later step. */
+          @Override
+          public CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams) {
+            if (fault == Fault.EARLY_ENTRY_PASSED) {
+              return completedFuture(null);
+            }
+            if (isReadingOn) {
+              streams.values().forEach(epoch -> revocations.add(new Owner(owner, epoch)));
+            }
+            return new CompletableFuture<>();
+          }
+        };
+    revoker.immediate = true;
     view.immediate = true;
   }
 
@@ -91,6 +119,18 @@ final class ModelFeedReader {
   }
 
   void addChoices(List<World.Choice> choices) {
+    for (Owner owner : revocations) {
+      choices.add(
+          new World.Choice(
+              () -> "F revokes e" + owner.epoch(),
+              () -> {
+                revocations.remove(owner);
+                revoker
+                    .revoke(owner.writer(), Map.of(World.STREAM, owner.epoch()))
+                    .toCompletableFuture()
+                    .join();
+              }));
+    }
     deletion.addChoices(choices);
     if (newcomer != null) {
       newcomer.addChoices(choices);
@@ -111,6 +151,10 @@ final class ModelFeedReader {
     }
   }
 
+  private boolean isReadToEnd(UUID writer) {
+    return eager.positions.getOrDefault(writer, LogRow.FIRST_POSITION) >= storage.logEnd(writer);
+  }
+
   /** How many events the eager reader has got. */
   int delivered() {
     return eager.delivered.size();
@@ -118,7 +162,9 @@ final class ModelFeedReader {
 
   /** The eager reader reads on; to be called after each step of the others. */
   void readOn() {
+    isReadingOn = true;
     new Step().readAll(eager);
+    isReadingOn = false;
   }
 
   /**
@@ -137,6 +183,10 @@ final class ModelFeedReader {
         step.checkComplete(later, acknowledged);
       }
     }
+    if (earlyEntries && storage.loggers().stream().allMatch(this::isReadToEnd)) {
+      // A revocation excuses only a reader that waits.
+      step.checkComplete(eager, acknowledged);
+    }
     boolean isWhole =
         storage.loggers().stream()
             .allMatch(writer -> storage.firstRow(writer) == LogRow.FIRST_POSITION);
@@ -153,6 +203,7 @@ final class ModelFeedReader {
 
   void describe(StringBuilder state) {
     eager.describe(state);
+    revocations.forEach(state::append);
     if (free != null) {
       free.describe(state);
     }
@@ -208,15 +259,18 @@ final class ModelFeedReader {
       }
       Optional<LogRow> unsettled = merged.unsettled(writer);
       return unsettled
-          .flatMap(row -> settled.computeIfAbsent(row, this::settle))
+          .flatMap(row -> settled.computeIfAbsent(row, last -> settle(writer, last)))
           .map(voided -> merged.settle(writer, voided))
           .orElse(null);
     }
 
-    private Optional<Set<Integer>> settle(LogRow row) {
+    private Optional<Set<Integer>> settle(UUID writer, LogRow row) {
       return fault == Fault.DELIVERY_BEFORE_FINAL
           ? Optional.of(Set.of())
-          : new LastRowResolver(view).settle(row).toCompletableFuture().join();
+          : new LastRowResolver(view, true)
+              .settle(writer, row)
+              .toCompletableFuture()
+              .getNow(Optional.empty());
     }
 
     void deliver(Progress reader, MergedLogs.Taken taken) {

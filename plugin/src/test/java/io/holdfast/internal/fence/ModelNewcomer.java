@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ final class ModelNewcomer {
   private final ModelStorage.View view;
   private final SettledReads reads;
   private final boolean slow;
+  private final boolean precedesOpenRows;
   private final Fault fault;
 
   /** The answers to the read that is under way. */
@@ -46,6 +48,7 @@ final class ModelNewcomer {
     this.world = world;
     this.slow = bounds.slowNewcomer();
     this.fault = fault;
+    this.precedesOpenRows = bounds.earlyEntries() && fault != Fault.POSITIONS_AFTER_OPEN_ROWS;
     this.view = storage.new View(bounds.writers() + 2, answers);
     this.reads = new SettledReads(view);
   }
@@ -65,7 +68,13 @@ final class ModelNewcomer {
 
   private void takePositions() {
     for (UUID writer : storage.loggers()) {
-      positions.put(writer, storage.logEnd(writer));
+      long end = storage.logEnd(writer);
+      positions.put(
+          writer,
+          precedesOpenRows
+              ? new LogSearch(view).firstOpen(writer, end).toCompletableFuture().join()
+              : end);
+      answers.clear();
     }
   }
 

@@ -264,6 +264,7 @@ final class ModelStorage {
   private final boolean sweep;
   private final boolean closing;
   private final boolean damage;
+  private final boolean earlyEntries;
   private final Fault fault;
 
   /** The stream's row once it is claimed. */
@@ -307,6 +308,7 @@ final class ModelStorage {
     this.sweep = bounds.sweep();
     this.closing = bounds.closing();
     this.damage = bounds.damage();
+    this.earlyEntries = bounds.earlyEntries();
     this.cleanUps = bounds.cleanUps() > 0;
     this.fault = fault;
   }
@@ -792,7 +794,9 @@ final class ModelStorage {
 
   /** The first position of a log that still has a row. */
   long firstRow(UUID writer) {
-    return log(writer).isEmpty() ? logBegin(writer) : log(writer).firstKey();
+    return log(writer).isEmpty()
+        ? logBegin(writer)
+        : Math.min(logBegin(writer), log(writer).firstKey());
   }
 
   /** Where a log begins for new readers. */
@@ -1515,6 +1519,11 @@ final class ModelStorage {
     }
 
     @Override
+    public boolean logsEarly(long rows) {
+      return earlyEntries && (rows == 1 || fault == Fault.SEVERAL_ROWS_LOGGED_EARLY);
+    }
+
+    @Override
     public CompletionStage<Void> insertLogRow(UUID logger, LogRow row) {
       LogRow logged =
           new LogRow(
@@ -1726,7 +1735,7 @@ final class ModelStorage {
       if (ofPart || fault == Fault.NO_FENCE_READ || (fault == Fault.MEMORY_TRUSTED && recovering)) {
         return completedFuture(List.of());
       }
-      if (fault == Fault.STALE_FENCE_READ) {
+      if (fault == Fault.STALE_FENCE_READ && writer < writers) {
         List<Revocation> stale = staleInbox;
         return read("fence read, begun before" + stale, () -> stale);
       }

@@ -11,6 +11,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.writerlog.SilentWriters.Silence;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -41,6 +42,17 @@ class CommitLogTest {
     int heartbeats;
     long reportedIdleAt;
     boolean isListed = true;
+    final List<BatchCopy> copies = new ArrayList<>();
+
+    @Override
+    public boolean waitsForDisk() {
+      return true;
+    }
+
+    @Override
+    public void insertCopies(List<BatchCopy> more) {
+      copies.addAll(more);
+    }
 
     @Override
     public CompletionStage<UUID> enter(UUID writer, long number, Instant now) {
@@ -165,6 +177,44 @@ class CommitLogTest {
     assertThat(second).isNotDone();
     answer();
     assertThat(second).isCompleted();
+  }
+
+  @Test
+  void sendsCopiesOnlyWithTheNextRow() {
+    BatchCopy copy = new BatchCopy(entry("a"), ByteBuffer.allocate(1));
+    CompletionStage<Void> first = log.append(entry("a"), copy, completedFuture(null));
+    answer();
+    assertThat(first).isCompleted();
+    assertThat(storage.copies).isEmpty();
+
+    pauses.remove().complete(null);
+    assertThat(storage.copies).containsExactly(copy);
+  }
+
+  @Test
+  void onASlowDiskAMarkerYieldsOnceToABatchInFlight() {
+    append("a");
+    time.addAndGet(Duration.ofMillis(12).toNanos());
+    answer();
+    assertThat(log.issue(entry("b"), position -> new CompletableFuture<Void>())).isNotDone();
+
+    pauses.remove().complete(null);
+    assertThat(storage.sent).hasSize(1);
+    pauses.remove().complete(null);
+    assertThat(storage.sent).hasSize(2);
+  }
+
+  @Test
+  void anEarlyEntryKeepsTheOutcomeOfRefusedRows() {
+    CompletableFuture<Void> rows = new CompletableFuture<>();
+    CompletionStage<Void> batch =
+        log.appendEarly(entry("a"), null, rows, () -> completedFuture(null));
+    refuse();
+    assertThat(batch).isNotDone();
+
+    rows.completeExceptionally(new StorageException("too few replicas", Effect.NONE));
+    assertThat(batch.handle((done, failure) -> StorageException.hasNoEffect(failure)))
+        .isCompletedWithValue(true);
   }
 
   @Test

@@ -60,6 +60,11 @@ public record SchemaVersion(int number) {
     return number >= 9;
   }
 
+  /** A batch may be logged before it is stored: no reader passes such an entry too soon. */
+  public boolean hasEarlyEntries() {
+    return number >= 9;
+  }
+
   /** The disadvantages of a version below {@link Schema#VERSION}, for people. */
   public String limits() {
     List<String> limits = new ArrayList<>();

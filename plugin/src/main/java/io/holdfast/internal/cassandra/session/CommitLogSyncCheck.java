@@ -28,7 +28,7 @@ public final class CommitLogSyncCheck {
   private final ActorSystem system;
   private final CassandraSettings settings;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
-  private final AtomicBoolean hasToldUnknown = new AtomicBoolean();
+  private final AtomicBoolean hasAsked = new AtomicBoolean();
 
   public CommitLogSyncCheck(ActorSystem system, CassandraSettings settings) {
     this.system = system;
@@ -63,7 +63,13 @@ public final class CommitLogSyncCheck {
     return CommitLogSyncModes.read(session, settings.consistency()).thenApply(this::report);
   }
 
+  /** Whether the nodes have been asked, and none is known to acknowledge writes before a sync. */
+  public boolean waitsForDisk() {
+    return hasAsked.get() && !hasWarned.get();
+  }
+
   private CommitLogSyncModes report(CommitLogSyncModes modes) {
+
     if (modes.problem().isPresent()) {
       String problem = modes.problem().get();
       Measurements.get(system).report(Problem.COMMITLOG_PERIODIC, problem);
@@ -73,7 +79,7 @@ public final class CommitLogSyncCheck {
     } else if (modes.unknown().isEmpty()) {
       hasWarned.set(false);
     }
-    if (!hasToldUnknown.getAndSet(true) && !modes.unknown().isEmpty()) {
+    if (!hasAsked.getAndSet(true) && !modes.unknown().isEmpty()) {
       LOG.atLevel(settings.requireCommitLogSync() ? Level.WARN : Level.INFO)
           .log(
               "commitlog_sync is not checked on the Cassandra nodes {}: they do not answer, or this role must not read system_views.settings",

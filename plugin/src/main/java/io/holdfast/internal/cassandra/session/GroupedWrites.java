@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ public final class GroupedWrites {
    * deletion time.
    */
   private static final int CELL_BYTES = 20;
+
+  /** Half of the threads with which Cassandra serves requests by default. */
+  private static final int REQUESTS_ON_SLOW_DISK = 64;
 
   /** The rows of one stream, all in one partition. */
   private static final class Write {
@@ -64,11 +68,18 @@ public final class GroupedWrites {
   private final Requests requests;
   private final CassandraSettings settings;
   private final RequestGroups<Write> groups;
+  private final DiskPace pace;
 
   public GroupedWrites(Requests requests, CassandraSettings settings) {
+    this.pace = new DiskPace(requests::waitsForDisk, System.nanoTime());
     this.requests = requests;
     this.settings = settings;
-    this.groups = new RequestGroups<>(settings, this::send);
+    this.groups = new RequestGroups<>(settings, this::maxPartialRequests, this::send);
+  }
+
+  private int maxPartialRequests() {
+    return Math.max(
+        settings.maxPartialRequests(), pace.isSlow(System.nanoTime()) ? REQUESTS_ON_SLOW_DISK : 0);
   }
 
   /**
@@ -88,8 +99,16 @@ public final class GroupedWrites {
   }
 
   private void send(List<Write> writes, Runnable answered) {
+    long sent = System.nanoTime();
+    BiConsumer<@Nullable Object, @Nullable Throwable> ended =
+        (stored, failure) -> {
+          if (failure == null) {
+            pace.stored(writes.size(), sent, System.nanoTime());
+          }
+          answered.run();
+        };
     if (writes.size() == 1) {
-      sendAlone(writes.get(0)).whenComplete((done, failure) -> answered.run());
+      sendAlone(writes.get(0)).whenComplete(ended);
       return;
     }
     List<BoundStatement> rows = new ArrayList<>();
@@ -101,7 +120,7 @@ public final class GroupedWrites {
                     batch, () -> "write to %s streams".formatted(writes.size())))
         .whenComplete(
             (stored, failure) -> {
-              answered.run();
+              ended.accept(stored, failure);
               DeferredActions.runAfter(() -> writes.forEach(write -> answer(write, failure)));
             });
   }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,10 +54,19 @@ final class RequestGroups<T> {
   }
 
   private final CassandraSettings settings;
+  private final IntSupplier maxPartialRequests;
   private final Request<T> request;
   private final Map<Set<Node>, Lane<T>> lanes = new ConcurrentHashMap<>();
 
   RequestGroups(CassandraSettings settings, Request<T> request) {
+    this(settings, settings::maxPartialRequests, request);
+  }
+
+  /**
+   * @param maxPartialRequests the requests in flight from which items are collected
+   */
+  RequestGroups(CassandraSettings settings, IntSupplier maxPartialRequests, Request<T> request) {
+    this.maxPartialRequests = maxPartialRequests;
     this.settings = settings;
     this.request = request;
   }
@@ -92,7 +102,7 @@ final class RequestGroups<T> {
     boolean go =
         lane.gathering.size() >= settings.maxRequestPartitions()
             || lane.gatheringBytes >= settings.maxRequestBytes()
-            || lane.underWay < settings.maxPartialRequests();
+            || lane.underWay < maxPartialRequests.getAsInt();
     return go && !lane.gathering.isEmpty() ? lane.take() : null;
   }
 

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class Requests {
   private final CqlIdentifier keyspace;
   private final Runnable keyspaceCheck;
   private final Supplier<CompletionStage<Void>> admission;
+  private final BooleanSupplier waitsForDisk;
 
   /**
    * Whether the driver may send an idempotent statement to a second node while the first one has
@@ -68,6 +70,7 @@ public final class Requests {
         settings,
         keyspaceCheck,
         () -> CompletableFuture.completedFuture(null),
+        () -> false,
         isShared,
         problems);
   }
@@ -82,11 +85,13 @@ public final class Requests {
       CassandraSettings settings,
       Runnable keyspaceCheck,
       Supplier<CompletionStage<Void>> admission,
+      BooleanSupplier waitsForDisk,
       boolean isShared,
       BiConsumer<Problem, String> problems) {
     this.session = session;
     this.keyspaceCheck = keyspaceCheck;
     this.admission = admission;
+    this.waitsForDisk = waitsForDisk;
     this.problems = problems;
     this.keyspace = CqlIdentifier.fromInternal(settings.keyspace());
     this.speculates =
@@ -100,6 +105,11 @@ public final class Requests {
             .getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
     this.sender =
         isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
+  }
+
+  /** See {@link CommitLogSyncCheck#waitsForDisk}. */
+  boolean waitsForDisk() {
+    return waitsForDisk.getAsBoolean();
   }
 
   /** The version of the protocol, which encodes values. */
