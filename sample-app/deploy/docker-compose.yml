@@ -39,12 +39,14 @@ x-node: &node
 services:
   cassandra:
     image: cassandra:5.0
-    # Acknowledges a write only when it is on disk. The image has no variable for this setting.
+    # Acknowledges a write only when it is on disk. The image has no variables for these settings.
     command:
       - bash
       - -c
       - >-
-        sed -i -e 's/^commitlog_sync:.*/commitlog_sync: batch/' -e '/^commitlog_sync_period:/d'
+        sed -i -e 's/^commitlog_sync:.*/commitlog_sync: group/'
+        -e 's/^commitlog_sync_period:.*/commitlog_sync_group_window: 1ms/'
+        -e 's/^concurrent_writes:.*/concurrent_writes: 128/'
         /etc/cassandra/cassandra.yaml && exec docker-entrypoint.sh cassandra -f
     environment:
       CASSANDRA_DC: datacenter1

@@ -35,7 +35,7 @@ final class LastRows {
   private final Duration retryDelay;
 
   /** How long a missing batch is awaited. A revocation would fail a write that is only slow. */
-  private final Duration revocationDelay;
+  private static final Duration REVOCATION_DELAY = Duration.ofSeconds(3);
 
   private final Map<Key, Moment> firstAsked =
       Collections.synchronizedMap(new RecentEntries<>(MAX_REMEMBERED));
@@ -45,7 +45,7 @@ final class LastRows {
       Collections.synchronizedMap(new RecentEntries<>(MAX_REMEMBERED));
 
   LastRows(CassandraStorage storage, Clocks clocks, Duration retryDelay) {
-    this.revocationDelay = retryDelay.multipliedBy(3);
+
     this.storage = storage;
     this.clocks = clocks;
     this.retryDelay = retryDelay;
@@ -89,7 +89,7 @@ final class LastRows {
         rows ->
             rows.isEmpty()
                 ? completedFuture(Optional.<Set<Integer>>empty())
-                : new LastRowResolver(storage, clocks.hasPassed(revocationDelay, asked))
+                : new LastRowResolver(storage, clocks.hasPassed(REVOCATION_DELAY, asked))
                     .settle(writer, rows.get(0)));
   }
 }
