@@ -25,7 +25,6 @@ import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.CassandraExtension;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,10 +40,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.RestartSettings;
 import org.apache.pekko.stream.UniqueKillSwitch;
 import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.RestartSource;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -101,20 +98,15 @@ class ReadingGuideTest {
   }
 
   static class Subscriber {
-    static UniqueKillSwitch subscribe(
+    static CompletionStage<Done> subscribe(
         EventStore store,
         ActorSystem<?> system,
         String stream,
         long lastHandled,
         Function<StreamDomainEvent<?>, CompletionStage<Done>> handler) {
-      AtomicLong handled = new AtomicLong(lastHandled); // kept with what the handler stores
-      return RestartSource.onFailuresWithBackoff(
-              RestartSettings.create(Duration.ofSeconds(1), Duration.ofSeconds(30), 0.2),
-              () -> store.subscribeToStream(stream, handled.get() + 1))
-          .viaMat(KillSwitches.single(), Keep.right())
-          .mapAsync(
-              1, event -> handler.apply(event).thenAccept(done -> handled.set(event.version())))
-          .to(Sink.ignore())
+      return store
+          .subscribeToStream(stream, lastHandled + 1)
+          .mapAsync(1, handler::apply)
           .run(system);
     }
   }
@@ -126,7 +118,7 @@ class ReadingGuideTest {
   interface Offsets {
     Optional<FeedOffset> load();
 
-    void save(FeedOffset offset);
+    CompletionStage<Done> save(FeedOffset offset);
   }
 
   static class Follower {
@@ -135,9 +127,9 @@ class ReadingGuideTest {
       FeedOffset from = offsets.load().orElse(FeedOffset.beginning());
       return store
           .subscribeAll(FeedFilter.all().entityType("Gauge"), from)
-          .take(10)
           .mapAsync(1, item -> model.update(item.event()).thenApply(done -> item.offset()))
-          .runForeach(offset -> offsets.save(offset), system);
+          .mapAsync(1, offset -> offsets.save(offset))
+          .run(system);
     }
   }
 
@@ -243,7 +235,7 @@ class ReadingGuideTest {
     long lastHandled = 1;
     seen.clear();
 
-    UniqueKillSwitch subscription =
+    CompletionStage<Done> subscription =
         Subscriber.subscribe(store, system, stream, lastHandled, this::handle);
 
     await().until(() -> seen.equals(List.of(2L, 3L)));
@@ -255,7 +247,7 @@ class ReadingGuideTest {
                 AppendBatchInput.of(
                     stream, List.of(NewEvent.of(new Counted(5)), NewEvent.of(new Counted(6))))));
     await().until(() -> seen.equals(List.of(2L, 3L, 4L, 5L, 6L)));
-    subscription.shutdown();
+    assertThat(subscription).isNotDone();
   }
 
   @Test
@@ -304,6 +296,7 @@ class ReadingGuideTest {
 
   /** Where a read model keeps how far it has come. */
   private static final class KeptOffsets implements Offsets {
+    private final AtomicLong saves = new AtomicLong();
     private volatile String kept = "";
 
     @Override
@@ -312,8 +305,10 @@ class ReadingGuideTest {
     }
 
     @Override
-    public void save(FeedOffset offset) {
+    public CompletionStage<Done> save(FeedOffset offset) {
       kept = offset.toString();
+      saves.incrementAndGet();
+      return CompletableFuture.completedFuture(Done.getInstance());
     }
   }
 
@@ -331,9 +326,11 @@ class ReadingGuideTest {
   void keepsAReadModelOfManyStreams() {
     append(cluster.store(1), "Gauge|1", 1, 2, 3, 4, 5);
     append(cluster.store(0), "Gauge|2", 1, 2, 3, 4, 5);
-    Offsets offsets = new KeptOffsets();
+    KeptOffsets offsets = new KeptOffsets();
     SeenView view = new SeenView();
-    get(Follower.follow(store, system, view, offsets));
+    CompletionStage<Done> following = Follower.follow(store, system, view, offsets);
+    await().until(() -> offsets.saves.get() >= 10);
+    assertThat(following).isNotDone();
     assertThat(view.seen)
         .containsExactlyInAnyOrderElementsOf(
             LongStream.rangeClosed(1, 5)
