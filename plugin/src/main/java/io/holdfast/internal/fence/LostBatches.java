@@ -169,7 +169,7 @@ public final class LostBatches {
         batch.persistenceId(),
         ("the last batch of '%s', events %s to %s, was stored whole and now lacks rows or columns. Nothing was cleared."
                 + " Run 'nodetool repair --full' on every node, or restore the rows from a backup. If they are lost for good,"
-                + " run 'holdfast repair --stopped --give-up-events ID' (docs/operations.md, Damaged streams)")
+                + " run 'holdfast repair --stopped --give-up-events ID' (docs/recovery.md, Damaged streams)")
             .formatted(batch.persistenceId(), batch.firstSequenceNr(), batch.lastSequenceNr()));
   }
 

@@ -4,7 +4,7 @@ package io.holdfast.internal.metrics;
 import java.util.Locale;
 
 /**
- * A problem of a node, or of the Cassandra that it uses. {@code docs/operations.md} explains each.
+ * A problem of a node, or of the Cassandra that it uses. {@code docs/monitoring.md} explains each.
  * For Holdfast's own use.
  */
 public enum Problem {
