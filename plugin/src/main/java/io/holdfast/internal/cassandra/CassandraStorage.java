@@ -25,6 +25,7 @@ import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.settings.Section;
+import io.holdfast.internal.writerlog.AdoptionPlace;
 import io.holdfast.internal.writerlog.BatchCopy;
 import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.LogBegin;
@@ -479,6 +480,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Set<String>> withUnloggedBatches(Set<String> persistenceIds) {
     return with(tables -> tables.unloggedBatches().among(persistenceIds));
+  }
+
+  @Override
+  public CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
+    return with(tables -> tables.unloggedBatches().readAdoption(batch));
   }
 
   @Override

@@ -23,6 +23,10 @@ import java.util.concurrent.CompletionStage;
  * unlogged.
  *
  * <p>Rows from the {@linkplain LogStorage#readLogLimit limit} of a log on prove nothing.
+ *
+ * <p>An adoption proves a batch only if its {@linkplain AdoptionPlace place} is recorded. Imports
+ * do that. Otherwise each claim would log the batch again, after the offset that the import has
+ * printed.
  */
 public final class LogProof {
 
@@ -110,7 +114,7 @@ public final class LogProof {
                 limit ->
                     found.position() < limit
                         ? completedFuture(proved)
-                        : searchBefore(previous, batch.entry(), unproved));
+                        : searchAdopted(previous, batch.entry(), unproved));
   }
 
   private CompletionStage<Result> searchDeleted(
@@ -120,7 +124,40 @@ public final class LogProof {
             logged ->
                 logged
                     ? dependOn(batch.writer(), unproved)
-                    : searchBefore(previous, batch.entry(), unproved));
+                    : searchAdopted(previous, batch.entry(), unproved));
+  }
+
+  private CompletionStage<Result> searchAdopted(
+      PreviousOwner previous, LogEntry batch, List<LogEntry> unproved) {
+    return storage
+        .readAdoption(batch)
+        .thenCompose(
+            place ->
+                place.isEmpty()
+                    ? searchBefore(previous, batch, unproved)
+                    : isAdoptedAt(place.get(), batch)
+                        .thenCompose(
+                            adopted ->
+                                adopted
+                                    ? completedFuture(
+                                        new Result(
+                                            Map.of(
+                                                place.get().writer(), place.get().position() + 1),
+                                            unproved))
+                                    : searchBefore(previous, batch, unproved)));
+  }
+
+  /** Reads the row, because a restored keyspace may have the record without it. */
+  private CompletionStage<Boolean> isAdoptedAt(AdoptionPlace place, LogEntry batch) {
+    return storage
+        .readLog(place.writer(), place.position())
+        .thenCompose(
+            rows ->
+                rows.isEmpty()
+                    ? storage
+                        .readLogBegin(place.writer())
+                        .thenApply(begin -> place.position() < begin.position())
+                    : completedFuture(rows.get(0).adopted().stream().anyMatch(batch::isSame)));
   }
 
   private CompletionStage<Result> searchBefore(

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
@@ -31,4 +34,9 @@ public interface LogStorage extends WriterStorage, LogReads {
    * Long#MAX_VALUE} if it is not. The answer holds only for rows that were read before this call.
    */
   CompletionStage<Long> readLogLimit(UUID writer);
+
+  /** Where the last batch of that batch's epoch was adopted, if this is recorded. */
+  default CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
+    return completedFuture(Optional.empty());
+  }
 }

@@ -3,12 +3,15 @@ package io.holdfast.internal.cassandra.log;
 
 import static java.util.Objects.requireNonNull;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.writerlog.AdoptionPlace;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -26,21 +29,28 @@ public final class UnloggedBatchesTable {
             persistence_id text,
             epoch bigint,
             first_seq_nr bigint,
+            adopted_by timeuuid,
+            adopted_at bigint,
             PRIMARY KEY (persistence_id, epoch))
           WITH read_repair = 'BLOCKING'"""
-              + TableDefinition.COMPACTION);
+              + TableDefinition.COMPACTION,
+          "adopted_by timeuuid",
+          "adopted_at bigint");
 
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.unlogged_batches (persistence_id, epoch, first_seq_nr) VALUES (?, ?, ?)"
               + " USING TIMESTAMP 1");
+  private static final TableStatement RECORD_ADOPTION =
+      DEFINITION.statement(
+          "UPDATE %s.unlogged_batches SET adopted_by = ?, adopted_at = ? WHERE persistence_id = ? AND epoch = ?");
   private static final TableStatement SELECT =
       DEFINITION.statement(
-          "SELECT first_seq_nr FROM %s.unlogged_batches WHERE persistence_id = ? AND epoch = ?");
+          "SELECT first_seq_nr, adopted_by, adopted_at FROM %s.unlogged_batches WHERE persistence_id = ? AND epoch = ?");
 
   private static final TableStatement SELECT_SEVERAL =
       DEFINITION.statement(
-          "SELECT persistence_id, epoch, first_seq_nr FROM %s.unlogged_batches WHERE persistence_id IN ? PER PARTITION LIMIT 1 LIMIT ?");
+          "SELECT persistence_id, epoch, first_seq_nr, adopted_by, adopted_at FROM %s.unlogged_batches WHERE persistence_id IN ? PER PARTITION LIMIT 1 LIMIT ?");
 
   private final Requests requests;
   private final Statements statements;
@@ -61,14 +71,44 @@ public final class UnloggedBatchesTable {
         .thenApply(stored -> null);
   }
 
+  /** Records a completed adoption of a stream's last batch. */
+  public CompletionStage<Void> recordAdoption(LogEntry batch, AdoptionPlace place) {
+    return requests
+        .send(
+            statements
+                .get(RECORD_ADOPTION)
+                .bind(place.writer(), place.position(), batch.persistenceId(), batch.epoch()),
+            "record that a batch of stream '%s' is adopted",
+            batch.persistenceId())
+        .thenApply(stored -> null);
+  }
+
+  public CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
+    return read(batch)
+        .thenApply(
+            found ->
+                found
+                    .filter(row -> !row.isNull("adopted_by"))
+                    .map(
+                        row ->
+                            new AdoptionPlace(
+                                requireNonNull(row.getUuid("adopted_by")),
+                                row.getLong("adopted_at"))));
+  }
+
   public CompletionStage<Boolean> contains(LogEntry batch) {
+    return read(batch)
+        .thenApply(
+            row -> row.isPresent() && row.get().getLong("first_seq_nr") == batch.firstSequenceNr());
+  }
+
+  private CompletionStage<Optional<Row>> read(LogEntry batch) {
     return requests
         .send(
             statements.get(SELECT).bind(batch.persistenceId(), batch.epoch()),
             "read whether a batch of stream '%s' is logged",
             batch.persistenceId())
-        .thenApply(page -> page.one())
-        .thenApply(row -> row != null && row.getLong("first_seq_nr") == batch.firstSequenceNr());
+        .thenApply(page -> Optional.ofNullable(page.one()));
   }
 
   /** The streams among these that have a row. */
