@@ -44,7 +44,7 @@ public final class WritingNode implements AutoCloseable {
   private final SnapshotStorage snapshots;
   private final Writer<EventRow> writer;
 
-  private WritingNode(LocalNode node, Reads reads, UUID writerId) {
+  private WritingNode(LocalNode node, Reads reads, UUID writerId, WriterListener listener) {
     this.node = node;
     this.reads = reads;
     this.storage = node.storage();
@@ -56,16 +56,16 @@ public final class WritingNode implements AutoCloseable {
             Clocks.system(),
             new WriterSettings(
                 2, reads.keyspace().hasFeed() ? 2 : 0, maxBatchSize(reads.keyspace()), STREAMS),
-            WriterListener.NONE);
+            listener);
   }
 
   public static WritingNode start(Reads reads) {
-    return start(reads, CassandraStorage.newWriterId());
+    return start(reads, CassandraStorage.newWriterId(), WriterListener.NONE);
   }
 
   /** Starts a node whose writer has the given id, a fresh time UUID. */
-  public static WritingNode start(Reads reads, UUID writerId) {
-    return new WritingNode(LocalNode.start(reads.keyspace()), reads, writerId);
+  public static WritingNode start(Reads reads, UUID writerId, WriterListener listener) {
+    return new WritingNode(LocalNode.start(reads.keyspace()), reads, writerId, listener);
   }
 
   /** The most sequence numbers that the writer takes in a batch. */

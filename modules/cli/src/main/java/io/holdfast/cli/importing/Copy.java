@@ -27,6 +27,10 @@ record Copy(
     OTHER
   }
 
+  boolean hasEvents() {
+    return highest > deletedTo;
+  }
+
   static Copy withoutStream(NavigableMap<Long, Long> snapshots) {
     return new Copy(
         snapshots.isEmpty() ? Holder.NOBODY : Holder.OTHER, 0, 0, true, false, snapshots);

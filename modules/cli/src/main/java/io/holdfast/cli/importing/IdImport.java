@@ -68,7 +68,7 @@ final class IdImport {
     this.writes =
         target == null || choices.mode() != Mode.IMPORT
             ? null
-            : new StreamWrites(target.node(), id, copy, original.deletedTo());
+            : new StreamWrites(target, id, copy, original.deletedTo());
   }
 
   /**
@@ -140,7 +140,7 @@ final class IdImport {
       findings.problem(
           Kind.DIFFERENT,
           counts
-              + "; imported events are never replaced: undo the change in the old tables, or import"
+              + "; imported events are never replaced: undo the change in the old tables (for a duplicate, delete the row that was not imported), or import"
               + " into a new keyspace");
     }
     return result();

@@ -3,42 +3,54 @@ package io.holdfast.cli.importing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Groups facts by persistence id. The partitions of an id are spread over the ring, so a scan finds
  * them at different times. The facts go to buckets by the id's hash, and from there to temporary
- * files, so that only a few buckets are in memory at a time. Thread-safe.
+ * files, so that only slices of a few buckets are in memory at a time. Thread-safe.
  */
 final class IdListing implements AutoCloseable {
   enum Fact {
     /** A partition of the source's events, with its number. */
     PARTITION,
-    /** A row of the source's metadata. */
+    /** A row of the source's metadata, with its {@code deleted_to}. */
     DELETION,
-    /** The source's latest snapshot, with its sequence number. */
+    /** A snapshot of the source, with its sequence number and timestamp. */
     SNAPSHOT,
-    /** A stream of the target that an import of this source owns. */
+    /**
+     * A stream of the target that an import of this source owns, with its {@code deleted_to} and
+     * {@link ListedId#finishedAfter}.
+     */
     IMPORTED,
-    /** The target has snapshots. */
+    /** A snapshot of the target, with its sequence number and timestamp. */
     TARGET_SNAPSHOT
   }
 
   private static final List<Fact> FACTS = List.of(Fact.values());
   private static final int BUCKETS = 1024;
   private static final int BUFFER_BYTES = 4 << 10;
+  private static final int SLICE_BYTES = 512 << 10;
+
+  /** The fact and its two numbers. */
+  private static final int NUMBER_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
   private final Path directory;
   private final List<ByteArrayOutputStream> buffers =
@@ -52,12 +64,12 @@ final class IdListing implements AutoCloseable {
     }
   }
 
-  void add(String id, Fact fact, long number) {
+  void add(String id, Fact fact, long first, long second) {
     int bucket = Math.floorMod(id.hashCode(), BUCKETS);
     byte[] text = id.getBytes(UTF_8);
-    ByteBuffer entry = ByteBuffer.allocate(2 * Integer.BYTES + Long.BYTES + text.length);
+    ByteBuffer entry = ByteBuffer.allocate(Integer.BYTES + text.length + NUMBER_BYTES);
     entry.putInt(text.length).put(text).putInt(FACTS.indexOf(fact));
-    entry.putLong(number);
+    entry.putLong(first).putLong(second);
     ByteArrayOutputStream buffer = buffers.get(bucket);
     synchronized (buffer) {
       buffer.writeBytes(entry.array());
@@ -83,26 +95,47 @@ final class IdListing implements AutoCloseable {
         .toArray();
   }
 
-  Collection<ListedId> read(int bucket) {
-    Map<String, ListedId> ids = new HashMap<>();
+  /** Passes the ids of a bucket on, a slice at a time. Call it when all facts are added. */
+  void read(int bucket, Consumer<List<ListedId>> action) {
     try {
-      if (Files.exists(file(bucket))) {
-        parse(Files.readAllBytes(file(bucket)), ids);
+      long fileBytes = Files.exists(file(bucket)) ? Files.size(file(bucket)) : 0;
+      long slices = 1 + fileBytes / SLICE_BYTES;
+      for (long slice = 0; slice < slices; slice++) {
+        long wanted = slice;
+        Predicate<String> isWanted = id -> Math.floorMod(id.hashCode() / BUCKETS, slices) == wanted;
+        Map<String, ListedId> ids = new HashMap<>();
+        if (fileBytes > 0) {
+          parse(
+              new BufferedInputStream(Files.newInputStream(file(bucket))),
+              fileBytes,
+              isWanted,
+              ids);
+        }
+        byte[] buffered = buffers.get(bucket).toByteArray();
+        parse(new ByteArrayInputStream(buffered), buffered.length, isWanted, ids);
+        action.accept(List.copyOf(ids.values()));
       }
     } catch (IOException e) {
       throw failure(e);
     }
-    parse(buffers.get(bucket).toByteArray(), ids);
-    return ids.values();
   }
 
-  private static void parse(byte[] bytes, Map<String, ListedId> ids) {
-    ByteBuffer entries = ByteBuffer.wrap(bytes);
-    while (entries.hasRemaining()) {
-      byte[] text = new byte[entries.getInt()];
-      entries.get(text);
-      ids.computeIfAbsent(new String(text, UTF_8), ListedId::new)
-          .add(FACTS.get(entries.getInt()), entries.getLong());
+  private static void parse(
+      InputStream from, long bytes, Predicate<String> isWanted, Map<String, ListedId> ids)
+      throws IOException {
+    try (DataInputStream entries = new DataInputStream(from)) {
+      for (long left = bytes; left > 0; ) {
+        int length = entries.readInt();
+        byte[] entry = new byte[length + NUMBER_BYTES];
+        entries.readFully(entry);
+        left -= Integer.BYTES + entry.length;
+        String id = new String(entry, 0, length, UTF_8);
+        if (isWanted.test(id)) {
+          ByteBuffer numbers = ByteBuffer.wrap(entry, length, NUMBER_BYTES);
+          ids.computeIfAbsent(id, ListedId::new)
+              .add(FACTS.get(numbers.getInt()), numbers.getLong(), numbers.getLong());
+        }
+      }
     }
   }
 

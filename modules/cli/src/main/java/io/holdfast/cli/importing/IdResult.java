@@ -2,7 +2,10 @@
 package io.holdfast.cli.importing;
 
 import io.holdfast.cli.copy.EventDigest;
+import io.holdfast.internal.cassandra.events.EventRow;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result for one persistence id, and a line of the report file.
@@ -30,6 +33,30 @@ record IdResult(
       EventDigest.Value value = digest.value();
       return new Side(value.events(), digest.snapshots(), value.sha256());
     }
+  }
+
+  /** The result for an id that has the same last event on both sides, or none. */
+  static IdResult unchanged(ListedId listed, @Nullable EventRow last) {
+    EventDigest digest = new EventDigest();
+    if (last != null) {
+      digest.add(last);
+    }
+    Side both = Side.of(digest);
+    long from = last == null ? listed.deletedTo() + 1 : last.sequenceNr();
+    return new IdResult(listed.id(), true, false, from, both, both, 0, 0, List.of());
+  }
+
+  IdResult with(Finding note) {
+    return new IdResult(
+        persistenceId,
+        equal,
+        continued,
+        from,
+        source,
+        target,
+        eventsWritten,
+        snapshotsWritten,
+        Stream.concat(Stream.of(note), findings.stream()).toList());
   }
 
   static IdResult failed(String id, Finding.Kind kind, String detail) {

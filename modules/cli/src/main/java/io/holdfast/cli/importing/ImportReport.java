@@ -12,15 +12,21 @@ import org.jspecify.annotations.Nullable;
  * The result of a run.
  *
  * @param complete whether the run has visited all ids
+ * @param idsUnchanged the ids that an import has passed over
  * @param idsContinued the ids to which an application has written later events in Holdfast
  * @param events how many events were read in the source; likewise {@code snapshots}
  * @param offset the place in the feed after all imported events; only after an import
+ * @param expectedStopSeconds how long an import will take if nothing changes; only after a complete
+ *     run
+ * @param millisPerChangedId what each changed id has added to this import
+ * @param settings those that need action
  */
 record ImportReport(
     Mode mode,
     String source,
     boolean complete,
     long ids,
+    long idsUnchanged,
     long idsWithProblems,
     long idsContinued,
     long events,
@@ -28,9 +34,13 @@ record ImportReport(
     long eventsWritten,
     long snapshotsWritten,
     @Nullable String offset,
+    @Nullable Long expectedStopSeconds,
+    @Nullable Long millisPerChangedId,
+    List<SettingAdvice> settings,
     List<Finding> findings,
     long findingsLeftOut) {
   void print(PrintWriter out) {
+    settings.forEach(setting -> out.println(setting.line()));
     findings.forEach(finding -> out.println(finding.line()));
     if (findingsLeftOut > 0) {
       out.printf(
@@ -48,6 +58,13 @@ record ImportReport(
     if (idsContinued > 0) {
       out.printf(
           Locale.ROOT, "Ids that the application has continued in Holdfast: %,d%n", idsContinued);
+    }
+    if (expectedStopSeconds != null) {
+      out.printf(
+          Locale.ROOT,
+          "Expect a stop of about %,d s for the last run, plus %s for each id that changes until then.%n",
+          expectedStopSeconds,
+          millisPerChangedId == null ? "the time" : millisPerChangedId + " ms");
     }
     if (!complete) {
       out.println("The run has ended early. An import goes on with the same command.");

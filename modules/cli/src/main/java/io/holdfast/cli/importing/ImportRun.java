@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.importing.Choices.Mode;
+import io.holdfast.cli.importing.Copy.Holder;
 import io.holdfast.cli.importing.Finding.Kind;
 import io.holdfast.cli.importing.IdListing.Fact;
 import io.holdfast.internal.StorageException;
@@ -13,14 +14,19 @@ import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lists all ids, and imports or compares each. To be run once. */
+/**
+ * Lists all ids, and imports or compares each. An import passes over unchanged ones. To be run
+ * once.
+ */
 final class ImportRun {
   private static final int RANGES = 64;
   private static final int ATTEMPTS = 4;
@@ -33,6 +39,8 @@ final class ImportRun {
   private final Choices choices;
   private final Results results;
   private final AtomicInteger failures = new AtomicInteger();
+  private final StopEstimate estimate = new StopEstimate();
+  private volatile boolean hasDeletions;
 
   /**
    * @param target null for a dry run without a keyspace
@@ -44,27 +52,71 @@ final class ImportRun {
     this.results = results;
   }
 
-  void run(PassRunner runner) {
+  /**
+   * Blocks until all ids are done.
+   *
+   * @param startNanos how long it took to connect
+   */
+  void run(PassRunner runner, long startNanos) {
+    long began = System.nanoTime();
+    long searched;
     Target written = choices.mode() == Mode.IMPORT ? target : null;
-    try (IdListing listing = new IdListing()) {
+    try (IdListing listing = new IdListing();
+        IdListing toVisit = new IdListing()) {
       if (target != null) {
         scan(runner, "Listing the ids of Holdfast", listing, target::list);
       }
       scan(runner, "Listing snapshots and deletions", listing, tables::listDeletionsAndSnapshots);
       scan(runner, "Listing partitions", listing, tables::listPartitions);
-      int[] buckets = listing.buckets();
-      run(
+      ChangeSearch search = new ChangeSearch(tables, target);
+      read(runner, "Looking for changes", listing, ids -> select(ids, search, toVisit));
+      searched = System.nanoTime();
+      read(
           runner,
-          new Pass(
-              written == null ? "Reading" : "Importing",
-              buckets.length,
-              index -> listing.read(buckets[index]).forEach(this::visit)));
+          written == null ? "Reading" : "Importing",
+          toVisit,
+          ids -> ids.forEach(this::visit));
     } finally {
       if (written != null) {
         written.end();
       }
     }
+    long visitNanos = System.nanoTime() - searched;
+    results.expect(
+        estimate.seconds(startNanos, searched - began, visitNanos),
+        written == null ? null : estimate.millisPerId(visitNanos));
     results.complete(written == null ? Optional.empty() : written.feedEnd());
+  }
+
+  /** Whether the run has found that the application deletes events, and uses tags. */
+  boolean hasTagsAndDeletions() {
+    return hasDeletions && tables.hasTags();
+  }
+
+  /** Runs that read everything make the search only to measure it. */
+  private void select(List<ListedId> slice, ChangeSearch search, IdListing toVisit) {
+    List<ListedId> ids =
+        slice.stream().filter(listed -> listed.isInSource() || listed.has(Fact.IMPORTED)).toList();
+    ids.forEach(estimate::listed);
+    if (ids.stream().anyMatch(listed -> listed.deletedTo() > 0)) {
+      hasDeletions = true;
+    }
+    search.run(
+        ids,
+        (listed, result) -> {
+          if (choices.mode() == Mode.IMPORT) {
+            results.addUnchanged(result);
+          } else {
+            listed.copyTo(toVisit);
+          }
+        },
+        listed -> listed.copyTo(toVisit));
+  }
+
+  private void read(
+      PassRunner runner, String title, IdListing listing, Consumer<List<ListedId>> action) {
+    int[] buckets = listing.buckets();
+    run(runner, new Pass(title, buckets.length, index -> listing.read(buckets[index], action)));
   }
 
   private void scan(
@@ -85,9 +137,7 @@ final class ImportRun {
   }
 
   private void visit(ListedId listed) {
-    if (!listed.isInSource() && !listed.has(Fact.IMPORTED)) {
-      return;
-    }
+
     try {
       PersistenceIds.check(listed.id());
     } catch (IllegalArgumentException e) {
@@ -96,7 +146,13 @@ final class ImportRun {
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        attempt(listed, attempt > 1).ifPresent(results::add);
+        Optional<IdResult> result = attempt(listed, attempt > 1);
+        result.ifPresent(results::add);
+        estimate.visited(
+            choices.mode() == Mode.IMPORT
+                && result
+                    .filter(one -> one.eventsWritten() + one.snapshotsWritten() > 0)
+                    .isEmpty());
         failures.set(0);
         return;
       } catch (CancellationException | UncheckedIOException e) {
@@ -118,27 +174,57 @@ final class ImportRun {
 
   private Optional<IdResult> attempt(ListedId listed, boolean isRetry) {
     Copy copy = target == null ? Copy.withoutStream(new TreeMap<>()) : target.read(listed, isRetry);
-    return listed.isInSource()
-        ? Optional.of(
-            IdImport.run(tables, target, choices, Original.read(tables, listed, isRetry), copy))
-        : removed(listed.id(), copy);
+    if (choices.mode() == Mode.IMPORT && !copy.isLogged()) {
+      // Also for an id with findings: its batch must not reach the feed after the printed offset.
+      requireNonNull(target).own(listed.id(), false);
+      copy = target.read(listed, isRetry);
+    }
+    if (copy.holder() == Holder.IMPORT && Original.hasNoEvents(tables, listed)) {
+      return withoutEvents(Original.read(tables, listed, true), copy);
+    }
+    return Optional.of(
+        IdImport.run(
+            tables,
+            target,
+            choices,
+            Original.read(tables, listed, isRetry || !listed.isInSource()),
+            copy));
   }
 
   /** Deletes only on request: emptied old tables must not empty the new ones. */
-  private Optional<IdResult> removed(String id, Copy copy) {
-    if (copy.holder() != Copy.Holder.IMPORT
-        || (copy.highest() == copy.deletedTo() && copy.snapshots().isEmpty())) {
+  private Optional<IdResult> withoutEvents(Original original, Copy copy) {
+    String id = original.listed().id();
+    boolean isGone = original.snapshots().isEmpty();
+    if (!copy.hasEvents() && !isGone) {
+      return Optional.of(IdImport.run(tables, target, choices, original, copy));
+    } else if (!copy.hasEvents() && copy.snapshots().isEmpty()) {
       return Optional.empty();
     }
-    String detail = "it was imported, and the old tables have nothing of it any more; ";
+    String detail =
+        "it was imported, and the old tables have %s any more; "
+            .formatted(isGone ? "nothing of it" : "none of its events");
     if (choices.mode() != Mode.IMPORT || !choices.deleteRemoved()) {
       return Optional.of(
-          IdResult.failed(id, Kind.REMOVED, detail + "import with --delete-removed to delete it"));
+          IdResult.failed(
+              id,
+              Kind.REMOVED,
+              detail + "import with --delete-removed to delete " + (isGone ? "it" : "them")));
     }
-    StreamWrites writes = new StreamWrites(requireNonNull(target).node(), id, copy, copy.highest());
+    StreamWrites writes = new StreamWrites(requireNonNull(target), id, copy, copy.highest());
     writes.delete();
-    copy.snapshots().keySet().forEach(writes::deleteSnapshot);
+    Finding note =
+        new Finding(
+            id,
+            Kind.REMOVED,
+            false,
+            null,
+            detail + (isGone ? "it is" : "they are") + " deleted now");
+    if (isGone) {
+      copy.snapshots().keySet().forEach(writes::deleteSnapshot);
+      return Optional.of(IdResult.of(note));
+    }
     return Optional.of(
-        IdResult.of(new Finding(id, Kind.REMOVED, false, null, detail + "it is deleted now")));
+        IdImport.run(tables, target, choices, original, target.read(original.listed(), true))
+            .with(note));
   }
 }

@@ -21,6 +21,16 @@ record Original(ListedId listed, long deletedTo, NavigableMap<Long, Long> snapsh
             : new TreeMap<>());
   }
 
+  /**
+   * Whether the source has neither events nor a record of their deletion. The old journal records a
+   * deletion first, so the record is read last.
+   */
+  static boolean hasNoEvents(SourceTables tables, ListedId listed) {
+    return listed.deletedTo() == 0
+        && !tables.hasEvents(listed)
+        && tables.deletedTo(listed.id()) == 0;
+  }
+
   /** Missing events up to here never appear, and a snapshot has the state after them. */
   long coveredTo() {
     return Math.min(listed.latestSnapshot(), latestSnapshot());

@@ -15,6 +15,8 @@ import io.holdfast.cli.importing.Choices.Mode;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.internal.settings.Section;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,8 +46,8 @@ final class PekkoImportCommand extends HoldfastCommand {
       names = "--duplicates",
       paramLabel = "refuse|discard",
       description =
-          "If two writers wrote to an id at once: refuse the id (default), or discard the older"
-              + " writer's events, as Pekko's replay filter does.")
+          "If two writers wrote to an id at once: refuse the id (default), or keep the events"
+              + " with which the old journal recovers.")
   private Duplicates duplicates = Duplicates.REFUSE;
 
   @Option(
@@ -92,21 +94,54 @@ final class PekkoImportCommand extends HoldfastCommand {
     Mode mode = dryRun ? Mode.DRY_RUN : verify ? Mode.VERIFY : Mode.IMPORT;
     Limits limits = Limits.of(Section.ofStore(connection().config(), connection().store()));
     Choices choices = new Choices(mode, duplicates, gaps, deleteRemoved, limits);
+    OldSettings settings = new OldSettings(connection().config(), connection().store());
+    List<SettingAdvice> advice = dryRun ? settings.advice(source.config(connection())) : List.of();
     Pace pace = new Pace(rate);
-    try (SourceSession session = source.connect(connection(), pace)) {
+    long began = System.nanoTime();
+    try (SourceSession session = connect(pace, advice)) {
       SourceTables tables = source.tables(session);
-      try (KeyspaceReader keyspace = openTarget(mode, tables.name());
+      long sourceNanos = System.nanoTime() - began;
+      boolean hasTarget = prepareTarget(mode, tables.name());
+      long confirmed = System.nanoTime();
+      try (KeyspaceReader keyspace = hasTarget ? connection().open() : null;
           Target target =
               keyspace == null ? null : Target.start(new Reads(keyspace, rate), tables.name());
           Results results = new Results(mode, tables.name(), reportFile)) {
+        long startNanos = sourceNanos + System.nanoTime() - confirmed;
         ImportRun run = new ImportRun(tables, target, choices, results);
-        return GracefulEnd.run(pace::stop, () -> run(run, pace, results));
+        return GracefulEnd.run(
+            pace::stop,
+            () -> {
+              List<SettingAdvice> all = new ArrayList<>(advice);
+              try {
+                run.run(new PassRunner(pace, parallel, this::tell), startNanos);
+                settings
+                    .forDeletedTags()
+                    .filter(one -> run.hasTagsAndDeletions())
+                    .ifPresent(all::add);
+              } finally {
+                // The results so far, even if the run has ended early.
+                ImportReport report = results.report(all);
+                print(report, report::print);
+              }
+              return results.exitCode();
+            });
       }
     }
   }
 
-  /** Returns null for a dry run without a keyspace. */
-  private @Nullable KeyspaceReader openTarget(Mode mode, String from) {
+  /** The cause of a failure may be a setting that only the old plugin reads. */
+  private SourceSession connect(Pace pace, List<SettingAdvice> advice) {
+    try {
+      return source.connect(connection(), pace);
+    } catch (RuntimeException e) {
+      advice.forEach(setting -> tell(setting.line()));
+      throw e;
+    }
+  }
+
+  /** Returns false for a dry run without a keyspace. */
+  private boolean prepareTarget(Mode mode, String from) {
     TargetKeyspace keyspace = TargetKeyspace.inspect(connection());
     if (mode == Mode.IMPORT) {
       confirmation.require(
@@ -125,23 +160,12 @@ final class PekkoImportCommand extends HoldfastCommand {
       if (mode == Mode.DRY_RUN) {
         tell(
             "Keyspace '%s' is not set up yet. The import will do that.".formatted(keyspace.name()));
-        return null;
+        return false;
       }
       throw new IllegalArgumentException(
           "Keyspace '%s' has no data of Holdfast. Name another one with --keyspace, or import first."
               .formatted(keyspace.name()));
     }
-    return connection().open();
-  }
-
-  /** Prints the results so far even if the run has ended early. */
-  private int run(ImportRun run, Pace pace, Results results) {
-    try {
-      run.run(new PassRunner(pace, parallel, this::tell));
-    } finally {
-      ImportReport report = results.report();
-      print(report, report::print);
-    }
-    return results.exitCode();
+    return true;
   }
 }

@@ -26,6 +26,7 @@ final class Results implements AutoCloseable {
   private final List<Finding> notes = new ArrayList<>();
   private long findingsLeftOut;
   private long ids;
+  private long idsUnchanged;
   private long idsWithProblems;
   private long idsContinued;
   private long events;
@@ -35,6 +36,8 @@ final class Results implements AutoCloseable {
   private boolean anyFailed;
   private boolean complete;
   private @Nullable String offset;
+  private @Nullable Long expectedStopSeconds;
+  private @Nullable Long millisPerChangedId;
 
   Results(Mode mode, String source, @Nullable Path file) {
     this.mode = mode;
@@ -44,6 +47,16 @@ final class Results implements AutoCloseable {
     } catch (IOException e) {
       throw new IllegalArgumentException("The report cannot be written: " + e, e);
     }
+  }
+
+  synchronized void addUnchanged(IdResult result) {
+    idsUnchanged++;
+    add(result);
+  }
+
+  synchronized void expect(long stopSeconds, @Nullable Long millisPerId) {
+    expectedStopSeconds = stopSeconds;
+    millisPerChangedId = millisPerId;
   }
 
   synchronized void add(IdResult result) {
@@ -77,13 +90,14 @@ final class Results implements AutoCloseable {
     offset = idsContinued > 0 ? null : feedEnd.map(FeedOffset::toString).orElse(null);
   }
 
-  synchronized ImportReport report() {
+  synchronized ImportReport report(List<SettingAdvice> settings) {
     write(BufferedWriter::flush);
     return new ImportReport(
         mode,
         source,
         complete,
         ids,
+        idsUnchanged,
         idsWithProblems,
         idsContinued,
         events,
@@ -91,6 +105,9 @@ final class Results implements AutoCloseable {
         eventsWritten,
         snapshotsWritten,
         offset,
+        expectedStopSeconds,
+        millisPerChangedId,
+        settings,
         Stream.concat(notes.stream(), problems.stream())
             .sorted(Comparator.comparing(Finding::problem).thenComparing(Finding::persistenceId))
             .toList(),

@@ -11,7 +11,9 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.EventRow;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,12 @@ final class SourceEvents {
   private final long imported;
   private final Deque<Long> partitions;
   private final ReplayFilter filter = new ReplayFilter(this::discarded);
+
+  /**
+   * The further rows with the latest sequence number. The old journal ends a replay at the first
+   * row with the highest number, so these count only if a higher number follows.
+   */
+  private final List<EventRow> rivals = new ArrayList<>();
 
   private @Nullable Rows rows;
   private @Nullable EventRow next;
@@ -98,11 +106,16 @@ final class SourceEvents {
       lastOfEarlierPartitions = lastRow;
       ended = partitions.isEmpty();
       rows = ended ? null : tables.events(id, partitions.remove(), from);
+      if (ended) {
+        rivals.forEach(this::discarded);
+      }
       return;
     }
     long sequenceNr = tables.eventRows().sequenceNr(row);
     long before = Math.max(lastRow, from - 1);
     if (sequenceNr > before) {
+      rivals.forEach(this::offer);
+      rivals.clear();
       checkGap(Math.max(before, imported) + 1, sequenceNr - 1);
       if (lastRow > 0 && original.hasSnapshot(lastRow, sequenceNr - 1)) {
         filter.forgetWriters();
@@ -114,18 +127,24 @@ final class SourceEvents {
       if (sequenceNr <= lastOfEarlierPartitions) {
         // The old journal reads a partition only from the end of the one before.
         discarded(event);
-        return;
+      } else if (sequenceNr > before) {
+        offer(event);
+      } else {
+        rivals.add(event);
       }
-      if (sequenceNr > imported) {
-        choices
-            .limits()
-            .problem(event)
-            .ifPresent(problem -> findings.add(Kind.TOO_LARGE, true, sequenceNr, problem));
-      }
-      filter.add(event);
     } catch (UnreadableException e) {
       findings.add(Kind.UNREADABLE, true, sequenceNr, "the event: " + e.getMessage());
     }
+  }
+
+  private void offer(EventRow event) {
+    if (event.sequenceNr() > imported) {
+      choices
+          .limits()
+          .problem(event)
+          .ifPresent(problem -> findings.add(Kind.TOO_LARGE, true, event.sequenceNr(), problem));
+    }
+    filter.add(event);
   }
 
   /**

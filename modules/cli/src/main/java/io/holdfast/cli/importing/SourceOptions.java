@@ -3,6 +3,7 @@ package io.holdfast.cli.importing;
 
 import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
+import com.typesafe.config.Config;
 import io.holdfast.cli.common.ConnectionOptions;
 import io.holdfast.cli.common.Pace;
 import io.holdfast.internal.cassandra.tool.ToolSession;
@@ -72,15 +73,22 @@ final class SourceOptions {
   @Option(
       names = "--from-consistency",
       paramLabel = "LEVEL",
-      description = "How the old tables are read: ${COMPLETION-CANDIDATES} (default: QUORUM).")
+      description = "How the old events are read: ${COMPLETION-CANDIDATES} (default: QUORUM).")
   private Level consistency = Level.QUORUM;
 
+  @Option(
+      names = "--from-snapshot-consistency",
+      paramLabel = "LEVEL",
+      description =
+          "How the old snapshots are read (default: ALL, because the old plugin writes them at ONE).")
+  private Level snapshotConsistency = Level.ALL;
+
+  Config config(ConnectionOptions target) {
+    return target.with(config, contactPoints, null).config();
+  }
+
   SourceSession connect(ConnectionOptions target, Pace pace) {
-    ConnectionOptions source = target.with(config, contactPoints, null);
-    return new SourceSession(
-        ToolSession.connect(source.config(), source.store()),
-        DefaultConsistencyLevel.valueOf(consistency.name()),
-        pace);
+    return new SourceSession(ToolSession.connect(config(target), target.store()), pace);
   }
 
   /**
@@ -89,6 +97,7 @@ final class SourceOptions {
   SourceTables tables(SourceSession session) {
     return new SourceTables(
         session,
+        DefaultConsistencyLevel.valueOf(consistency.name()),
         find(session, List.of(keyspace), messages, "--from-keyspace and --messages-table"),
         metadata.equals("none")
             ? null
@@ -99,13 +108,19 @@ final class SourceOptions {
                 "--metadata-table, or give --metadata-table none if events were never deleted"),
         snapshots.equals("none")
             ? null
-            : find(
+            : new SourceSnapshots(
                 session,
-                snapshotKeyspace == null
-                    ? List.of(keyspace + "_snapshot", keyspace)
-                    : List.of(snapshotKeyspace),
-                snapshots,
-                "--from-snapshot-keyspace and --snapshots-table, or give --snapshots-table none"));
+                find(
+                    session,
+                    snapshotKeyspace == null
+                        ? List.of(keyspace + "_snapshot", keyspace)
+                        : List.of(snapshotKeyspace),
+                    snapshots,
+                    "--from-snapshot-keyspace and --snapshots-table, or give --snapshots-table none"),
+                DefaultConsistencyLevel.valueOf(snapshotConsistency.name())),
+        session.hasTable(identifier(keyspace), identifier("tag_views"))
+            ? identifier(keyspace).asCql(true) + ".tag_views"
+            : null);
   }
 
   /** The table's name for CQL. The old journal does not quote names, so their case is ignored. */

@@ -38,6 +38,7 @@ final class SourceRows {
 
   private final String payload;
   private final String formerPayload;
+  private volatile boolean hasSeenTags;
 
   /**
    * @param select selects all columns
@@ -59,6 +60,14 @@ final class SourceRows {
     }
   }
 
+  boolean hasSeenTags() {
+    return hasSeenTags;
+  }
+
+  String id(Row row) {
+    return text(row, "persistence_id");
+  }
+
   long sequenceNr(Row row) {
     return row.getLong(position("sequence_nr"));
   }
@@ -72,6 +81,9 @@ final class SourceRows {
       if (has(row, column)) {
         tags.add(text(row, column));
       }
+    }
+    if (!tags.isEmpty()) {
+      hasSeenTags = true;
     }
     return new EventRow(
         id,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.importing;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
@@ -15,6 +15,7 @@ import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import io.holdfast.cli.common.Pace;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.session.Failures;
 import io.holdfast.internal.cassandra.tool.ToolSession;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -40,13 +41,13 @@ final class SourceSession implements AutoCloseable {
 
   private final ToolSession connection;
   private final CqlSession session;
-  private final DefaultConsistencyLevel consistency;
+
   private final Pace pace;
 
-  SourceSession(ToolSession connection, DefaultConsistencyLevel consistency, Pace pace) {
+  SourceSession(ToolSession connection, Pace pace) {
     this.connection = connection;
     this.session = connection.session();
-    this.consistency = consistency;
+
     this.pace = pace;
   }
 
@@ -57,7 +58,7 @@ final class SourceSession implements AutoCloseable {
   /**
    * @throws IllegalArgumentException if Cassandra refuses the query
    */
-  PreparedStatement prepare(String query) {
+  PreparedStatement prepare(String query, ConsistencyLevel consistency) {
     try {
       return session.prepare(
           SimpleStatement.newInstance(query)
@@ -78,6 +79,17 @@ final class SourceSession implements AutoCloseable {
     return new Rows(query.bind(values));
   }
 
+  /** Reads without pages, which Cassandra needs to order several partitions. Makes one attempt. */
+  List<Row> readWhole(PreparedStatement query, Object... values) {
+    try {
+      List<Row> rows = session.execute(query.bind(values).setPageSize(Integer.MAX_VALUE)).all();
+      pace.count(Math.max(1, rows.size()));
+      return rows;
+    } catch (DriverException e) {
+      throw failure(e);
+    }
+  }
+
   private static StorageException failure(DriverException e) {
     return new StorageException("the old tables cannot be read: " + e.getMessage(), Effect.NONE, e);
   }
@@ -87,6 +99,7 @@ final class SourceSession implements AutoCloseable {
     private @Nullable BoundStatement query;
     private Iterator<Row> page = Collections.emptyIterator();
     private int pageRows = FIRST_PAGE_ROWS;
+    private int maxPageRows = MAX_PAGE_ROWS;
 
     private Rows(BoundStatement query) {
       this.query = query;
@@ -118,7 +131,7 @@ final class SourceSession implements AutoCloseable {
       }
       int rowBytes = answer.getExecutionInfo().getResponseSizeInBytes() / Math.max(1, rows.size());
       int fitting = PAGE_BYTES / Math.max(1, rowBytes);
-      pageRows = Math.max(1, Math.min(fitting, Math.min(MAX_PAGE_ROWS, pageRows * STEP)));
+      pageRows = Math.max(1, Math.min(fitting, Math.min(maxPageRows, pageRows * STEP)));
       query = following == null ? null : statement.setPagingState(following);
       page = rows.iterator();
       pace.count(Math.max(1, rows.size()));
@@ -130,11 +143,17 @@ final class SourceSession implements AutoCloseable {
         try {
           return session.execute(statement.setPageSize(pageRows));
         } catch (DriverException e) {
-          if (attempt == ATTEMPTS || e instanceof QueryValidationException) {
+          boolean tombstones = Failures.isTooManyTombstones(failure(e));
+          if ((tombstones ? pageRows == 1 : attempt >= ATTEMPTS)
+              || e instanceof QueryValidationException) {
             throw failure(e);
           }
           pageRows = Math.max(1, pageRows / STEP);
-          pace.pause(Duration.ofMillis(250L << attempt));
+          if (tombstones) {
+            maxPageRows = pageRows;
+          } else {
+            pace.pause(Duration.ofMillis(250L << attempt));
+          }
         }
       }
     }

@@ -3,89 +3,96 @@ package io.holdfast.cli.importing;
 
 import static java.util.Objects.requireNonNull;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import io.holdfast.cli.importing.IdListing.Fact;
 import io.holdfast.cli.importing.SourceSession.Rows;
+import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The queries of the source. It has no other statements. Thread-safe. */
+/** The queries of the source. It never writes. Thread-safe. */
 final class SourceTables {
   /**
    * A batch over a border goes to the later partition, so one partition in between may be empty.
    */
   private static final int EMPTY_PARTITIONS = 2;
 
-  private static final String ID = " WHERE persistence_id = ?";
+  static final String ID = " WHERE persistence_id = ?";
   private static final String PARTITION = ID + " AND partition_nr = ? AND sequence_nr >= ?";
 
   private record Metadata(PreparedStatement scan, PreparedStatement one) {}
-
-  private record Snapshots(
-      PreparedStatement scan, PreparedStatement times, PreparedStatement one, SourceRows rows) {}
 
   private final SourceSession session;
   private final String name;
   private final PreparedStatement scanPartitions;
   private final PreparedStatement probe;
   private final PreparedStatement events;
+  private final PreparedStatement lastRows;
   private final SourceRows eventRows;
   private final @Nullable Metadata metadata;
-  private final @Nullable Snapshots snapshots;
+  private final @Nullable SourceSnapshots snapshots;
+  private final @Nullable String tagViews;
 
   /** Takes the names of the tables with their keyspaces; null for a table that does not exist. */
   SourceTables(
       SourceSession session,
+      ConsistencyLevel consistency,
       String messages,
       @Nullable String metadata,
-      @Nullable String snapshots) {
+      @Nullable SourceSnapshots snapshots,
+      @Nullable String tagViews) {
     this.session = session;
-    this.name = snapshots == null ? messages : messages + " and " + snapshots;
+    this.name = snapshots == null ? messages : messages + " and " + snapshots.table();
+    this.tagViews = tagViews;
     this.scanPartitions =
         session.prepare(
             "SELECT DISTINCT persistence_id, partition_nr FROM "
                 + messages
-                + inRange("persistence_id, partition_nr"));
+                + inRange("persistence_id, partition_nr"),
+            consistency);
     if (!scanPartitions.getVariableDefinitions().get(0).getType().equals(DataTypes.BIGINT)) {
       throw new IllegalArgumentException(
           "The cluster of %s does not use the Murmur3Partitioner, which the import needs."
               .formatted(messages));
     }
-    this.probe = session.prepare("SELECT sequence_nr FROM " + messages + PARTITION + " LIMIT 1");
-    this.events = session.prepare("SELECT * FROM " + messages + PARTITION);
+    this.probe =
+        session.prepare(
+            "SELECT sequence_nr FROM " + messages + PARTITION + " LIMIT 1", consistency);
+    this.events = session.prepare("SELECT * FROM " + messages + PARTITION, consistency);
+    this.lastRows =
+        session.prepare(
+            "SELECT * FROM "
+                + messages
+                + " WHERE persistence_id IN ? AND partition_nr = ? AND sequence_nr >= 0"
+                + " ORDER BY sequence_nr DESC PER PARTITION LIMIT 2",
+            consistency);
     this.eventRows = new SourceRows(messages, events, "event", "message");
-    this.metadata = metadata == null ? null : prepareMetadata(session, metadata);
-    this.snapshots = snapshots == null ? null : prepareSnapshots(session, snapshots);
+    this.metadata = metadata == null ? null : prepareMetadata(session, metadata, consistency);
+    this.snapshots = snapshots;
   }
 
-  private static Metadata prepareMetadata(SourceSession session, String table) {
+  private static Metadata prepareMetadata(
+      SourceSession session, String table, ConsistencyLevel consistency) {
     String select = "SELECT persistence_id, deleted_to FROM " + table;
     return new Metadata(
-        session.prepare(select + inRange("persistence_id")), session.prepare(select + ID));
+        session.prepare(select + inRange("persistence_id"), consistency),
+        session.prepare(select + ID, consistency));
   }
 
-  private static Snapshots prepareSnapshots(SourceSession session, String table) {
-    PreparedStatement one = session.prepare("SELECT * FROM " + table + ID + " AND sequence_nr = ?");
-    return new Snapshots(
-        session.prepare(
-            "SELECT persistence_id, sequence_nr FROM "
-                + table
-                + inRange("persistence_id")
-                + " PER PARTITION LIMIT 1"),
-        session.prepare("SELECT sequence_nr, timestamp FROM " + table + ID),
-        one,
-        new SourceRows(table, one, "snapshot_data", "snapshot"));
-  }
-
-  private static String inRange(String key) {
+  static String inRange(String key) {
     return String.format(Locale.ROOT, " WHERE token(%1$s) > ? AND token(%1$s) <= ?", key);
   }
 
@@ -99,7 +106,7 @@ final class SourceTables {
       list(metadata.scan(), range, listing, Fact.DELETION);
     }
     if (snapshots != null) {
-      list(snapshots.scan(), range, listing, Fact.SNAPSHOT);
+      snapshots.list(range, listing);
     }
   }
 
@@ -110,7 +117,7 @@ final class SourceTables {
   private void list(PreparedStatement scan, TokenRange range, IdListing listing, Fact fact) {
     session
         .read(scan, range.after(), range.upTo())
-        .forEach(row -> listing.add(requireNonNull(row.getString(0)), fact, row.getLong(1)));
+        .forEach(row -> listing.add(requireNonNull(row.getString(0)), fact, row.getLong(1), 0));
   }
 
   long deletedTo(String id) {
@@ -120,11 +127,7 @@ final class SourceTables {
 
   /** The timestamps of an id's snapshots, by sequence number. */
   NavigableMap<Long, Long> snapshotTimes(String id) {
-    NavigableMap<Long, Long> times = new TreeMap<>();
-    if (snapshots != null) {
-      session.read(snapshots.times(), id).forEach(row -> times.put(row.getLong(0), row.getLong(1)));
-    }
-    return times;
+    return snapshots == null ? new TreeMap<>() : snapshots.times(id);
   }
 
   /**
@@ -133,9 +136,7 @@ final class SourceTables {
    * @throws SourceRows.UnreadableException if its bytes cannot be imported
    */
   @Nullable SnapshotRow snapshot(String id, long sequenceNr) throws SourceRows.UnreadableException {
-    Snapshots table = requireNonNull(snapshots);
-    Row row = session.read(table.one(), id, sequenceNr).next();
-    return row == null ? null : table.rows().snapshot(id, row);
+    return requireNonNull(snapshots).read(id, sequenceNr);
   }
 
   /**
@@ -162,6 +163,52 @@ final class SourceTables {
       }
     }
     return listed.partitions().lower(partition);
+  }
+
+  boolean hasEvents(ListedId listed) {
+    return listed.partitions().descendingSet().stream()
+        .anyMatch(nr -> hasEvents(listed.id(), nr, 0));
+  }
+
+  /** For each id that has events, one or more rows with its highest sequence number. */
+  Map<String, List<Row>> lastRows(List<ListedId> ids) {
+    Map<Long, List<String>> byPartition = new HashMap<>();
+    for (ListedId listed : ids) {
+      listed
+          .partitions()
+          .forEach(
+              nr -> byPartition.computeIfAbsent(nr, absent -> new ArrayList<>()).add(listed.id()));
+    }
+    Map<String, List<Row>> found = new HashMap<>();
+    byPartition.forEach(
+        (nr, group) -> {
+          for (Row row : session.readWhole(lastRows, group, nr)) {
+            List<Row> highest =
+                found.computeIfAbsent(eventRows.id(row), absent -> new ArrayList<>());
+            long sequenceNr = eventRows.sequenceNr(row);
+            highest.removeIf(other -> eventRows.sequenceNr(other) < sequenceNr);
+            if (highest.isEmpty() || eventRows.sequenceNr(highest.get(0)) == sequenceNr) {
+              highest.add(row);
+            }
+          }
+        });
+    return found;
+  }
+
+  /** Whether the application uses tags. Only the tag views show those of deleted events. */
+  boolean hasTags() {
+    try {
+      return eventRows.hasSeenTags()
+          || (tagViews != null
+              && !session
+                  .readWhole(
+                      session.prepare(
+                          "SELECT tag_name FROM " + tagViews + " LIMIT 1",
+                          ConsistencyLevel.LOCAL_ONE))
+                  .isEmpty());
+    } catch (StorageException | IllegalArgumentException unreadable) {
+      return true; // The role need not read that table, and a needless notice does no harm.
+    }
   }
 
   private boolean hasEvents(String id, long partition, long from) {

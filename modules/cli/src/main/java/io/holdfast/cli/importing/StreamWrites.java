@@ -25,6 +25,7 @@ final class StreamWrites {
   /** The most missing sequence numbers that are filled with one wait for an answer. */
   private static final int MAX_FILLERS = 1_000;
 
+  private final Target target;
   private final WritingNode node;
   private final Writer<EventRow> writer;
   private final String id;
@@ -40,8 +41,9 @@ final class StreamWrites {
   /**
    * @param deleteTo the events up to here are deleted in the source
    */
-  StreamWrites(WritingNode node, String id, Copy found, long deleteTo) {
-    this.node = node;
+  StreamWrites(Target target, String id, Copy found, long deleteTo) {
+    this.target = target;
+    this.node = target.node();
     this.writer = node.writer();
     this.id = id;
     this.isNew = found.holder() == Copy.Holder.NOBODY;
@@ -64,7 +66,7 @@ final class StreamWrites {
     if (owned) {
       return;
     }
-    RecoveredStream stream = Answers.get(isNew ? writer.recoverNew(id) : writer.recover(id));
+    RecoveredStream stream = target.own(id, isNew);
     if (stream.highestSequenceNr() != highest || stream.deletedTo() != deletedTo) {
       throw new StorageException("somebody else writes to it in Holdfast", Effect.NONE);
     }

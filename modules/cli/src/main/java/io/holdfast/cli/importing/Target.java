@@ -12,25 +12,37 @@ import io.holdfast.cli.importing.Copy.Holder;
 import io.holdfast.cli.importing.IdListing.Fact;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.LastRow;
+import io.holdfast.internal.cassandra.events.Partitions;
+import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
+import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
-import io.holdfast.internal.fence.Writer;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * The keyspace of Holdfast during a run. Thread-safe.
@@ -53,8 +65,14 @@ final class Target implements AutoCloseable {
   /** The imports that have ended in good order. All that they have stored is settled and logged. */
   private final Set<UUID> finished;
 
-  private Target(WritingNode node, long mark, Set<UUID> finished) {
+  private final Adoptions adoptions;
+
+  /** For each writer, the log position below which the outcome of all its batches is certain. */
+  private final Map<UUID, Long> certainTo = new ConcurrentHashMap<>();
+
+  private Target(WritingNode node, Adoptions adoptions, long mark, Set<UUID> finished) {
     this.node = node;
+    this.adoptions = adoptions;
     this.reads = node.reads();
     this.events = new EventReads(node.storage(), reads);
     this.mark = mark;
@@ -73,7 +91,8 @@ final class Target implements AutoCloseable {
     UUID writer =
         new UUID(
             fresh.getMostSignificantBits(), (fresh.getLeastSignificantBits() & ~MARK_BITS) | mark);
-    return new Target(WritingNode.start(reads, writer), mark, finished);
+    Adoptions adoptions = new Adoptions();
+    return new Target(WritingNode.start(reads, writer, adoptions), adoptions, mark, finished);
   }
 
   private static boolean hasEndedItself(WriterRow writer) {
@@ -92,16 +111,94 @@ final class Target implements AutoCloseable {
         .allMatch(owner -> (owner.writer().getLeastSignificantBits() & MARK_BITS) == mark);
   }
 
+  /** Takes a stream over, which also logs its last batch. */
+  RecoveredStream own(String id, boolean isNew) {
+    return adoptions.recover(node, id, isNew);
+  }
+
+  /** The events above this sequence number are those of an import that has ended in good order. */
+  private long finishedAfter(StreamOwnership row) {
+    return row.owners().size() == 1 && finished.contains(row.owner()) ? row.head() : Long.MAX_VALUE;
+  }
+
   void list(TokenRange range, IdListing listing) {
     reads.forEachPage(
         reads.keyspace().scanStreams(range),
-        page ->
-            page.stream()
-                .filter(stream -> stream.owner().filter(this::isImported).isPresent())
-                .forEach(stream -> listing.add(stream.persistenceId(), Fact.IMPORTED, 0)));
+        page -> {
+          for (StoredStream stream : page) {
+            stream
+                .owner()
+                .filter(this::isImported)
+                .ifPresent(
+                    row ->
+                        listing.add(
+                            stream.persistenceId(),
+                            Fact.IMPORTED,
+                            row.deletedTo(),
+                            finishedAfter(row)));
+          }
+        });
     reads.forEachPage(
-        reads.keyspace().scanLatestSnapshots(range),
-        page -> page.forEach(one -> listing.add(one.persistenceId(), Fact.TARGET_SNAPSHOT, 0)));
+        reads.keyspace().scanSnapshots(range),
+        page -> {
+          for (StoredSnapshot one : page) {
+            Instant savedAt = one.savedAt();
+            listing.add(
+                one.persistenceId(),
+                Fact.TARGET_SNAPSHOT,
+                one.sequenceNr(),
+                savedAt == null ? Long.MIN_VALUE : savedAt.toEpochMilli());
+          }
+        });
+  }
+
+  /**
+   * Reads the last rows of imported streams together. A stream that ends elsewhere than expected
+   * shows another row, or none.
+   *
+   * @param expected the highest sequence numbers, by id
+   */
+  Map<String, LastRow> lastRows(Map<String, Long> expected) {
+    Partitions partitions = reads.keyspace().partitions();
+    int batchSize = WritingNode.maxBatchSize(reads.keyspace());
+    NavigableMap<Long, List<String>> ids = new TreeMap<>();
+    expected.forEach(
+        (id, highest) ->
+            LongStream.rangeClosed(
+                    partitions.after(Math.max(0, highest - batchSize)), partitions.after(highest))
+                .forEach(nr -> ids.computeIfAbsent(nr, absent -> new ArrayList<>()).add(id)));
+    Map<String, LastRow> rows = new HashMap<>();
+    ids.forEach(
+        (nr, group) -> {
+          reads.count(group.size());
+          Answers.get(reads.keyspace().readLastRows(group, nr))
+              .forEach(row -> rows.put(row.persistenceId(), row));
+        });
+    return rows;
+  }
+
+  /**
+   * The ids of those rows whose batches were certainly acknowledged, and so are settled and logged.
+   */
+  Set<String> acknowledged(List<LastRow> rows) {
+    Set<String> ids = new HashSet<>();
+    for (LastRow row : rows) {
+      if (row.logPosition() != StoredBatch.UNLOGGED
+          && row.logPosition() < certainTo.computeIfAbsent(row.writer(), this::readCertainTo)) {
+        ids.add(row.persistenceId());
+      }
+    }
+    if (!ids.isEmpty()) {
+      ids.removeAll(Answers.get(node.storage().withUnloggedBatches(ids)));
+    }
+    return ids;
+  }
+
+  private long readCertainTo(UUID writer) {
+    long end = reads.get(keyspace -> keyspace.readLogEnd(writer));
+    List<LogRow> last =
+        reads.get(keyspace -> keyspace.readLog(writer, Math.max(LogRow.FIRST_POSITION, end - 1)));
+    return last.isEmpty() ? 0 : last.get(0).deletableTo();
   }
 
   /** Reads the owner after the snapshots: if it is an import, no application has saved them. */
@@ -114,10 +211,12 @@ final class Target implements AutoCloseable {
       return Copy.withoutStream(snapshots);
     }
     boolean imported = isImported(row);
-    if (imported && row.owners().size() == 1 && finished.contains(row.owner())) {
+    if (imported && finishedAfter(row) == row.head()) {
       Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
       long highest = Math.max(tail.sequenceNr(), Math.max(row.head(), row.deletedTo()));
-      return new Copy(Holder.IMPORT, row.deletedTo(), highest, true, false, snapshots);
+      if (highest > row.head() || highest == row.deletedTo()) {
+        return new Copy(Holder.IMPORT, row.deletedTo(), highest, true, false, snapshots);
+      }
     }
     SettledStream settled = node.node().settled(id);
     return new Copy(
@@ -153,9 +252,8 @@ final class Target implements AutoCloseable {
    * examines this writer's streams as it does after a kill.
    */
   void end() {
-    Writer<EventRow> writer = node.writer();
-    writer.doubts().forEach(doubt -> Answers.get(writer.recover(doubt.persistenceId())));
-    Answers.get(writer.end());
+    adoptions.finish(node);
+    Answers.get(node.writer().end());
   }
 
   /** The end of the feed; empty if the keyspace has no feed. */

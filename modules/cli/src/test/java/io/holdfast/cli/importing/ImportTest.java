@@ -51,6 +51,8 @@ class ImportTest {
     old.events("above", 0, 1, 3, "a");
     old.snapshot("above", 250, 3);
     old.events("removed", 0, 1, 2, "a");
+    old.run(
+        "UPDATE %s.journal SET used = true WHERE persistence_id = 'removed' AND partition_nr = 0");
     old.events("gap", 0, 1, 2, "a");
     old.events("gap", 0, 5, 6, "a");
     old.events("split", 0, 1, 5, "a");
@@ -82,7 +84,7 @@ class ImportTest {
     old.events("above", 1, 251, 251, "b");
     old.snapshot("above", 250, 4);
     old.run("DELETE FROM %s.states WHERE persistence_id = 'only-snapshots' AND sequence_nr = 0");
-    old.run("DELETE FROM %s.journal WHERE persistence_id = 'removed' AND partition_nr = 0");
+    old.removeEvents("removed");
     old.change("envelope", "message = null");
     Tool.Result second =
         tool.run(
@@ -148,6 +150,43 @@ class ImportTest {
     assertThat(equal).containsExactlyInAnyOrder("pruned 2", "deleted 0", "envelope 1", "large 1");
   }
 
+  @Test
+  void dryRunNamesTheSettingsThatNeedAction(@TempDir Path folder) throws Exception {
+    Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+    OldTables old = new OldTables(CASSANDRA.session(), CASSANDRA.newKeyspaceName());
+    old.events("pruned", 0, 1, 2, "a");
+    old.deleteTo("pruned", 1);
+    Path config =
+        Files.writeString(
+            folder.resolve("a.conf"),
+            """
+            pekko.persistence.journal.plugin = "pekko.persistence.cassandra.journal"
+            pekko.persistence.cassandra {
+              session-provider = "shop.Sessions"
+              service-discovery.name = "secret"
+              datastax-java-driver-config = "shop.driver"
+              journal.event-adapters { one = "shop.One", two = "shop.Two" }
+              journal.circuit-breaker.max-failures = 7
+              events-by-tag.bucket-size = Day
+            }
+            holdfast.journal.circuit-breaker.max-failures = 7
+            """);
+    Tool.Result dry = tool.run(old.command("--dry-run", "--config", config.toString()));
+    assertThat(dry.code()).as(dry.err()).isEqualTo(ExitCode.FINE);
+    assertThat(dry.out().lines().filter(line -> line.startsWith("setting: ")))
+        .map(line -> line.split(": ", -1)[1])
+        .containsExactlyInAnyOrder(
+            "pekko.persistence.journal.plugin",
+            "pekko.persistence.cassandra.session-provider",
+            "pekko.persistence.cassandra.service-discovery",
+            "pekko.persistence.cassandra.datastax-java-driver-config",
+            "pekko.persistence.cassandra.journal.event-adapters",
+            "holdfast.feed.keep-deleted-events");
+    assertThat(dry.out())
+        .contains("SessionSetup", "holdfast.journal.event-adapters", "Expect a stop of")
+        .doesNotContain("secret");
+  }
+
   private static List<EventRow> events(LocalNode node, String id, long to) {
     List<EventRow> rows = new ArrayList<>();
     new EventReads(node.storage(), node.reads()).forEachPage(id, 1, to, rows::addAll);
@@ -157,13 +196,23 @@ class ImportTest {
   @Test
   void keepsLongListsInFiles() {
     try (IdListing listing = new IdListing()) {
-      LongStream.range(0, 1_000).forEach(nr -> listing.add(ODD, Fact.PARTITION, nr));
-      listing.add(ODD, Fact.SNAPSHOT, 7);
+      // These ids share a bucket.
+      List<String> ids = List.of(ODD + "a", ODD + (char) ('a' + 1024));
+      for (String id : ids) {
+        LongStream.range(0, 10_000).forEach(nr -> listing.add(id, Fact.PARTITION, nr, 0));
+        listing.add(id, Fact.SNAPSHOT, 7, 1);
+      }
       assertThat(listing.buckets()).hasSize(1);
-      ListedId id = listing.read(listing.buckets()[0]).iterator().next();
-      assertThat(id.id()).isEqualTo(ODD);
-      assertThat(id.partitions()).hasSize(1_000);
-      assertThat(id.latestSnapshot()).isEqualTo(7);
+      List<ListedId> found = new ArrayList<>();
+      listing.read(
+          listing.buckets()[0],
+          slice -> {
+            assertThat(slice).hasSizeLessThan(2);
+            found.addAll(slice);
+          });
+      assertThat(found).map(ListedId::id).containsExactlyInAnyOrderElementsOf(ids);
+      assertThat(found).map(id -> id.partitions().size()).containsOnly(10_000);
+      assertThat(found).map(ListedId::latestSnapshot).containsOnly(7L);
     }
   }
 }

@@ -9,10 +9,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.HoldfastMain;
 import io.holdfast.cli.Tool;
-import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.common.ExitCode;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
-import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
@@ -21,13 +20,12 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.pekko.persistence.query.PersistenceQuery;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -77,22 +75,28 @@ class LargeImportTest {
     assertThat(rest.get("eventsWritten").asInt()).isBetween(1, 59_999);
     assertThat(tool.run(old.command("--verify")).out())
         .contains("60,000 events", "All ids are equal");
-    try (KeyspaceReader keyspace = tool.open();
-        LocalNode node = LocalNode.start(keyspace)) {
-      assertThat(feed(node, FeedOffset.beginning())).hasSize(60_000);
-      assertThat(feed(node, FeedOffset.parse(rest.get("offset").asText()))).isEmpty();
-    }
+    Imported.recover(tool, IntStream.range(0, 40).mapToObj(id -> "Order|" + id).toList());
+    assertThat(Imported.feed(tool, FeedOffset.beginning())).hasSize(60_000);
+    assertThat(Imported.feed(tool, FeedOffset.parse(rest.get("offset").asText()))).isEmpty();
   }
 
-  private static Set<String> feed(LocalNode node, FeedOffset from) throws Exception {
-    Set<String> events = new HashSet<>();
-    Patience.get(
-        PersistenceQuery.get(node.system())
-            .getReadJournalFor(HoldfastReadJournal.class, HoldfastReadJournal.IDENTIFIER)
-            .currentEventsByTag("all", from)
-            .runForeach(
-                one -> events.add(one.persistenceId() + " " + one.sequenceNr()), node.system()));
-    return events;
+  /** Cassandra fails a read that passes 100,000 tombstones. */
+  @Test
+  void readsSnapshotsAmongManyDeletedOnes() throws Exception {
+    old.snapshot("busy", 1, 1);
+    old.deleteSnapshots("busy", 2, 101_001);
+    LongStream.rangeClosed(101_002, 101_004).forEach(nr -> old.snapshot("busy", nr, nr));
+    old.deleteTo("busy", 101_004);
+    Tool.Result first = tool.run(old.command("--json"));
+    assertThat(first.code()).as(first.out() + first.err()).isEqualTo(ExitCode.FINE);
+    assertThat(first.json().get("snapshotsWritten").asInt()).isEqualTo(4);
+
+    old.deleteSnapshots("busy", 101_002, 101_004);
+    Tool.Result second = tool.run(old.command());
+    assertThat(second.code()).as(second.out() + second.err()).isEqualTo(ExitCode.FINE);
+    try (KeyspaceReader keyspace = tool.open()) {
+      assertThat(Patience.get(keyspace.readSnapshotTimes("busy"))).containsOnlyKeys(1L);
+    }
   }
 
   private long importedIds() {

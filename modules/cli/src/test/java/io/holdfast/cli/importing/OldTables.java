@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Tables in the format of pekko-persistence-cassandra, with other names and with older columns. */
@@ -101,6 +102,22 @@ final class OldTables {
   /** Only records the deletion, as a journal does first. */
   void deleteTo(String id, long sequenceNr) {
     run("INSERT INTO %s.deletions (persistence_id, deleted_to) VALUES (?, ?)", id, sequenceNr);
+  }
+
+  /** Leaves the static column and no record of the deletion, as the old {@code Cleanup} does. */
+  void removeEvents(String id) {
+    run(
+        "DELETE FROM %s.journal WHERE persistence_id = ? AND partition_nr = 0 AND sequence_nr >= 0",
+        id);
+  }
+
+  /** Leaves a tombstone for each sequence number. */
+  void deleteSnapshots(String id, long first, long last) {
+    for (long from = first; from <= last; from += 1_000) {
+      run(
+          "DELETE FROM %s.states WHERE persistence_id = ? AND sequence_nr IN ?",
+          id, LongStream.rangeClosed(from, Math.min(last, from + 999)).boxed().toList());
+    }
   }
 
   /** Changes the first event that a partition has. */

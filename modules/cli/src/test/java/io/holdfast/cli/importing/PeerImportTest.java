@@ -47,7 +47,16 @@ class PeerImportTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
   private static final List<String> IDS =
-      List.of("Account|kept", "Account|pruned", "emptied", "unused", "above", "split", "border");
+      List.of(
+          "Account|kept",
+          "Account|pruned",
+          "emptied",
+          "unused",
+          "above",
+          "split",
+          "border",
+          "tied",
+          "tied-twice");
 
   private final String old = CASSANDRA.newKeyspaceName();
   private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
@@ -76,6 +85,10 @@ class PeerImportTest {
                   .formatted(old, OldTables.STRINGS));
       writeTwice(before, "split", 2, 3, 2);
       writeTwice(before, "border", 4, 2, 4);
+      ask(open(before, "split"), untagged(1));
+      ask(open(before, "border"), untagged(1));
+      writeTwice(before, "tied", 2, 1, 1);
+      writeTwice(before, "tied-twice", 2, 2, 2);
 
       Tool.Result dry = run("--dry-run");
       assertThat(dry.code()).as(dry.err()).isEqualTo(ExitCode.NEGATIVE);
@@ -86,7 +99,11 @@ class PeerImportTest {
               "duplicate border 6",
               "duplicate split 3",
               "duplicate split 4",
-              "duplicate split 5");
+              "duplicate split 5",
+              "duplicate tied 3",
+              "duplicate tied-twice 3",
+              "duplicate tied-twice 4",
+              "duplicate tied-twice 4");
       assertThat(run("--duplicates", "discard").code()).isEqualTo(ExitCode.FINE);
 
       ask(kept, add(2));
@@ -159,7 +176,7 @@ class PeerImportTest {
     return new Add(amounts, true);
   }
 
-  /** Two actors recover the same events, and both write. Then a third one goes on. */
+  /** Two actors recover the same events, and both write. */
   private void writeTwice(ActorSystem system, String id, int common, int first, int second)
       throws Exception {
     ActorRef one = open(system, id);
@@ -168,7 +185,6 @@ class PeerImportTest {
     ask(other, new Read());
     ask(one, untagged(first));
     ask(other, untagged(second));
-    ask(open(system, id), untagged(1));
   }
 
   private void writeLate(String id, long partition, long sequenceNr) {

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds the settings of the old plugin that need action. {@code docs/moving-in.md} has the same
+ * table.
+ */
+final class OldSettings {
+  private static final String KEEP_DELETED = "feed.keep-deleted-events";
+  private static final String OWN_SESSION =
+      "build the session yourself, and pass it with io.holdfast.cassandra.SessionSetup; give this tool --contact-points";
+
+  /**
+   * A row of the table.
+   *
+   * @param old matches the beginning of a path below the old plugin's section
+   * @param ours the path below the store that takes its place, with the groups of {@code old};
+   *     empty for none
+   * @param action {@code %s} stands for that path
+   */
+  private record Rule(Pattern old, String ours, String action) {
+    Rule(String old, String ours, String action) {
+      this(
+          Pattern.compile("(?:pekko|akka)\\.persistence\\.cassandra\\.(?:" + old + ")(?=\\.|$)"),
+          ours,
+          action);
+    }
+  }
+
+  private static final String MOVE = "move it to %s";
+  private static final String SHARED = "circuit-breaker|plugin-dispatcher";
+  private static final List<Rule> RULES =
+      List.of(
+          new Rule("session-provider", "", OWN_SESSION),
+          new Rule(
+              "service-discovery",
+              "",
+              "set datastax-java-driver.basic.contact-points, or " + OWN_SESSION),
+          new Rule(
+              "datastax-java-driver-config",
+              "",
+              "move the settings of that section to datastax-java-driver"),
+          new Rule(
+              "(?:\\w+\\.)?(?:read|write)-profile",
+              "cassandra.driver-profile",
+              "name one profile for all requests in %s"),
+          new Rule(
+              "journal\\.(event-adapters|event-adapter-bindings|recovery-event-timeout|"
+                  + SHARED
+                  + ")",
+              "journal.$1",
+              MOVE),
+          new Rule("snapshot\\.(snapshot-is-optional|" + SHARED + ")", "snapshot-store.$1", MOVE),
+          new Rule("query\\.refresh-interval", "query.refresh-interval", MOVE),
+          new Rule("healthcheck\\.timeout", "health-check.timeout", MOVE),
+          new Rule("\\w+\\.keyspace", "cassandra.keyspace", "name a new keyspace in %s"),
+          new Rule(
+              "\\w+\\.(?:keyspace|tables)-autocreate",
+              "cassandra.schema.create",
+              "decide on %s, which is on by default"),
+          new Rule(
+              "\\w+\\.(?:replication-strategy|replication-factor|data-center-replication-factors)",
+              "cassandra.schema.replication",
+              "set %s before the first import"),
+          new Rule(
+              "journal\\.target-partition-size",
+              "cassandra.partition-size",
+              "set %s before the first import"),
+          new Rule(
+              "\\w+\\.(?:table-compaction-strategy|gc-grace-seconds)",
+              "",
+              "change the options of Holdfast's tables with CQL, if you need to"),
+          new Rule("events-by-tag\\.time-to-live", "feed.retention", "set %s"),
+          new Rule(
+              "query\\.gap-free-sequence-numbers", "", "if it is off, import with --gaps keep"),
+          new Rule(
+              "cleanup",
+              "",
+              "replace each use of the old Cleanup with Holdfast's: the old class deletes only in the old tables"),
+          new Rule(
+              "coordinated-shutdown-on-error",
+              "",
+              "Holdfast retries instead; use io.holdfast.journal.HoldfastHealthCheck"),
+          new Rule("compatibility", "", "Holdfast needs Apache Cassandra"));
+
+  private static final Pattern PROFILE =
+      Pattern.compile(
+          "datastax-java-driver\\.profiles\\.(pekko|akka)-persistence-cassandra[\\w-]*");
+  private static final Pattern NAME =
+      Pattern.compile(
+          "(?:org\\.apache\\.)?(?:pekko|akka)\\.persistence\\.cassandra\\.(journal|snapshot|query|healthcheck)(\\.\\w+)*");
+
+  private final Config config;
+  private final String store;
+
+  /**
+   * @param config the application's new configuration
+   */
+  OldSettings(Config config, String store) {
+    this.config = config;
+    this.store = store;
+  }
+
+  /**
+   * Leaves out a setting whose replacement the new configuration has.
+   *
+   * @param old the configuration of the source, which may be the new one
+   */
+  List<SettingAdvice> advice(Config old) {
+    Map<String, String> actions = new TreeMap<>();
+    Stream.concat(own(config), own(old)).forEach(setting -> advise(setting.getKey(), actions));
+    own(config)
+        .forEach(
+            setting -> {
+              Matcher name = NAME.matcher(String.valueOf(setting.getValue().unwrapped()));
+              if (name.matches()) {
+                actions.put(
+                    setting.getKey(), "it names the old plugin; use " + replacement(name.group(1)));
+              }
+            });
+    return actions.entrySet().stream()
+        .map(one -> new SettingAdvice(one.getKey(), one.getValue()))
+        .toList();
+  }
+
+  private void advise(String path, Map<String, String> actions) {
+    Matcher profile = PROFILE.matcher(path);
+    if (profile.lookingAt()) {
+      actions.put(
+          profile.group(),
+          "move timeouts to datastax-java-driver.profiles.holdfast, and choose the quorum with %s.cassandra.consistency"
+              .formatted(store));
+    }
+    for (Rule rule : RULES) {
+      Matcher old = rule.old().matcher(path);
+      if (old.lookingAt()) {
+        String ours = store + "." + rule.old().matcher(old.group()).replaceFirst(rule.ours());
+        if (rule.ours().isEmpty()
+            || !isSet(rule.action().equals(MOVE) ? ours + path.substring(old.end()) : ours)) {
+          actions.put(old.group(), rule.action().replace("%s", ours));
+        }
+      }
+    }
+  }
+
+  private String replacement(String part) {
+    return switch (part) {
+      case "healthcheck" -> "io.holdfast.journal.HoldfastHealthCheck";
+      case "snapshot" -> store + ".snapshot-store";
+      default -> store + "." + part;
+    };
+  }
+
+  /** For an application that tags and deletes events; empty if its configuration has decided. */
+  Optional<SettingAdvice> forDeletedTags() {
+    String path = store + "." + KEEP_DELETED;
+    return isSet(path)
+        ? Optional.empty()
+        : Optional.of(
+            new SettingAdvice(
+                path,
+                "the old tables have tags and deletions. The old eventsByTag delivers deleted events, and Holdfast's does not by default,"
+                    + " so a projection that lags would miss them. Set it to forever or to a time, or to off if you want that"));
+  }
+
+  private boolean isSet(String path) {
+    return own(config.withOnlyPath(path)).findAny().isPresent();
+  }
+
+  /** The settings that are no defaults of a library. */
+  private static Stream<Map.Entry<String, ConfigValue>> own(Config config) {
+    return config.entrySet().stream()
+        .filter(setting -> !"reference.conf".equals(setting.getValue().origin().resource()));
+  }
+}
