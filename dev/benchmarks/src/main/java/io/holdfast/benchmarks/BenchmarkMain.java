@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
       FeedCommand.class,
       ReadModelCommand.class,
       DeletionsCommand.class,
+      ImportCommand.class,
       ScaleCommand.class,
       AccordCommand.class,
       HttpCommand.class,
