@@ -6,6 +6,8 @@ import java.util.NavigableMap;
 /**
  * An id in the target, without its events.
  *
+ * @param deletedTo the events up to here are erased
+ * @param hiddenTo recoveries skip the events up to here, although the feed may keep them
  * @param isLogged whether the feed has the last batch. A run that was killed may have only stored
  *     it
  * @param hasProperties whether the event store has closed or limited the stream
@@ -14,6 +16,7 @@ import java.util.NavigableMap;
 record Copy(
     Holder holder,
     long deletedTo,
+    long hiddenTo,
     long highest,
     boolean isLogged,
     boolean hasProperties,
@@ -33,6 +36,6 @@ record Copy(
 
   static Copy withoutStream(NavigableMap<Long, Long> snapshots) {
     return new Copy(
-        snapshots.isEmpty() ? Holder.NOBODY : Holder.OTHER, 0, 0, true, false, snapshots);
+        snapshots.isEmpty() ? Holder.NOBODY : Holder.OTHER, 0, 0, 0, true, false, snapshots);
   }
 }

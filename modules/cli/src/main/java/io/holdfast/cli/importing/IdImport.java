@@ -192,14 +192,14 @@ final class IdImport {
     long latest = copy.snapshots().isEmpty() ? -1 : copy.snapshots().lastKey();
     return events.hasNext()
         || sourceHighest() > copy.highest()
-        || original.deletedTo() > copy.deletedTo()
-        || original.latestSnapshot() > Math.max(latest, copy.deletedTo());
+        || original.deletedTo() > copy.hiddenTo()
+        || original.latestSnapshot() > Math.max(latest, copy.hiddenTo());
   }
 
   private boolean isTargetAhead() {
     return continued
         || copy.hasProperties()
-        || copy.deletedTo() > original.deletedTo()
+        || copy.hiddenTo() > original.deletedTo()
         || copy.snapshots().keySet().stream()
             .anyMatch(nr -> copy.highest() == 0 && !original.snapshots().containsKey(nr));
   }

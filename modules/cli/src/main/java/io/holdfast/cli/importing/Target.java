@@ -12,6 +12,7 @@ import io.holdfast.cli.importing.Copy.Holder;
 import io.holdfast.cli.importing.IdListing.Fact;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.events.LastRow;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.events.StoredStream;
@@ -215,16 +216,24 @@ final class Target implements AutoCloseable {
       Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
       long highest = Math.max(tail.sequenceNr(), Math.max(row.head(), row.deletedTo()));
       if (highest > row.head() || highest == row.deletedTo()) {
-        return new Copy(Holder.IMPORT, row.deletedTo(), highest, true, false, snapshots);
+        return new Copy(
+            Holder.IMPORT,
+            row.deletedTo(),
+            KeptDeletions.deletedTo(row.deletedTo(), row.properties()),
+            highest,
+            true,
+            false,
+            snapshots);
       }
     }
     SettledStream settled = node.node().settled(id);
     return new Copy(
         imported ? Holder.IMPORT : Holder.OTHER,
         settled.deletedTo(),
+        KeptDeletions.deletedTo(settled.deletedTo(), settled.properties()),
         settled.sequenceNr(),
         !imported || (settled.complete() && node.isLogged(id, settled)),
-        settled.properties() != null,
+        KeptDeletions.hasOtherProperties(settled.properties()),
         snapshots);
   }
 

@@ -32,9 +32,11 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.projection.eventsourced.EventEnvelope;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.SourceProvider;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -56,7 +58,8 @@ class PeerImportTest {
           "split",
           "border",
           "tied",
-          "tied-twice");
+          "tied-twice",
+          "erased");
 
   private final String old = CASSANDRA.newKeyspaceName();
   private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
@@ -75,6 +78,7 @@ class PeerImportTest {
       ask(kept, add(3), add(7), new Save(), add(6), new Save(), add(1));
       ask(pruned, add(6), new Save(), add(6), new Save(), new Delete(6));
       ask(emptied, add(4));
+      ask(open(before, "erased"), add(2));
       ask(open(before, "unused"), new Save());
       ask(open(before, "above"), untagged(2));
       CASSANDRA
@@ -153,9 +157,46 @@ class PeerImportTest {
       assertThat(late.json().get("snapshotsWritten").asInt()).isZero();
       assertThat(late.json().has("offset")).isFalse();
       assertThat(ask(open(after, "emptied"), new Read())).isEqualTo("+0 at 5");
+      erasesKeptEvents(after);
     } finally {
       stop(after);
     }
+  }
+
+  /**
+   * Both sides delete an event. A late write gives the id back to the import, and then it is
+   * removed.
+   */
+  private void erasesKeptEvents(ActorSystem system) throws Exception {
+    ask(open(system, "erased"), new Delete(1));
+    assertThat(inFeed(system, "erased")).containsExactly(1L, 2L);
+    CASSANDRA
+        .session()
+        .execute(
+            "INSERT INTO %s.metadata (persistence_id, deleted_to) VALUES ('erased', 1)"
+                .formatted(old));
+    writeLate("erased", 0, 3);
+    assertThat(run().json().get("eventsWritten").asInt()).isEqualTo(1);
+    CASSANDRA
+        .session()
+        .execute("DELETE FROM %s.metadata WHERE persistence_id = 'erased'".formatted(old));
+    CASSANDRA
+        .session()
+        .execute(
+            "DELETE FROM %s.messages WHERE persistence_id = 'erased' AND partition_nr = 0"
+                .formatted(old));
+    assertThat(findings(run("--delete-removed").json())).contains("note removed erased");
+    assertThat(inFeed(system, "erased")).isEmpty();
+  }
+
+  private static List<Long> inFeed(ActorSystem system, String id) throws Exception {
+    return Patience.get(
+        PersistenceQuery.get(system)
+            .getReadJournalFor(HoldfastReadJournal.class, HoldfastReadJournal.IDENTIFIER)
+            .currentEventsByTag(Account.TAG, FeedOffset.beginning())
+            .filter(event -> event.persistenceId().equals(id))
+            .map(event -> event.sequenceNr())
+            .runWith(Sink.seq(), system));
   }
 
   private Tool.Result run(String... options) {
@@ -234,6 +275,7 @@ class PeerImportTest {
           recovery-event-timeout = 180 s
         }
         holdfast.cassandra { keyspace = "%4$s", connect.timeout = 60 s }
+        holdfast.feed.keep-deleted-events = forever
         pekko.projection.jdbc {
           dialect = h2-dialect
           blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 1
