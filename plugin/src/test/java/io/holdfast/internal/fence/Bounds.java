@@ -44,6 +44,7 @@ final class Bounds {
   private boolean sweep;
   private boolean closing;
   private boolean damage;
+  private boolean imports;
   private boolean earlyEntries;
   private boolean snapshots;
 
@@ -99,6 +100,7 @@ final class Bounds {
     copy.sweep = sweep;
     copy.closing = closing;
     copy.damage = damage;
+    copy.imports = imports;
     copy.earlyEntries = earlyEntries;
     copy.amnesia = amnesia;
     change.accept(copy);
@@ -296,6 +298,15 @@ final class Bounds {
 
   boolean earlyEntries() {
     return earlyEntries;
+  }
+
+  /** Writers record their adoptions after a recovery, as imports do. */
+  Bounds withImports() {
+    return with("imports", copy -> copy.imports = true);
+  }
+
+  boolean imports() {
+    return imports;
   }
 
   boolean damage() {

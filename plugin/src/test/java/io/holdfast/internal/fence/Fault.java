@@ -137,6 +137,8 @@ enum Fault {
   DELETION_IGNORES_LIMIT,
   /** A claim does not look whether the row with its adoption is in a closed log. */
   ADOPTION_NOT_CONFIRMED,
+  /** A claim relies on a recorded adoption, and does not make readers wait for its row. */
+  NO_DEPENDENCY_ON_ADOPTER,
   /** A writer removes a revocation while it may still acknowledge a batch of that epoch. */
   REVOCATION_REMOVED_DURING_BATCH,
   /** An incomplete last batch is cleared without a look at the log. */

@@ -316,6 +316,9 @@ class FencingSearchTest {
         Arguments.of(Fault.CLOCKS_STAND_STILL, once.withWeek()),
         Arguments.of(Fault.NO_DEPENDENCIES, once.withFeed(1)),
         Arguments.of(
+            Fault.NO_DEPENDENCY_ON_ADOPTER,
+            Bounds.of(2, 2, 2).withFeed(1).withQuietWriter().withImports()),
+        Arguments.of(
             Fault.NO_DEPENDENCY_ON_PROVER, Bounds.of(3, 1, 1).withFeed(1).withQuietWriter()),
         Arguments.of(Fault.NO_DEPENDENCY_ON_DELETED, once.withFeed(1).withDeletions(1)),
         Arguments.of(Fault.NO_ADOPTION, once.withFeed(1)),

@@ -204,6 +204,7 @@ final class ModelActor {
         () -> expectsNew ? recovering.recoverNew(World.STREAM) : recovering.recover(World.STREAM),
         (recovered, failure) -> {
           if (failure == null) {
+            view.recordAdoptions(recovering.id());
             activate(recovering, recovered);
           } else {
             stop();

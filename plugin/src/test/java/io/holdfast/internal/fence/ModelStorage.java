@@ -11,6 +11,7 @@ import io.holdfast.internal.fence.ModelEvents.Clearing;
 import io.holdfast.internal.fence.ModelEvents.Pair;
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.fence.ModelEvents.Slice;
+import io.holdfast.internal.writerlog.AdoptionPlace;
 import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -264,6 +265,7 @@ final class ModelStorage {
   private final boolean sweep;
   private final boolean closing;
   private final boolean damage;
+  private final boolean imports;
   private final boolean earlyEntries;
   private final Fault fault;
 
@@ -289,6 +291,9 @@ final class ModelStorage {
   /** Batches that are recorded as unlogged. */
   private final TreeSet<String> unlogged = new TreeSet<>();
 
+  /** The recorded adoptions, by the epoch of their batches. */
+  private final TreeMap<Long, AdoptionPlace> adoptions = new TreeMap<>();
+
   /** The list of writers, if a sweep needs it. */
   private final TreeSet<UUID> listed = new TreeSet<>();
 
@@ -308,6 +313,7 @@ final class ModelStorage {
     this.sweep = bounds.sweep();
     this.closing = bounds.closing();
     this.damage = bounds.damage();
+    this.imports = bounds.imports();
     this.earlyEntries = bounds.earlyEntries();
     this.cleanUps = bounds.cleanUps() > 0;
     this.fault = fault;
@@ -959,6 +965,9 @@ final class ModelStorage {
           state.append(']');
         });
     listed.forEach(writer -> state.append(shortened(writer)).append('!'));
+    if (imports) {
+      state.append(adoptions);
+    }
     if (closing) {
       state.append(limits).append(closedAt);
     }
@@ -1463,6 +1472,26 @@ final class ModelStorage {
       return read("unlogged " + shortened(batch), () -> unlogged.contains(shortened(batch)));
     }
 
+    /** Takes no step of its own: a claim that misses the record behaves as without imports. */
+    void recordAdoptions(UUID logger) {
+      if (imports && logs.containsKey(logger)) {
+        for (LogRow row : log(logger, logBegin(logger))) {
+          row.adopted()
+              .forEach(
+                  batch -> adoptions.put(batch.epoch(), new AdoptionPlace(logger, row.position())));
+        }
+      }
+    }
+
+    @Override
+    public CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
+      return imports
+          ? read(
+              "adoption " + shortened(batch),
+              () -> Optional.ofNullable(adoptions.get(batch.epoch())))
+          : completedFuture(Optional.empty());
+    }
+
     // Readers of the model find every log; that a writer registers before its first row is shown in
     // CommitLogTest, and the list in WriterListSearchTest.
 
@@ -1573,6 +1602,16 @@ final class ModelStorage {
     private Map<UUID, Long> dependencies(LogRow row) {
       if (fault == Fault.NO_DEPENDENCIES) {
         return Map.of();
+      } else if (fault == Fault.NO_DEPENDENCY_ON_ADOPTER) {
+        return planted.computeIfAbsent(
+            row.position(),
+            position -> {
+              Map<UUID, Long> after = new HashMap<>(row.after());
+              adoptions
+                  .values()
+                  .forEach(place -> after.remove(place.writer(), place.position() + 1));
+              return after;
+            });
       } else if (fault == Fault.NO_DEPENDENCY_ON_PROVER) {
         return planted.computeIfAbsent(
             row.position(),
