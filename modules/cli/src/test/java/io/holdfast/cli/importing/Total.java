@@ -23,10 +23,15 @@ import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 final class Total {
   private Total() {}
 
-  private record Session(Connection connection) implements JdbcSession {
+  record Session(Connection connection) implements JdbcSession {
     static Session open() {
+      return open("total");
+    }
+
+    static Session open(String database) {
       try {
-        Connection connection = DriverManager.getConnection("jdbc:h2:mem:total;DB_CLOSE_DELAY=-1");
+        Connection connection =
+            DriverManager.getConnection("jdbc:h2:mem:" + database + ";DB_CLOSE_DELAY=-1");
         connection.setAutoCommit(false);
         return new Session(connection);
       } catch (SQLException e) {
@@ -62,9 +67,15 @@ final class Total {
   }
 
   static void createTables(ActorSystem<?> system) throws Exception {
-    Patience.get(JdbcProjection.createTablesIfNotExists(Session::open, system));
+    createOffsetTable(system, "total");
     Session session = Session.open();
     session.run("CREATE TABLE amounts (amount INT)");
+    session.close();
+  }
+
+  static void createOffsetTable(ActorSystem<?> system, String database) throws Exception {
+    Patience.get(JdbcProjection.createTablesIfNotExists(() -> Session.open(database), system));
+    Session session = Session.open(database);
     String widen = "ALTER TABLE \"pekko_projection_offset_store\" ALTER COLUMN ";
     session.run(widen + "\"manifest\" VARCHAR(100)");
     session.run(widen + "\"current_offset\" VARCHAR(10000)");
