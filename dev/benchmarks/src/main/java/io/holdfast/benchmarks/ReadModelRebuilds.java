@@ -147,7 +147,7 @@ final class ReadModelRebuilds {
 
   private long begin() throws SQLException {
     runs++;
-    execute("TRUNCATE balances, holdfast_streams");
+    execute("TRUNCATE balances, holdfast_streams, holdfast_batches");
     written.drainPermits();
     return System.nanoTime();
   }

@@ -54,6 +54,9 @@ class ParkedStreamTest {
       tool.run("parked", "drop", "trips", "--stream", "Trip|1", "--event", "1", "--yes");
       await().until(() -> get(trips.parked()).isEmpty());
       assertThat(handled).containsExactly(2L, 3L);
+
+      assertThat(tool.run("subscriptions", "accept-rollback", "trips", "--yes").err())
+          .contains("no rollback to accept");
     }
   }
 }

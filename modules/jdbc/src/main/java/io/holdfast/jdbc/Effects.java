@@ -8,13 +8,13 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.serialization.WithheldFailures;
 import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
 import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.Selection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Applies each event once and in order, within a transaction that has locked its offsets.
@@ -22,16 +22,18 @@ import java.util.stream.Collectors;
  * <p>An event is new if it is above the last handled version of its stream. This holds because no
  * event is applied while the ledger has an earlier one as parked. An event is parked in Cassandra
  * before the ledger, and a replay removes it in the opposite order. So an event that only the
- * ledger has as parked was discarded, or a restore has undone its replay: see {@link Receipts}.
+ * ledger has as parked was discarded, or the database has lost its replay or a rebuild: see {@link
+ * ParkedCopies}.
  */
 record Effects(
     LocalSubscription local,
     Database database,
     Ledger ledger,
+    Versions versions,
     JdbcHandler<List<StreamDomainEvent<?>>> handler) {
   /** Applies the new ones of some events. */
   void apply(List<FeedEvent> events) throws Exception {
-    Set<String> parked = ledger.firstParked().keySet();
+    Set<String> parked = ledger.parkedStreams();
     Map<String, Long> settled = new HashMap<>();
     int from = 0;
     for (int i = 0; i < events.size(); i++) {
@@ -41,7 +43,10 @@ record Effects(
         applyNew(events.subList(from, i));
         from = i;
         if (!settle(event.streamId(), event.version() - 1)) {
-          throw refused(event, "follows a parked event. Replay or discard that one first");
+          throw new DatabaseException(
+              "event %s of stream '%s' follows a parked event. Replay or discard that one first"
+                  .formatted(event.version(), event.streamId()),
+              null);
         }
         ledger.unpark(event.streamId(), event.version());
         settled.put(event.streamId(), event.version());
@@ -50,22 +55,20 @@ record Effects(
     applyNew(events.subList(from, events.size()));
   }
 
-  /** Applies parked events, unless a rebuild or a restore has put the offset before them. */
-  void replay(List<FeedEvent> events) throws Exception {
-    for (FeedEvent given : events) {
-      StreamDomainEvent<?> event = given.event();
-      if (isNew(event.streamId(), event.version())
-          && !ledger.parked(event.streamId(), event.version()).contains(event.version())) {
-        throw refused(
-            event, "is ahead of the database's offset. The subscription will come to it by itself");
-      }
+  /**
+   * Applies the parts of a parked event. If the ledger does not list it, the offset is before it,
+   * or a rebuild has left it out.
+   */
+  void replay(List<FeedEvent> parts) throws Exception {
+    StreamDomainEvent<?> event = parts.get(0).event();
+    if (ledger.parked(event.streamId(), event.version()).contains(event.version())) {
+      apply(parts);
     }
-    apply(events);
   }
 
   void park(String stream, long version) throws SQLException {
     if (isNew(stream, version)) {
-      new Receipts(local).remove(stream, version); // It may have one from before a rebuild.
+
       ledger.park(stream, version);
     }
   }
@@ -77,12 +80,12 @@ record Effects(
    * @return whether none is left up to the version
    */
   boolean settle(String stream, long upTo) throws Exception {
+    ParkedCopies copies = new ParkedCopies(local);
     for (long version : ledger.parked(stream, upTo)) {
-      if (!Blocking.await(local.parked(local.definition()).ofStream(stream, version, version))
-          .isEmpty()) {
+      if (copies.has(stream, version)) {
         return false;
       }
-      if (new Receipts(local).has(stream, version)) {
+      if (!copies.isDiscarded(stream, version)) {
         repeatReplay(stream, version);
       }
       ledger.unpark(stream, version);
@@ -96,9 +99,15 @@ record Effects(
    */
   private void repeatReplay(String stream, long version) {
     try {
+      Selection selection = local.selection(local.definition());
+      if (Blocking.await(selection.defers(stream, version))) {
+        throw new IllegalStateException(selection.reason());
+      }
       applyNew(
           Blocking.await(
-              local.consumer(local.definition()).stored(stream, version, FeedOffset.beginning())));
+              selection
+                  .selected(stream, version, FeedOffset.beginning())
+                  .thenCompose(parts -> local.confirmed(selection, parts))));
     } catch (Exception e) {
       throw new DatabaseException(
           "the database has lost the replay of event %s of stream '%s', and repeating it fails: %s"
@@ -109,8 +118,7 @@ record Effects(
 
   private void applyNew(List<FeedEvent> events) throws Exception {
     Map<String, Long> before =
-        ledger.versions(
-            events.stream().map(given -> given.event().streamId()).collect(Collectors.toSet()));
+        versions.read(ledger, events.stream().map(given -> given.event().streamId()).toList());
     Map<String, Long> after = new HashMap<>();
     List<StreamDomainEvent<?>> fresh = new ArrayList<>();
     for (FeedEvent given : events) {
@@ -127,16 +135,11 @@ record Effects(
       database.call(ledger, connection -> handler.handle(connection, fresh));
       // After the handler: if that has swallowed an error, PostgreSQL fails here, but not at the
       // commit.
-      ledger.storeVersions(after, before.keySet());
+      versions.store(ledger, after);
     }
   }
 
   private boolean isNew(String stream, long version) throws SQLException {
-    return version > ledger.versions(Set.of(stream)).getOrDefault(stream, 0L);
-  }
-
-  private static DatabaseException refused(StreamDomainEvent<?> event, String reason) {
-    return new DatabaseException(
-        "event %s of stream '%s' %s".formatted(event.version(), event.streamId(), reason), null);
+    return version > versions.read(ledger, Set.of(stream)).getOrDefault(stream, 0L);
   }
 }

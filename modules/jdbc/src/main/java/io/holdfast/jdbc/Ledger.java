@@ -3,7 +3,6 @@ package io.holdfast.jdbc;
 
 import static io.holdfast.jdbc.LedgerSchema.key;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import java.net.URLDecoder;
@@ -14,8 +13,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +38,15 @@ record Ledger(Connection connection, String name) {
       "SELECT stream_key, version FROM holdfast_streams WHERE read_model = ? AND stream_key ";
   private static final String INSERT_VERSIONS =
       "INSERT INTO holdfast_streams (read_model, stream_key, version) ";
+
+  /** After a change of the number of instances, any earlier row may have an instance's streams. */
+  private static final String BATCHES =
+      " FROM holdfast_batches WHERE read_model = ? AND (instance_nr = ? OR instances <> ?)";
+
+  /** The streams of one of a number of instances. */
+  record Share(int instance, int instances) {
+    static final Share ALL = new Share(0, 1);
+  }
 
   private interface RowReader {
     void read(ResultSet row) throws SQLException;
@@ -77,20 +85,50 @@ record Ledger(Connection connection, String name) {
         List.of(List.of(change.after(), name, change.instance())));
   }
 
-  /** The last handled versions of those streams that have one. */
-  Map<String, Long> versions(Collection<String> streams) throws SQLException {
-    Map<String, String> ids = new HashMap<>();
-    streams.forEach(stream -> ids.put(key(stream), stream));
-    Object[] keys = ids.keySet().toArray(String[]::new);
+  boolean hasBatches(Share share, int count, long lastId) throws SQLException {
+    List<Boolean> found = new ArrayList<>();
+    query(
+        "SELECT COUNT(*), MAX(id)" + BATCHES,
+        row -> found.add(row.getInt(1) == count && row.getLong(2) == lastId),
+        share.instance(),
+        share.instances());
+    return found.get(0);
+  }
+
+  void addBatch(Share share, long id, String versions) throws SQLException {
+    update(
+        "INSERT INTO holdfast_batches (read_model, id, instance_nr, instances, versions) VALUES (?, ?, ?, ?, ?)",
+        id,
+        share.instance(),
+        share.instances(),
+        versions);
+  }
+
+  /**
+   * Deletes and returns the packed versions that may be of a share. Waits for a transaction that
+   * takes some of them.
+   */
+  List<String> takeBatches(Share share) throws SQLException {
+    List<String> found = new ArrayList<>();
+    List<List<?>> keys = new ArrayList<>();
+    query(
+        "SELECT id, versions" + BATCHES + " ORDER BY id FOR UPDATE",
+        row -> {
+          keys.add(List.of(name, row.getLong(1)));
+          found.add(row.getString(2));
+        },
+        share.instance(),
+        share.instances());
+    execute("DELETE FROM holdfast_batches WHERE read_model = ? AND id = ?", keys);
+    return found;
+  }
+
+  /** The versions in {@code holdfast_streams}, by the keys of streams. */
+  Map<String, Long> versions(Set<String> streamKeys) throws SQLException {
+    Object[] keys = streamKeys.toArray(String[]::new);
     Map<String, Long> found = new HashMap<>();
-    RowReader reader =
-        row ->
-            found.put(
-                requireNonNull(
-                    ids.get(row.getString(1)),
-                    "the column stream_key needs a case-sensitive collation"),
-                row.getLong(2));
-    if (isPostgres()) {
+    RowReader reader = row -> found.put(row.getString(1), row.getLong(2));
+    if (keys.length > 0 && isPostgres()) {
       query(VERSIONS + "= ANY (?)", reader, connection.createArrayOf("varchar", keys));
       return found;
     }
@@ -101,29 +139,28 @@ record Ledger(Connection connection, String name) {
     return found;
   }
 
-  /**
-   * Stores last handled versions.
-   *
-   * @param known the streams that have one already
-   */
-  void storeVersions(Map<String, Long> versions, Set<String> known) throws SQLException {
+  /** Stores versions by the keys of streams. */
+  void storeVersions(Map<String, Long> versions) throws SQLException {
+    if (versions.isEmpty()) {
+      return;
+    }
     if (isPostgres()) {
       update(
           INSERT_VERSIONS
               + "SELECT ?, * FROM unnest(?, ?) ON CONFLICT (stream_key, read_model) DO UPDATE SET version = excluded.version",
-          connection.createArrayOf(
-              "varchar", versions.keySet().stream().map(LedgerSchema::key).toArray(String[]::new)),
+          connection.createArrayOf("varchar", versions.keySet().toArray(String[]::new)),
           connection.createArrayOf("int8", versions.values().toArray(Long[]::new)));
       return;
     }
+    Set<String> known = versions(versions.keySet()).keySet();
     List<List<?>> changed = new ArrayList<>();
     List<List<?>> added = new ArrayList<>();
     versions.forEach(
         (stream, version) -> {
           if (known.contains(stream)) {
-            changed.add(List.of(version, name, key(stream)));
+            changed.add(List.of(version, name, stream));
           } else {
-            added.add(List.of(name, key(stream), version));
+            added.add(List.of(name, stream, version));
           }
         });
     execute(
@@ -136,12 +173,24 @@ record Ledger(Connection connection, String name) {
     return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
   }
 
-  /** The first parked version of each stream that has one. */
-  Map<String, Long> firstParked() throws SQLException {
-    Map<String, Long> found = new HashMap<>();
+  Set<String> parkedStreams() throws SQLException {
+    Set<String> found = new HashSet<>();
     query(
-        "SELECT encoded_stream_id, MIN(version) FROM holdfast_parked WHERE read_model = ? GROUP BY encoded_stream_id",
-        row -> found.put(URLDecoder.decode(row.getString(1), UTF_8), row.getLong(2)));
+        "SELECT DISTINCT encoded_stream_id FROM holdfast_parked WHERE read_model = ?",
+        row -> found.add(URLDecoder.decode(row.getString(1), UTF_8)));
+    return found;
+  }
+
+  /** The parked versions of each stream that has any. */
+  Map<String, Set<Long>> parked() throws SQLException {
+    Map<String, Set<Long>> found = new HashMap<>();
+    query(
+        "SELECT encoded_stream_id, version FROM holdfast_parked WHERE read_model = ?",
+        row ->
+            found
+                .computeIfAbsent(
+                    URLDecoder.decode(row.getString(1), UTF_8), added -> new HashSet<>())
+                .add(row.getLong(2)));
     return found;
   }
 
@@ -174,6 +223,7 @@ record Ledger(Connection connection, String name) {
 
   /** Deletes all but the offsets. */
   void forgetEvents() throws SQLException {
+    update("DELETE FROM holdfast_batches WHERE read_model = ?");
     update("DELETE FROM holdfast_streams WHERE read_model = ?");
     update("DELETE FROM holdfast_parked WHERE read_model = ?");
   }

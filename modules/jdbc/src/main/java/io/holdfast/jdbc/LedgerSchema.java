@@ -10,7 +10,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of the {@link Ledger}. */
@@ -32,6 +31,14 @@ final class LedgerSchema {
             version BIGINT NOT NULL,
             PRIMARY KEY (stream_key, read_model))""",
           """
+          CREATE TABLE IF NOT EXISTS holdfast_batches (
+            read_model VARCHAR(255) NOT NULL,
+            id BIGINT NOT NULL,
+            instance_nr INT NOT NULL,
+            instances INT NOT NULL,
+            versions TEXT NOT NULL,
+            PRIMARY KEY (read_model, id))""",
+          """
           CREATE TABLE IF NOT EXISTS holdfast_parked (
             read_model VARCHAR(255) NOT NULL,
             stream_key VARCHAR(255) NOT NULL,
@@ -39,14 +46,13 @@ final class LedgerSchema {
             encoded_stream_id TEXT NOT NULL,
             PRIMARY KEY (read_model, stream_key, version))""");
 
-  /** Text that fits a key in any character set. It does not begin with {@code #}. */
-  private static final Pattern PLAIN = Pattern.compile("(?!#)[!-~]{1,255}");
+  private static final int MAX_KEY_LENGTH = 255;
 
   private LedgerSchema() {}
 
   /** The key of a name or a stream id: the text itself if it is plain, otherwise its hash. */
   static String key(String text) {
-    if (PLAIN.matcher(text).matches()) {
+    if (isPlain(text)) {
       return text;
     }
     try {
@@ -58,10 +64,21 @@ final class LedgerSchema {
     }
   }
 
+  /** Whether the text fits a key in any character set, has no white space, and is unlike a hash. */
+  private static boolean isPlain(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < '!' || text.charAt(i) > '~') {
+        return false;
+      }
+    }
+    return !text.isEmpty() && text.length() <= MAX_KEY_LENGTH && text.charAt(0) != '#';
+  }
+
   /** Makes sure that the tables exist. If they do, this needs no right to create tables. */
   static void require(Connection connection, boolean mayCreate) throws SQLException {
     List<String> read =
-        List.of("SELECT 1 FROM holdfast_offsets, holdfast_streams, holdfast_parked WHERE 1 = 0");
+        List.of(
+            "SELECT 1 FROM holdfast_offsets, holdfast_streams, holdfast_batches, holdfast_parked WHERE 1 = 0");
     SQLException failure = attempt(connection, read);
     if (failure != null && mayCreate) {
       failure = attempt(connection, STATEMENTS);
@@ -69,7 +86,7 @@ final class LedgerSchema {
     // Another instance may have created them at the same time.
     if (failure != null && attempt(connection, read) != null) {
       throw new SQLException(
-          "the tables holdfast_offsets, holdfast_streams and holdfast_parked cannot be read. If they are missing, run the script of JdbcReadModel.schema(): "
+          "the tables holdfast_offsets, holdfast_streams, holdfast_batches and holdfast_parked cannot be read. If they are missing, run the script of JdbcReadModel.schema(): "
               + failure.getMessage(),
           failure);
     }

@@ -5,7 +5,6 @@ import static io.holdfast.internal.subscription.SubscriptionFailures.ALL_STREAMS
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
@@ -14,29 +13,44 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.WithheldFailures;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.LedgerHandler;
 import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.OffsetText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The transactions of a read model on one node. All methods block; a subscription has threads for
  * that. Thread-safe.
  */
 final class LedgerTransactions implements LedgerHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcReadModel.class);
   private static final CompletionStage<Done> DONE = completedStage(Done.getInstance());
+
+  private interface Step {
+    void run(Effects effects) throws Exception;
+  }
 
   private final Database database;
   private final JdbcHandler<List<StreamDomainEvent<?>>> handler;
+
+  /**
+   * By instance. A transaction takes its entry out, because one that was given up may still run.
+   */
+  private final Map<Integer, Versions> remembered = new ConcurrentHashMap<>();
+
   private volatile @Nullable LocalSubscription attached;
 
   LedgerTransactions(Database database, JdbcHandler<List<StreamDomainEvent<?>>> handler) {
@@ -52,26 +66,49 @@ final class LedgerTransactions implements LedgerHandler {
   /** Each event before the returned offset is in the database, parked, or discarded. */
   @Override
   public CompletionStage<Optional<String>> offset(int instance) throws Exception {
-    Map<String, Long> parked = new HashMap<>();
+    Map<String, Set<Long>> parked = new HashMap<>();
     Optional<String> offset =
         database.transaction(
             ledger -> {
-              parked.putAll(ledger.firstParked());
+              parked.putAll(ledger.parked());
               return offsets(ledger).read(instance);
             });
-    Subscription definition = local().definition();
-    parked
-        .keySet()
-        .removeIf(stream -> InstanceSlices.instanceOf(stream, definition.instances()) != instance);
-    if (!parked.isEmpty()) {
-      Blocking.await(local().parked(definition).ofInstance(instance))
-          .orElse(List.of())
-          .forEach(event -> parked.remove(event.streamId(), event.version()));
+    Set<String> incomplete = copies().incomplete(instance, parked);
+    for (String stream : incomplete) {
+      reconcile(instance, stream);
     }
-    for (String stream : parked.keySet()) {
-      database.exclusively(ledger -> effects(ledger).settle(stream, Long.MAX_VALUE));
+    return completedStage(
+        incomplete.isEmpty()
+            ? offset
+            : database.transaction(ledger -> offsets(ledger).read(instance)));
+  }
+
+  /**
+   * Applies the parked events that have lost their rows in Cassandra, or else restores the rows.
+   */
+  private void reconcile(int instance, String stream) throws Exception {
+    try {
+      exclusively(effects -> effects.settle(stream, Long.MAX_VALUE));
+    } catch (Exception e) {
+      LOG.warn(
+          "Read model '{}' cannot apply the parked events of stream '{}' yet: {}",
+          local().name(),
+          stream,
+          WithheldFailures.describe(e));
     }
-    return completedStage(offset);
+    // This commits first. If this node then dies, the instance restores the rows itself.
+    boolean lacksRows =
+        database.exclusively(
+            ledger -> {
+              if (copies().missing(ledger, stream).isEmpty()) {
+                return false;
+              }
+              offsets(ledger).disturb(instance);
+              return true;
+            });
+    if (lacksRows) {
+      exclusively(effects -> copies().restore(effects.ledger(), stream));
+    }
   }
 
   @Override
@@ -79,41 +116,59 @@ final class LedgerTransactions implements LedgerHandler {
     if (batch.offset().isEmpty()) {
       return replay(batch.events());
     }
+    OffsetChange change = batch.offset().orElseThrow();
+    if (!batch.events().isEmpty()) {
+      return advance(change, effects -> effects.apply(batch.events()));
+    }
     return database.transaction(
         ledger -> {
-          if (batch.events().isEmpty()) {
-            offsets(ledger).move(batch.offset().orElseThrow());
-          } else {
-            offsets(ledger).replace(batch.offset().orElseThrow());
-            effects(ledger).apply(batch.events());
-          }
+          offsets(ledger).move(change);
           return DONE;
         });
   }
 
-  private CompletionStage<?> replay(List<FeedEvent> events) throws Exception {
-    database.exclusively(
-        ledger -> {
-          effects(ledger).replay(events);
-          return Done.getInstance();
-        });
-    Receipts receipts = new Receipts(local());
-    events.stream()
-        .filter(FeedEvent::last)
-        .map(FeedEvent::event)
-        .forEach(event -> receipts.add(event.streamId(), event.version()));
+  private CompletionStage<?> replay(List<FeedEvent> parts) throws Exception {
+    exclusively(effects -> effects.replay(parts));
+    StreamDomainEvent<?> event = parts.get(0).event();
+    copies().forgetDiscard(event.streamId(), event.version());
     return DONE;
   }
 
   @Override
   public CompletionStage<?> park(OffsetChange change, List<Delivery> parked) throws Exception {
+    return advance(
+        change,
+        effects -> {
+          for (Delivery event : parked) {
+            effects.park(event.streamId(), event.version());
+          }
+        });
+  }
+
+  private CompletionStage<?> advance(OffsetChange change, Step step) throws Exception {
+    Ledger.Share share =
+        new Ledger.Share(
+            change.instance(), OffsetText.parse(Optional.of(change.after())).instances());
     return database.transaction(
         ledger -> {
           offsets(ledger).replace(change);
-          for (Delivery event : parked) {
-            effects(ledger).park(event.streamId(), event.version());
+          Versions versions = Versions.of(ledger, share, remembered.remove(share.instance()));
+          try {
+            step.run(new Effects(local(), database, ledger, versions, handler));
+          } finally {
+            remembered.put(share.instance(), versions);
           }
           return DONE;
+        });
+  }
+
+  private void exclusively(Step step) throws Exception {
+    database.exclusively(
+        ledger -> {
+          step.run(
+              new Effects(
+                  local(), database, ledger, Versions.of(ledger, Ledger.Share.ALL, null), handler));
+          return Done.getInstance();
         });
   }
 
@@ -124,23 +179,15 @@ final class LedgerTransactions implements LedgerHandler {
   void rebuild(Optional<FeedOffset> from, JdbcWork clear) {
     AtomicBoolean isCommitting = new AtomicBoolean();
     try {
-      ParkedBeforeRebuild parked =
-          database.exclusively(
-              ledger -> {
-                offsets(ledger).reset(from);
-                ParkedBeforeRebuild found = ParkedBeforeRebuild.read(local(), ledger);
-                clear(ledger, clear);
-                ledger.forgetEvents();
-                isCommitting.set(true);
-                return found;
-              });
-      if (!parked.rows().isEmpty()) {
-        database.exclusively(
-            ledger -> {
-              parked.release(ledger);
-              return Done.getInstance();
-            });
-      }
+      database.exclusively(
+          ledger -> {
+            offsets(ledger).reset(from);
+            clear(ledger, clear);
+            copies().removeAll(ledger);
+            ledger.forgetEvents();
+            isCommitting.set(true);
+            return Done.getInstance();
+          });
     } catch (Exception e) {
       if (!isCommitting.get() && e.getCause() instanceof RejectedException rejected) {
         throw rejected;
@@ -174,8 +221,8 @@ final class LedgerTransactions implements LedgerHandler {
     return new Offsets(local(), ledger);
   }
 
-  private Effects effects(Ledger ledger) {
-    return new Effects(local(), database, ledger, handler);
+  private ParkedCopies copies() {
+    return new ParkedCopies(local());
   }
 
   private LocalSubscription local() {

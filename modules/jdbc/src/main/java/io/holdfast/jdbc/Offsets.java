@@ -40,6 +40,15 @@ record Offsets(LocalSubscription local, Ledger ledger) {
     return ledger.offset(instance);
   }
 
+  /** Makes an instance begin again at its offset, so that it lists its parked events anew. */
+  void disturb(int instance) throws SQLException {
+    Optional<String> stored = ledger.lockOffset(instance);
+    if (stored.isPresent()) {
+      ledger.storeOffset(
+          new OffsetChange(instance, stored, OffsetText.parse(stored).unexpectedText()));
+    }
+  }
+
   /** Locks an offset and replaces it, if it is the expected one. */
   void replace(OffsetChange change) throws SQLException {
     if (!ledger.lockOffset(change.instance()).equals(change.before())) {

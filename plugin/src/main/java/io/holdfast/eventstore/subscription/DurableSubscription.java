@@ -159,6 +159,18 @@ public final class DurableSubscription {
   }
 
   /**
+   * Declares that a rollback lasts. Until then, a build that has come back parks the events that
+   * only the newer build selects or knows. Now its own filter applies to these events and to later
+   * ones: it skips those that it excludes, and only a reset or a rebuild brings them back.
+   *
+   * @return fails with a {@link io.holdfast.eventstore.RejectedException} if the subscription waits
+   *     for no newer build
+   */
+  public CompletionStage<Void> acceptRollback() {
+    return control.acceptRollback();
+  }
+
+  /**
    * Lets all instances begin again at another place, for example at the beginning to rebuild a read
    * model. The handler must be prepared for this. A paused subscription stays paused. A parked
    * event stays parked until its instance comes to it again. Fails with {@link RejectedException}

@@ -50,7 +50,8 @@ public final class DurableSubscriptionBuilder {
    * Selects the events to handle. The default is all events. If a subscription is started again
    * with another filter, the new filter applies from the subscription's place on. Earlier events
    * that the old filter left out are not handled: if they matter, call {@link
-   * DurableSubscription#reset}.
+   * DurableSubscription#reset}. A return to an earlier filter counts as a {@linkplain
+   * DurableSubscription#acceptRollback rollback}.
    */
   public DurableSubscriptionBuilder filter(FeedFilter filter) {
     this.filter = requireNonNull(filter, "filter");

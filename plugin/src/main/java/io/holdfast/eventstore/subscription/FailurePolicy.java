@@ -23,6 +23,7 @@ public final class FailurePolicy {
   /**
    * Retries the event until it is handled, also after a {@link ParkEventException}. All later
    * events of its instance wait. The subscription recovers from an outage of any length by itself.
+   * Only a {@linkplain DurableSubscription#acceptRollback rollback} parks events.
    */
   public static FailurePolicy retryForever() {
     return new FailurePolicy(0);

@@ -8,22 +8,25 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
+import io.holdfast.internal.eventstore.TypeSelection;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.serialization.TypeChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The properties of a subscription that a deployment may change. One build is stored, and only its
  * nodes pass events.
  *
- * @param id the same for builds that agree in all other components
+ * @param id the same for builds that agree in all other components but the sources
  * @param filter see {@link FeedFilter#conditions}
  * @param types a hash for each version of each known type. Hashes keep the row small, which is read
  *     often
+ * @param sources the stored types that upcasters may convert to those of the filter
  */
 public record Build(
     String id,
@@ -31,11 +34,12 @@ public record Build(
     Map<String, Set<String>> filter,
     SliceRange slices,
     Set<String> types,
-    boolean keepsOrder) {
+    boolean keepsOrder,
+    Set<String> sources) {
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-  private static final String EXCEPTED = "exceptStream";
-  private static final int TYPE_HASH_LENGTH = 10;
+  static final String EXCEPTED = "exceptStream";
+  private static final int SHORT_HASH_LENGTH = 10;
 
   /** The state of the node that has stored a build. */
   public enum Phase {
@@ -52,15 +56,15 @@ public record Build(
    *
    * @param node the address of the node that has written it
    * @param token new with each write, so that a conditional write fails after any other one
-   * @param predecessor the id of the build that the start of this one has replaced
+   * @param hasLedger whether the handler is a {@link LedgerHandler}
    */
   public record Stored(
-      Build build, String node, Phase phase, UUID token, @Nullable String predecessor) {
+      Build build, String node, Phase phase, UUID token, Lineage lineage, boolean hasLedger) {
     /**
      * Whether a start of the other build is a step back, so that it waits until this one is gone.
      */
     public boolean outranks(Build other) {
-      return !other.covers(build) && (build.covers(other) || other.id().equals(predecessor));
+      return !other.covers(build) && (build.covers(other) || lineage.cameBefore(other, build));
     }
 
     public static Stored parse(String text) {
@@ -78,14 +82,18 @@ public record Build(
   }
 
   public static Build of(
-      String service, FeedFilter filter, Map<String, Integer> knownTypes, boolean keepsOrder) {
+      String service,
+      FeedFilter filter,
+      Map<String, Integer> knownTypes,
+      List<TypeChange> changes,
+      boolean keepsOrder) {
     Set<String> wanted = filter.eventTypes();
     Set<String> types = new TreeSet<>();
     knownTypes.forEach(
         (type, highest) -> {
           if (wanted.isEmpty() || wanted.contains(type)) {
             for (int version = 1; version <= highest; version++) {
-              types.add(hash(version + " " + type).substring(0, TYPE_HASH_LENGTH));
+              types.add(shortHash(version + " " + type));
             }
           }
         });
@@ -98,7 +106,27 @@ public record Build(
         filter.conditions(),
         slices,
         types,
-        keepsOrder);
+        keepsOrder,
+        new TreeSet<>(TypeSelection.of(changes, filter).stored(filter).eventTypes()));
+  }
+
+  boolean knows(String type, int version) {
+    return types.contains(shortHash(version + " " + type));
+  }
+
+  String shortId() {
+    return shortHash(id);
+  }
+
+  /** The same for builds with the same filter. */
+  String filterId() {
+    Map<String, Set<String>> sorted = new TreeMap<>();
+    filter.forEach((name, values) -> sorted.put(name, new TreeSet<>(values)));
+    return shortHash(JSON.valueToTree(List.of(sorted, slices.min(), slices.max())).toString());
+  }
+
+  private static String shortHash(String text) {
+    return hash(text).substring(0, SHORT_HASH_LENGTH);
   }
 
   private static String hash(String text) {
@@ -138,7 +166,7 @@ public record Build(
                             && values(name).containsAll(other.values(name)));
   }
 
-  private Set<String> values(String condition) {
+  Set<String> values(String condition) {
     return filter.getOrDefault(condition, Set.of());
   }
 

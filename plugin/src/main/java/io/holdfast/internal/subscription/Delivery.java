@@ -45,11 +45,28 @@ public sealed interface Delivery {
   default boolean isParkedAs(ParkedEvent parked) {
     return version() == parked.version()
         && streamId().equals(parked.streamId())
-        && (this instanceof Unreadable || parked.part().orElse(part()) == part());
+        && (!(this instanceof Given) || parked.part().orElse(part()) == part());
   }
 
-  /** An event for the handler. */
-  record Given(FeedEvent event) implements Delivery {
+  /** An event that only a newer build can handle; see {@link Selection}. */
+  record Deferred(String streamId, long version, FeedOffset offset, String reason)
+      implements Delivery {
+    @Override
+    public boolean last() {
+      return true;
+    }
+  }
+
+  /**
+   * An event for the handler.
+   *
+   * @param isStale whether it must be read again, because it may have been deleted or erased
+   */
+  record Given(FeedEvent event, boolean isStale) implements Delivery {
+    public Given(FeedEvent event) {
+      this(event, false);
+    }
+
     @Override
     public String streamId() {
       return event.event().streamId();

@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
@@ -26,10 +27,25 @@ import java.util.stream.IntStream;
  * Thread-safe.
  */
 public record EventConsumer(
-    String name, int instances, FeedFilter filter, EventHandling handling, EventStore store) {
+    String name,
+    int instances,
+    FeedFilter filter,
+    EventHandling handling,
+    EventStore store,
+    Selection selection) {
+
+  public EventConsumer(
+      String name, int instances, FeedFilter filter, EventHandling handling, EventStore store) {
+    this(name, instances, filter, handling, store, new Selection(store, filter));
+  }
+
+  EventConsumer with(Selection other) {
+    return new EventConsumer(name, instances, filter, handling, store, other);
+  }
+
   /** The same consumer with another number of instances. */
   public EventConsumer among(int number) {
-    return new EventConsumer(name, number, filter, handling, store);
+    return new EventConsumer(name, number, filter, handling, store, selection);
   }
 
   /**
@@ -61,7 +77,7 @@ public record EventConsumer(
 
   /** The events of one instance. */
   public RangeReads reads(int instance) {
-    return new RangeReads(store, filter, slices(instance));
+    return new RangeReads(store, selection, slices(instance));
   }
 
   /**
@@ -101,15 +117,27 @@ public record EventConsumer(
         : completedStage(definition.offsetOf(instance, reported));
   }
 
-  /** The events of deliveries. An unreadable one, which comes alone, is read again. */
+  /** The events of deliveries. An unreadable or stale one, which comes alone, is read again. */
   private CompletionStage<List<FeedEvent>> events(List<Delivery> deliveries) {
-    return deliveries.get(0) instanceof Delivery.Unreadable event
-        ? stored(event.streamId(), event.version(), event.offset())
-        : CompletableFuture.completedFuture(
-            deliveries.stream()
-                .filter(Delivery.Given.class::isInstance)
-                .map(given -> ((Delivery.Given) given).event())
-                .toList());
+    Delivery last = deliveries.get(deliveries.size() - 1);
+    if (last instanceof Delivery.Unreadable) {
+      return stored(last.streamId(), last.version(), last.offset());
+    }
+    List<FeedEvent> known =
+        deliveries.stream()
+            .filter(Delivery.Given.class::isInstance)
+            .map(given -> ((Delivery.Given) given).event())
+            .toList();
+    if (last instanceof Delivery.Given given && given.isStale()) {
+      return stored(last.streamId(), last.version(), last.offset())
+          .thenApply(
+              now ->
+                  now.stream().allMatch(part -> part.event().payload() instanceof ErasedPayload)
+                      ? now
+                      : known)
+          .exceptionally(failure -> known);
+    }
+    return CompletableFuture.completedFuture(known);
   }
 
   /** Reads a stored event again and deserializes it; empty if the event is deleted. */

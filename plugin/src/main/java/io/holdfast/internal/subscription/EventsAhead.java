@@ -2,7 +2,6 @@
 package io.holdfast.internal.subscription;
 
 import io.holdfast.eventstore.RejectedException;
-import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
 import io.holdfast.feed.FeedOffset;
 import java.time.Duration;
@@ -32,11 +31,7 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
         .reads(instance)
         .current(offset)
         .take(MAX_EVENTS)
-        .<Optional<StreamDomainEvent<?>>>map(
-            waiting ->
-                waiting instanceof Delivery.Given given
-                    ? Optional.of(given.event().event())
-                    : Optional.empty())
+        .map(waiting -> Optional.of(waiting).filter(any -> !(any instanceof Delivery.Unreadable)))
         // Such as an offset whose rows of the log are deleted.
         .recover(RejectedException.class, Optional::empty)
         .runFold(new Counter(clock.millis()), Counter::add, system)
@@ -69,18 +64,21 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
     /**
      * @param event empty if it cannot be deserialized
      */
-    Counter add(Optional<StreamDomainEvent<?>> event) {
+    Counter add(Optional<Delivery> event) {
       events++;
       isUnreadable = event.isEmpty();
       event.ifPresent(
           known -> {
+            long at =
+                known instanceof Delivery.Given given
+                    ? given.event().event().timestamp()
+                    : nowMillis;
             streams.merge(
                 known.streamId(),
-                new AwaitedEvents(
-                    known.streamId(), known.version(), known.version(), known.timestamp()),
+                new AwaitedEvents(known.streamId(), known.version(), known.version(), at),
                 AwaitedEvents::to);
             if (events == 1) {
-              time = Duration.ofMillis(Math.max(0, nowMillis - known.timestamp()));
+              time = Duration.ofMillis(Math.max(0, nowMillis - at));
             }
           });
       return this;

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that the parts of a subscription share on one node: the definition as last read, and
@@ -27,12 +28,15 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * answered by then, and streams can still be used.
  */
 public final class LocalSubscription {
+  private record Parsed(String build, Selection selection) {}
+
   private final ActorSystem<?> system;
   private final EventConsumer consumer;
   private final SubscriptionRegistry registry;
   private final Build build;
   private final SharedRead<Subscription> reads = new SharedRead<>(this::readNow);
   private volatile Subscription definition;
+  private volatile @Nullable Parsed parsed;
 
   /** For each piece of work, the action that asks it to stop. */
   private final Set<Runnable> running = new HashSet<>();
@@ -55,6 +59,7 @@ public final class LocalSubscription {
             service.isEmpty() ? system.name() : service,
             consumer.filter(),
             consumer.store().knownTypes(),
+            consumer.store().typeChanges(),
             consumer.handling().policy().keepsOrder());
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), processName(), this::stop);
@@ -109,14 +114,18 @@ public final class LocalSubscription {
    * Completes with something that was read from the feed, if this node's build still counts. An
    * instance uses nothing without this check. So it passes no event that was appended after another
    * build had started, however late it learns of that build.
+   *
+   * @param used must still be the selection, because a build may have come and gone
    */
-  public <T> CompletionStage<T> confirmed(T fromFeed) {
+  public <T> CompletionStage<T> confirmed(Selection used, T fromFeed) {
     return read()
         .thenApply(
             now -> {
               if (!build.countsIn(now)) {
                 throw new IllegalStateException(
                     "nodes of another build take the subscription over");
+              } else if (!used.isSameAs(selection(now))) {
+                throw new IllegalStateException("a rollback has changed which events it reads");
               }
               return fromFeed;
             });
@@ -138,9 +147,27 @@ public final class LocalSubscription {
             });
   }
 
-  /** The consumer with the number of instances of a definition. */
+  /** The consumer with the number of instances and the selection of a definition. */
   public EventConsumer consumer(Subscription in) {
-    return consumer.among(in.instances());
+    return consumer.among(in.instances()).with(selection(in));
+  }
+
+  public Selection selection(Subscription in) {
+    String text = in.build();
+    Parsed last = parsed;
+    if (text == null) {
+      return consumer.selection();
+    } else if (last == null || !last.build().equals(text)) {
+      Build.Stored stored = Build.Stored.parse(text);
+      last =
+          new Parsed(
+              text,
+              stored.lineage().awaited().isEmpty()
+                  ? consumer.selection()
+                  : new Selection(consumer.store(), consumer.filter(), build, stored));
+      parsed = last;
+    }
+    return last.selection();
   }
 
   public ParkedRows parked(Subscription in) {

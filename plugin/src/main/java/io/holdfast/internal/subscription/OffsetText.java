@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription;
 
 import io.holdfast.feed.FeedOffset;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,7 +22,7 @@ public record OffsetText(int instances, Optional<FeedOffset> offset) {
   /** The offset is final, and is being handed over. */
   public static final int NONE = 0;
 
-  private static final Pattern NUMBERED = Pattern.compile("(\\d{1,4})/(.*)");
+  private static final Pattern NUMBERED = Pattern.compile("(\\d{1,4})(?:#[^/]+)?/(.*)");
 
   /** The offset is meant for another number of instances. */
   public static final class RescaledException extends RuntimeException {
@@ -49,6 +50,14 @@ public record OffsetText(int instances, Optional<FeedOffset> offset) {
       throw new RescaledException();
     }
     return offset;
+  }
+
+  /**
+   * A string for the same numbered offset that no instance expects, so that it begins again from
+   * there.
+   */
+  public String unexpectedText() {
+    return text().replaceFirst("/", "#" + UUID.randomUUID() + "/");
   }
 
   public String text() {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.japi.pf.PFBuilder;
@@ -19,9 +20,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import scala.PartialFunction;
 
 /**
- * Reads the events of a range of slices. A source ends after an event that cannot be deserialized.
+ * Reads the events of a range of slices. A source ends after an event that cannot be deserialized,
+ * and is for one run.
  */
-public record RangeReads(EventStore store, FeedFilter filter, SliceRange slices) {
+public record RangeReads(EventStore store, Selection selection, SliceRange slices) {
   private static final PartialFunction<Throwable, Delivery> UNREADABLE =
       new PFBuilder<Throwable, Delivery>()
           .match(
@@ -32,6 +34,10 @@ public record RangeReads(EventStore store, FeedFilter filter, SliceRange slices)
 
   /** All events after an offset, without an end. */
   public Source<Delivery, NotUsed> subscribe(FeedOffset from) {
+    return selected(from, this::endless);
+  }
+
+  private Source<Delivery, NotUsed> endless(FeedOffset from) {
     return narrowed()
         .map(own -> deliveries(store.subscribeAll(own, InstanceSlices.within(from, slices))))
         .orElseGet(Source::never);
@@ -39,19 +45,39 @@ public record RangeReads(EventStore store, FeedFilter filter, SliceRange slices)
 
   /** The events after an offset that are stored now. */
   Source<Delivery, NotUsed> current(FeedOffset from) {
+    return selected(from, this::stored);
+  }
+
+  private Source<Delivery, NotUsed> stored(FeedOffset from) {
     return narrowed()
         .map(own -> deliveries(store.readAll(own, InstanceSlices.within(from, slices))))
         .orElseGet(Source::empty);
   }
 
-  /** Like {@link #current}, but goes on after events that cannot be deserialized. For one run. */
+  private Source<Delivery, NotUsed> selected(
+      FeedOffset from, Function<FeedOffset, Source<Delivery, NotUsed>> read) {
+    if (!selection.awaitsBuilds()) {
+      return read.apply(from);
+    }
+    return InTurn.failing(
+            InTurn.failing(WholeEvents.of(pastUnreadable(from, read))).mapAsync(1, selection::sort))
+        .<Delivery>mapConcat(parts -> parts)
+        .takeWhile(delivery -> !(delivery instanceof Delivery.Unreadable), true);
+  }
+
+  /** Like {@link #current}, but goes on after events that cannot be deserialized. */
   public Source<Delivery, NotUsed> pastUnreadable(FeedOffset from) {
+    return pastUnreadable(from, this::current);
+  }
+
+  private static Source<Delivery, NotUsed> pastUnreadable(
+      FeedOffset from, Function<FeedOffset, Source<Delivery, NotUsed>> read) {
     Queue<FeedOffset> next = new ConcurrentLinkedQueue<>(List.of(from));
     return Source.unfold(
             next, left -> Optional.ofNullable(left.poll()).map(offset -> Pair.create(left, offset)))
         .flatMapConcat(
             offset ->
-                current(offset)
+                read.apply(offset)
                     .map(
                         delivery -> {
                           if (delivery instanceof Delivery.Unreadable) {
@@ -67,7 +93,7 @@ public record RangeReads(EventStore store, FeedFilter filter, SliceRange slices)
    */
   private Optional<FeedFilter> narrowed() {
     try {
-      return Optional.of(filter.slices(slices.min(), slices.max()));
+      return Optional.of(selection.widest().slices(slices.min(), slices.max()));
     } catch (IllegalArgumentException none) {
       return Optional.empty();
     }

@@ -12,7 +12,7 @@ class BuildTest {
   private static final FeedFilter TRIPS = FeedFilter.all().entityType("Trip");
 
   private static Build of(FeedFilter filter) {
-    return Build.of("trips", filter, Map.of(), false);
+    return Build.of("trips", filter, Map.of(), List.of(), false);
   }
 
   @Test
@@ -33,19 +33,44 @@ class BuildTest {
 
   @Test
   void exceedsFewerTypesOlderVersionsAndNoOrder() {
-    Build old = Build.of("trips", TRIPS, Map.of("A", 1), false);
+    Build old = Build.of("trips", TRIPS, Map.of("A", 1), List.of(), false);
     assertThat(
             List.of(
-                Build.of("trips", TRIPS, Map.of("A", 1, "B", 1), false),
-                Build.of("trips", TRIPS, Map.of("A", 2), false),
-                Build.of("trips", TRIPS, Map.of("A", 1), true)))
+                Build.of("trips", TRIPS, Map.of("A", 1, "B", 1), List.of(), false),
+                Build.of("trips", TRIPS, Map.of("A", 2), List.of(), false),
+                Build.of("trips", TRIPS, Map.of("A", 1), List.of(), true)))
         .allMatch(next -> next.exceeds(old));
   }
 
   @Test
   void ignoresTheOrderOfValuesAndTypesThatItNeverGets() {
-    assertThat(Build.of("trips", TRIPS.eventType("B", "A"), Map.of("C", 1), false))
+    assertThat(Build.of("trips", TRIPS.eventType("B", "A"), Map.of("C", 1), List.of(), false))
         .isEqualTo(of(TRIPS.eventType("A", "B")));
+  }
+
+  private static List<Build> awaitedAfter(Build... builds) {
+    Lineage lineage = Lineage.beginningWith(builds[0]);
+    for (int i = 1; i < builds.length; i++) {
+      lineage = lineage.after(builds[i - 1], builds[i]);
+    }
+    return lineage.awaited();
+  }
+
+  @Test
+  void awaitsABuildOnlyAfterAStepBack() {
+    Build narrow = of(TRIPS.eventType("A"));
+    Build corrected = Build.of("trips", TRIPS.eventType("A"), Map.of("A", 2), List.of(), false);
+    Build wide = of(TRIPS.eventType("A", "B"));
+    Build other = of(TRIPS.eventType("C"));
+
+    assertThat(awaitedAfter(wide, narrow)).isEmpty();
+    assertThat(awaitedAfter(narrow, wide, narrow, narrow)).containsExactly(wide);
+    assertThat(awaitedAfter(narrow, wide, corrected)).containsExactly(wide);
+    assertThat(awaitedAfter(narrow, corrected, narrow)).containsExactly(corrected);
+    assertThat(awaitedAfter(narrow, wide, narrow, other)).containsExactly(wide);
+    assertThat(awaitedAfter(wide, narrow, wide, narrow)).containsExactly(wide);
+    assertThat(awaitedAfter(narrow, other, narrow, other)).isEmpty();
+    assertThat(awaitedAfter(narrow, wide, other, wide, narrow)).containsExactly(other, wide);
   }
 
   @Test
@@ -53,8 +78,8 @@ class BuildTest {
     String text =
         """
         1f {"build":{"id":"1f","service":"a b","filter":{"entityType":["Trip"]},"slices":{"min":0,"max":1023},\
-        "types":["0123456789"],"keepsOrder":true},"node":"pekko://a","phase":"UP",\
-        "token":"00000000-0000-0000-0000-000000000001","predecessor":"2e"}""";
+        "types":["0123456789"],"keepsOrder":true,"sources":[]},"node":"pekko://a","phase":"UP",\
+        "token":"00000000-0000-0000-0000-000000000001","lineage":{"order":["2e"],"awaited":[]},"hasLedger":true}""";
     assertThat(Build.Stored.parse(text).text()).isEqualTo(text);
     assertThat(Build.Stored.parse(text).build().hasFilterOf(of(TRIPS))).isTrue();
   }

@@ -17,7 +17,7 @@ class H2ReadModelTest extends ReadModelContract {
           "memory",
           ConfigFactory.parseString(SETTINGS + "pekko.actor.provider = local")
               .withFallback(ConfigFactory.load()));
-  private final EventStore store = InMemoryEventStore.builder().serializer(serializer()).start();
+  private final EventStore store = configured(InMemoryEventStore.builder()).start();
 
   @AfterEach
   void stop() {

@@ -35,7 +35,7 @@ class PostgresReadModelTest extends ReadModelContract {
             KEYSPACES.empty(),
             1,
             SETTINGS + "holdfast.subscription.max-backoff = 400 ms\n",
-            store -> store.serializer(serializer()));
+            ReadModelContract::configured);
   }
 
   @AfterAll

@@ -11,10 +11,12 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.InstanceStatus;
@@ -24,6 +26,7 @@ import io.holdfast.eventstore.subscription.NotHandledException.Reason;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.it.readmodel.Booking.Booked;
 import io.holdfast.it.readmodel.Booking.Upgraded;
 import io.holdfast.jdbc.JdbcHandler;
@@ -32,16 +35,23 @@ import io.holdfast.jdbc.JdbcReadModelBuilder;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.serialization.MasterKey;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,13 +69,15 @@ abstract class ReadModelContract {
       "holdfast.subscription { poll-interval = 100 ms, heartbeat-interval = 1 s, max-attempts = 2, min-backoff = 10 ms, max-backoff = 50 ms }\n";
 
   private static final List<String> TABLES =
-      List.of("holdfast_offsets", "holdfast_streams", "holdfast_parked", "effects");
+      List.of(
+          "holdfast_offsets", "holdfast_streams", "holdfast_batches", "holdfast_parked", "effects");
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   private final String name = "bookings" + NAMES.incrementAndGet();
   private final Set<String> streams = new HashSet<>();
   private final AtomicInteger calls = new AtomicInteger();
   private HikariDataSource pool;
+  private CutCommits commits;
   private EffectLog log;
   private TypedStreams<Booking> bookings;
   private JdbcReadModelBuilder builder;
@@ -80,8 +92,34 @@ abstract class ReadModelContract {
   /** Creates an empty schema, and returns its URL. */
   abstract String newSchema(String schema);
 
+  /** Encrypts each booking with a negative seat, for a subject of that number. */
+  static EventStoreBuilder configured(EventStoreBuilder store) {
+    return store
+        .serializer(serializer())
+        .encryption(
+            masterKey(),
+            (type, payload) ->
+                payload instanceof Booked booked && booked.seat() < 0
+                    ? Optional.of("guest" + booked.seat())
+                    : Optional.empty());
+  }
+
+  private static MasterKey masterKey() {
+    try {
+      Path file = Files.createTempFile("master-key", "");
+      try {
+        return MasterKey.ofFile(
+            Files.writeString(file, Base64.getEncoder().encodeToString(new byte[32])));
+      } finally {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Reads an event of the type {@code Pair} as two. */
-  static EventSerializer serializer() {
+  private static EventSerializer serializer() {
     return JsonEventSerializer.builder()
         .register(Booking.class)
         .upcaster(
@@ -95,7 +133,8 @@ abstract class ReadModelContract {
     pool.setConnectionTimeout(Patience.LIMIT.toMillis());
     log = new EffectLog(pool).create();
     bookings = store().streams(name, Booking.class);
-    builder = JdbcReadModel.builder(pool, name).onFailure(FailurePolicy.parkStream());
+    commits = new CutCommits(pool);
+    builder = JdbcReadModel.builder(commits, name).onFailure(FailurePolicy.parkStream());
   }
 
   @AfterEach
@@ -171,13 +210,16 @@ abstract class ReadModelContract {
       append(id, new Booked(1), new Upgraded(1));
       get(store().append(AppendEventInput.of(bookings.streamId(id), "Pair", Map.of("seat", 2))));
     }
+    append("a", Collections.nCopies(100, new Booked(1)).toArray(Booking[]::new));
+    builder.batchSize(1);
     JdbcReadModel model = start();
     assertComplete(model);
 
     log.execute("DELETE FROM holdfast_offsets"); // So the feed repeats all events.
     append("a", new Booked(3));
     assertComplete(model);
-    assertThat(log.count("effects")).isEqualTo(21);
+    assertThat(log.count("effects")).isEqualTo(121);
+    assertThat(log.count("holdfast_batches")).isLessThanOrEqualTo(100);
     assertThat(log.count("holdfast_streams")).isEqualTo(5);
   }
 
@@ -293,15 +335,20 @@ abstract class ReadModelContract {
     return model;
   }
 
+  private JdbcReadModel backUpAParkedStream() {
+    JdbcReadModel model = startWithAParkedStream();
+    backUp();
+    acceptUpgrades();
+    return model;
+  }
+
   private static void awaitNoneParked(JdbcReadModel model) {
     await().until(() -> get(model.subscription().parked()).isEmpty());
   }
 
   @Test
   void replaysAParkedStreamOnceAndAgainAfterARestore() {
-    JdbcReadModel model = startWithAParkedStream();
-    backUp();
-    acceptUpgrades();
+    JdbcReadModel model = backUpAParkedStream();
     get(model.subscription().replayParked());
     assertComplete(model);
 
@@ -312,13 +359,14 @@ abstract class ReadModelContract {
     awaitNoneParked(model);
     assertComplete(model);
     assertThat(log.count("holdfast_parked")).isZero();
+    assertThat(get(SubscriptionRegistry.get(system(), store()).store().parked(name, -1)))
+        .as("marks in Cassandra")
+        .isEmpty();
   }
 
   @Test
   void aDiscardedEventStaysOutAfterARestore() {
-    JdbcReadModel model = startWithAParkedStream();
-    backUp();
-    acceptUpgrades();
+    JdbcReadModel model = backUpAParkedStream();
     get(model.subscription().discardParked(get(model.subscription().parked()).get(0)));
     awaitNoneParked(model);
     restore();
@@ -329,9 +377,7 @@ abstract class ReadModelContract {
 
   @Test
   void appliesParkedEventsAgainIfARestoreUndoesTheirRebuild() {
-    JdbcReadModel model = startWithAParkedStream();
-    backUp();
-    acceptUpgrades();
+    JdbcReadModel model = backUpAParkedStream();
     get(model.rebuild(EffectLog::clear));
     assertComplete(model);
     restore();
@@ -358,6 +404,88 @@ abstract class ReadModelContract {
     get(model.subscription().discardParked(parked.get(0)));
     awaitNoneParked(model);
     assertThat(log.count("effects")).isEqualTo(3);
+  }
+
+  private void rebuildFromNowAndFail(JdbcReadModel model, boolean isCommitted) {
+    failure(
+        model.rebuild(
+            FeedOffset.now(),
+            connection -> {
+              EffectLog.clear(connection);
+              commits.cutNext(isCommitted);
+            }),
+        UnknownOutcomeException.class);
+  }
+
+  @Test
+  void aRebuildNeedsNothingAfterItsCommit() {
+    JdbcReadModel model = backUpAParkedStream();
+
+    rebuildFromNowAndFail(model, true);
+
+    assertThat(get(model.subscription().parked())).isEmpty();
+    get(model.subscription().awaitHandled(append("a", new Booked(3)), Patience.LIMIT));
+    restore();
+    assertComplete(model);
+  }
+
+  @Test
+  void eventsStayParkedIfARebuildIsNotCommitted() {
+    JdbcReadModel model = startWithAParkedStream();
+
+    rebuildFromNowAndFail(model, false);
+
+    assertParkedAgain(model);
+  }
+
+  @Test
+  void eventsThatStillFailAreParkedAgainIfARestoreUndoesTheirRebuild() {
+    JdbcReadModel model = startWithAParkedStream();
+    backUp();
+    get(model.rebuild(FeedOffset.now(), EffectLog::clear));
+
+    restore();
+
+    assertParkedAgain(model);
+  }
+
+  private void assertParkedAgain(JdbcReadModel model) {
+    append("a", new Booked(3));
+    catchUp(model);
+    assertThat(get(model.subscription().parked()))
+        .extracting(ParkedEvent::version)
+        .containsExactly(2L, 3L, 4L);
+    acceptUpgrades();
+    get(model.subscription().replayParked());
+    assertComplete(model);
+  }
+
+  @Test
+  void decryptsEventsQuotesNoneAndLeavesErasedOnesOut() {
+    then =
+        (connection, event) -> {
+          if (event.payload().equals(new Booked(-2))) {
+            throw new SQLException("secret", "23000");
+          }
+        };
+    builder.onFailure(FailurePolicy.retryForever());
+    append("a", new Booked(-1), new Booked(-2), new Booked(3));
+    JdbcReadModel model = start();
+    assertThat(
+            await()
+                .until(
+                    () -> status(model).error().orElse(""),
+                    error -> error.contains("SQLException")))
+        .doesNotContain("secret");
+
+    get(store().subjects().erase("guest-2"));
+    catchUp(model);
+    assertThat(log.count("effects")).isEqualTo(2);
+
+    get(store().subjects().erase("guest-1"));
+    get(model.rebuild(EffectLog::clear));
+    catchUp(model);
+    assertThat(log.count("effects")).isEqualTo(1);
   }
 
   @Test
@@ -404,14 +532,19 @@ abstract class ReadModelContract {
     assertComplete(model);
   }
 
-  @Test
-  void continuesFromABackupWithAnotherNumberOfInstances() {
+  private JdbcReadModel backUpTwoInstancesAndAppend() {
     builder.instances(2);
     appendToMany();
     JdbcReadModel model = start();
     catchUp(model);
     backUp();
     appendToMany();
+    return model;
+  }
+
+  @Test
+  void continuesFromABackupWithAnotherNumberOfInstances() {
+    JdbcReadModel model = backUpTwoInstancesAndAppend();
     get(model.subscription().rescale(4));
     catchUp(model);
     restore();
@@ -420,12 +553,7 @@ abstract class ReadModelContract {
 
   @Test
   void survivesARestoreAndRefusesARebuildInTheMiddleOfARescale() {
-    builder.instances(2);
-    appendToMany();
-    JdbcReadModel model = start();
-    catchUp(model);
-    backUp();
-    appendToMany();
+    JdbcReadModel model = backUpTwoInstancesAndAppend();
     catchUp(model);
     log.execute(
         "ALTER TABLE holdfast_offsets ADD CONSTRAINT halt CHECK (feed_offset NOT LIKE '4/%')");

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 
 /** Handlers that fail, block or hang, in the real store and in the one in memory. */
@@ -53,6 +54,12 @@ interface FailureContract extends ParkedContract {
     return get(subscription.status()).instances().get(0);
   }
 
+  private static SimpleMeterRegistry metersOf(ActorSystem<?> system) {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    HoldfastMetrics.get(system).bindTo(registry);
+    return registry;
+  }
+
   private static double highest(List<SimpleMeterRegistry> nodes, String meter, String... tags) {
     return nodes.stream()
         .flatMap(node -> node.find("holdfast.subscription." + meter).tags(tags).meters().stream())
@@ -73,9 +80,7 @@ interface FailureContract extends ParkedContract {
     DurableSubscription subscription =
         startEverywhere(
                 (system, store) -> {
-                  SimpleMeterRegistry registry = new SimpleMeterRegistry();
-                  HoldfastMetrics.get(system).bindTo(registry);
-                  meters.add(registry);
+                  meters.add(metersOf(system));
                   nodes.add(Measurements.get(system));
                   return named(name, FailurePolicy.retryForever())
                       .start(system, store, event -> broker.update(event.event()));
@@ -112,9 +117,7 @@ interface FailureContract extends ParkedContract {
     DurableSubscription subscription =
         startEverywhere(
                 (system, store) -> {
-                  SimpleMeterRegistry registry = new SimpleMeterRegistry();
-                  HoldfastMetrics.get(system).bindTo(registry);
-                  meters.add(registry);
+                  meters.add(metersOf(system));
                   return named(name, FailurePolicy.parkStream())
                       .startInTransactions(system, store, 10, ledger);
                 })
@@ -233,6 +236,21 @@ interface FailureContract extends ParkedContract {
           .filteredOn(event -> event.startsWith(stream))
           .isEqualTo(upTo(stream, 20));
     }
+  }
+
+  @Test
+  default void stopsRetryingAnEventThatIsDeleted() {
+    String name = ParkedContract.newName();
+    Handled handled = new Handled();
+    handled.refuse(name + "-1@1");
+    DurableSubscription subscription =
+        run(named(name, FailurePolicy.retryForever()), event -> handled.update(event.event()));
+    pay(name + "-1", 2);
+    await().until(() -> first(subscription).attempts() > 0);
+
+    get(eventStore().truncateStream(name + "-1", 2));
+
+    await().until(() -> handled.all().contains(name + "-1@2"));
   }
 
   @Test

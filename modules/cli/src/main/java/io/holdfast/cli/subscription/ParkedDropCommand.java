@@ -7,6 +7,7 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
+import io.holdfast.internal.subscription.Discards;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.util.List;
@@ -73,7 +74,7 @@ final class ParkedDropCommand extends SubscriptionCommand {
     ParkedRows rows = Answers.get(ParkedRows.of(store, name()));
     // Backwards, because nodes replay the events that wait behind a dropped one.
     for (int i = chosen.size() - 1; i >= 0; i--) {
-      Answers.get(rows.remove(chosen.get(i)));
+      Answers.get(new Discards(rows).discard(chosen.get(i)));
     }
     print(
         new Dropped(name(), chosen.size()),

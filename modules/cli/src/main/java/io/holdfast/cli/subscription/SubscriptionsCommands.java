@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
       PauseCommand.class,
       ResumeCommand.class,
       InterruptCommand.class,
+      AcceptRollbackCommand.class,
       ResetCommand.class,
       RescaleCommand.class
     })

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.store.ParkedRows;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -19,14 +18,6 @@ record ParkedEvents(LocalSubscription local) {
 
   CompletionStage<List<ParkedEvent>> read() {
     return local.read().thenCompose(definition -> local.parked(definition).all());
-  }
-
-  CompletionStage<Void> remove(ParkedEvent event) {
-    return rows().remove(event);
-  }
-
-  private ParkedRows rows() {
-    return local.parked(local.definition());
   }
 
   CompletionStage<ReplayedEvents> replay() {

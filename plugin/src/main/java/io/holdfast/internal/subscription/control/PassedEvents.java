@@ -117,7 +117,7 @@ final class PassedEvents {
     IntSummaryStatistics slices =
         events.keySet().stream().mapToInt(FeedFilter::sliceOf).summaryStatistics();
     SliceRange range = new SliceRange(slices.getMin(), slices.getMax());
-    RangeReads reads = new RangeReads(consumer.store(), consumer.filter(), range);
+    RangeReads reads = new RangeReads(consumer.store(), consumer.selection(), range);
     Set<ParkedEvent> missing = new HashSet<>();
     events.values().forEach(missing::addAll);
     return Stages.on(

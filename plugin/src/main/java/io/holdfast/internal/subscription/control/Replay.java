@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
@@ -14,6 +15,7 @@ import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.HandlerException;
 import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.Selection;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
@@ -40,6 +42,7 @@ final class Replay {
   private final Subscription definition;
   private final ReplayLease lease;
   private final ParkedRows rows;
+  private final Selection selection;
   private final boolean keepsOrder;
 
   /** For each stream, a version below which nothing is parked. It spares reads of tombstones. */
@@ -53,6 +56,7 @@ final class Replay {
     this.definition = definition;
     this.lease = lease;
     this.rows = local.parked(definition);
+    this.selection = local.selection(definition);
     this.keepsOrder = local.build().keepsOrder();
   }
 
@@ -94,6 +98,9 @@ final class Replay {
                 .formatted(stored.node()));
       }
     }
+    if (!selection.isSameAs(local.selection(now))) {
+      throw lease.unavailable("its builds have changed during the replay; try again");
+    }
     if (keepsOrder && !now.generation().equals(definition.generation())) {
       throw lease.unavailable("it was reset or rescaled during the replay; try again");
     }
@@ -112,9 +119,28 @@ final class Replay {
   }
 
   private CompletionStage<ReplayedEvents> replay(ParkedEvent parked, List<ParkedEvent> found) {
-    return local
-        .consumer(definition)
-        .stored(parked.streamId(), parked.version(), parked.offset())
+    return selection
+        .defers(parked.streamId(), parked.version())
+        .thenCompose(
+            defers -> {
+              if (!defers) {
+                return handle(parked, found);
+              }
+              return parked.attempts() > 0 || selection.hasDeferred(parked)
+                  ? completedFuture(FAILED)
+                  : parkAgain(parked, found, 0, selection.reason());
+            });
+  }
+
+  /** An event that the handler has never had may have been deferred for another filter. */
+  private CompletionStage<List<FeedEvent>> read(ParkedEvent parked) {
+    return parked.attempts() == 0
+        ? selection.selected(parked.streamId(), parked.version(), parked.offset())
+        : local.consumer(definition).stored(parked.streamId(), parked.version(), parked.offset());
+  }
+
+  private CompletionStage<ReplayedEvents> handle(ParkedEvent parked, List<ParkedEvent> found) {
+    return read(parked)
         .thenCombine(
             local.read(),
             (whole, now) -> {
@@ -174,14 +200,19 @@ final class Replay {
         || HandlerException.isOfDatabase(failure)) {
       return completedFuture(FAILED);
     }
+    return parkAgain(parked, found, 1, FailureText.of(failure));
+  }
+
+  private CompletionStage<ReplayedEvents> parkAgain(
+      ParkedEvent parked, List<ParkedEvent> found, int attempts, String error) {
     return rows.park(
             new ParkedEvent(
                 parked.instance(),
                 parked.streamId(),
                 parked.version(),
                 parked.offset(),
-                1,
-                FailureText.of(failure),
+                attempts,
+                error,
                 parked.parkedAt(),
                 SubscriptionStore.newOwner()))
         .thenCompose(done -> rows.removeRows(found))

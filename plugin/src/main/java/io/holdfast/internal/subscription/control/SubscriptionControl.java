@@ -15,7 +15,9 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Polling;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.Discards;
 import io.holdfast.internal.subscription.EventConsumer;
+import io.holdfast.internal.subscription.Lineage;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.SubscriptionFailures;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
@@ -150,6 +152,10 @@ public final class SubscriptionControl {
     return afterStart(local -> local.registry().store().setPaused(name, paused), true);
   }
 
+  public CompletionStage<Void> acceptRollback() {
+    return afterStart(local -> Lineage.acceptRollback(local.registry().store(), name), true);
+  }
+
   public CompletionStage<Void> interrupt() {
     return afterStart(local -> local.registry().store().interrupt(name), true);
   }
@@ -187,7 +193,9 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<Void> discardParked(ParkedEvent event) {
-    return afterStart(local -> new ParkedEvents(local).remove(event), true);
+    return afterStart(
+        local -> local.read().thenCompose(now -> new Discards(local.parked(now)).discard(event)),
+        true);
   }
 
   /** Carries out {@code awaitHandled}. Stages fail with exceptions for that call only. */

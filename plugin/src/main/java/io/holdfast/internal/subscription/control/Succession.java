@@ -11,6 +11,8 @@ import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.subscription.Build;
 import io.holdfast.internal.subscription.Build.Phase;
 import io.holdfast.internal.subscription.Build.Stored;
+import io.holdfast.internal.subscription.LedgerHandler;
+import io.holdfast.internal.subscription.Lineage;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.SubscriptionFailures;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
@@ -29,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * Decides when this node stores its {@link Build}.
  *
  * <ul>
- *   <li>A start stores it, unless the stored build exceeds it, has replaced it, or belongs to
- *       another service.
+ *   <li>A start stores it, unless the stored build exceeds it, came after it, or belongs to another
+ *       service.
  *   <li>Later it replaces a build that it exceeds, or one that has no nodes any more.
  * </ul>
  *
@@ -113,7 +115,7 @@ final class Succession {
             same ->
                 other.outranks(own)
                     ? follow(now).handle((done, failure) -> true)
-                    : store(now, phase(), other.build().id()));
+                    : store(now, phase()));
   }
 
   private CompletionStage<Void> requireSameService(Stored other) {
@@ -249,6 +251,13 @@ final class Succession {
         .thenCompose(isThere -> isThere ? completedFuture(false) : store(now, phase));
   }
 
+  private Lineage lineageAfter(Subscription before) {
+    return Optional.ofNullable(before.build())
+        .map(Stored::parse)
+        .map(last -> last.lineage().after(last.build(), own))
+        .orElseGet(() -> Lineage.beginningWith(own));
+  }
+
   private Phase phase() {
     return members.isUp() ? Phase.UP : Phase.JOINING;
   }
@@ -258,15 +267,7 @@ final class Succession {
    * store.
    */
   private CompletionStage<Boolean> store(Subscription before, Phase phase) {
-    String text = before.build();
-    return store(
-        before,
-        phase,
-        text != null && own.countsIn(before) ? Stored.parse(text).predecessor() : null);
-  }
 
-  private CompletionStage<Boolean> store(
-      Subscription before, Phase phase, @Nullable String predecessor) {
     if (!members.isHost()) {
       return completedFuture(true);
     }
@@ -277,7 +278,13 @@ final class Succession {
         .setBuild(
             local.name(),
             before.build(),
-            new Stored(own, members.self(), phase, SubscriptionStore.newOwner(), predecessor)
+            new Stored(
+                    own,
+                    members.self(),
+                    phase,
+                    SubscriptionStore.newOwner(),
+                    lineageAfter(before),
+                    local.handling().transactional().orElse(null) instanceof LedgerHandler)
                 .text())
         .thenCompose(
             isStored -> {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.FailureText;
@@ -19,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The attempts to handle one event, or several events together. There is only one attempt for
  * several events. After {@code max-attempts} failures of the handler, or earlier if the handler
- * demands it, a single event is parked, if the policy has room for it. So is an event behind a
- * parked one; see {@link ParkedStreams}. Parking is retried until it succeeds.
+ * demands it, a single event is parked, if the policy has room for it. So is a deferred event, and
+ * one behind a parked one; see {@link ParkedStreams}. Parking is retried until it succeeds.
  */
 final class EventAttempts {
   interface Listener {
@@ -86,7 +88,8 @@ final class EventAttempts {
   void start() {
     if (step == null) {
       step =
-          isSingle() && environment.parked().mayHold(last())
+          last() instanceof Delivery.Deferred
+                  || (isSingle() && environment.parked().mayHold(last()))
               ? environment.retry(new Waiting())
               : environment.retry(new Handling());
     }
@@ -109,24 +112,35 @@ final class EventAttempts {
   private final class Waiting implements Retry.Operation<Optional<ParkedEvent>> {
     @Override
     public CompletionStage<Optional<ParkedEvent>> attempt() {
-      return environment
-          .parked()
-          .ahead(last())
-          .thenApply(
-              ahead -> {
-                ahead
-                    .filter(first -> !last().isParkedAs(first))
-                    .ifPresent(this::requirePlaceBehind);
-                return ahead;
-              });
+      ParkedStreams parked = environment.parked();
+      CompletionStage<Optional<ParkedEvent>> found =
+          parked.mayHold(last()) ? parked.ahead(last()) : completedFuture(Optional.empty());
+      return found.thenApply(
+          ahead -> {
+            ahead.filter(first -> !last().isParkedAs(first)).ifPresent(this::requirePlaceBehind);
+            if (ahead.isEmpty() && last() instanceof Delivery.Deferred event) {
+              requireRoomToDefer(event.reason());
+            }
+            return ahead;
+          });
+    }
+
+    private void requireRoomToDefer(String reason) {
+      if (!environment.parked().hasRoomToDefer()) {
+        throw new IllegalStateException(
+            "%s parked events leave no room, and an event of stream '%s' %s"
+                .formatted(environment.parked().count(), last().streamId(), reason));
+      }
     }
 
     private void requirePlaceBehind(ParkedEvent first) {
       ParkedStreams parked = environment.parked();
-      if (first.attempts() == 0) {
+      if (parked.isDue(first)) {
         parked.free(first);
         throw new IllegalStateException(
             "the parked events of stream '%s' are replayed first".formatted(first.streamId()));
+      } else if (first.attempts() == 0) {
+        requireRoomToDefer(first.error());
       } else if (!parked.hasRoom()) {
         throw new IllegalStateException(
             "event %s of stream '%s' is parked, and the policy %s has no room for later ones; replay or discard it"
@@ -138,6 +152,8 @@ final class EventAttempts {
     public void succeeded(Optional<ParkedEvent> ahead) {
       if (step != null && step.isStopped()) {
         listener.dropped();
+      } else if (ahead.isEmpty() && last() instanceof Delivery.Deferred event) {
+        park(0, event.reason());
       } else if (ahead.isEmpty()) {
         step = environment.retry(new Handling());
       } else if (last().isParkedAs(ahead.get())) {
@@ -165,9 +181,11 @@ final class EventAttempts {
     /** How many attempts say nothing about the events. */
     private int unknown;
 
+    private List<Delivery> next = deliveries;
+
     @Override
     public CompletionStage<Done> attempt() {
-      return environment.handler().handle(deliveries);
+      return environment.handler().handle(next);
     }
 
     @Override
@@ -205,6 +223,14 @@ final class EventAttempts {
       String event = "event %s of stream '%s'".formatted(last().version(), last().streamId());
       if (!environment.parked().hasRoom()) {
         environment.warnOfRetry("handle " + event, failure);
+        next =
+            deliveries.stream()
+                .map(
+                    part ->
+                        part instanceof Delivery.Given given
+                            ? new Delivery.Given(given.event(), true)
+                            : part)
+                .toList();
         return true;
       }
       environment.warn("parks %s after %s attempts: %s".formatted(event, attempts, error));

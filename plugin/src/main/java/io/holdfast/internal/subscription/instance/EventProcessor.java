@@ -242,7 +242,8 @@ final class EventProcessor
         return;
       }
       FeedOffset offset = stored.orElse(beginning);
-      if (!offset.equals(progress().offset())) {
+      // A restored ledger may have other parked events at the same offset.
+      if (!offset.equals(progress().offset()) || environment.handler().hasLedger()) {
         questions.beginAgain();
       }
       checkpoint.update(progress().at(progress().generation(), offset).in(target));

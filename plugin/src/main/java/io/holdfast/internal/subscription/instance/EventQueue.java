@@ -33,7 +33,8 @@ final class EventQueue {
 
   /**
    * Takes the events that are handled together next: all, or a single event with all its parts. An
-   * unreadable event is always single, and so is one that may have to wait behind a parked event.
+   * unreadable or deferred event is always single, and so is one that may have to wait behind a
+   * parked event.
    */
   List<Delivery> takeNext(Predicate<Delivery> mayWait) {
     List<Delivery> taken = new ArrayList<>();
@@ -57,7 +58,8 @@ final class EventQueue {
   }
 
   private static boolean areTogether(Delivery one, Delivery next, boolean isSplit) {
-    return next.isPartOf(one) || !(isSplit || next instanceof Delivery.Unreadable);
+    return next.isPartOf(one)
+        || (!isSplit && one instanceof Delivery.Given && next instanceof Delivery.Given);
   }
 
   /** Puts events back that were taken together. They are handled one by one then. */

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -114,13 +113,15 @@ public final class InstanceActor extends LoopActor {
   }
 
   private SubscriptionInstance start(Subscription definition) {
-    ActorSystem<?> system = local.system();
+
     EventConsumer consumer = local.consumer(definition);
     InstanceStore store =
         new InstanceStore(
             local.parked(definition), consumer.handling(), number, SubscriptionStore.newOwner());
     InstanceLoop loop = new InstanceLoop();
-    ParkedStreams parked = new ParkedStreams(store, replay);
+    ParkedStreams parked =
+        new ParkedStreams(
+            store, replay, event -> local.selection(local.definition()).hasDeferred(event));
     watchLater(loop, parked);
     return new SubscriptionInstance(
         new InstanceEnvironment(
@@ -132,9 +133,7 @@ public final class InstanceActor extends LoopActor {
             store,
             new StreamedFeed(local, consumer, store, parked),
             consumer.handler(number),
-            offset ->
-                EventsAhead.read(system, consumer, number, offset, InstantSource.system())
-                    .thenCompose(local::confirmed),
+            offset -> ahead(consumer.instances(), offset),
             () -> consumer.store().findOffset(FeedOffset.now()),
             new RetryWarnings(),
             parked,
@@ -144,6 +143,12 @@ public final class InstanceActor extends LoopActor {
           loop.isReplaced = true;
           rescaled(next);
         });
+  }
+
+  private CompletionStage<EventsAhead> ahead(int instances, FeedOffset offset) {
+    EventConsumer current = local.consumer(local.definition()).among(instances);
+    return EventsAhead.read(local.system(), current, number, offset, InstantSource.system())
+        .thenCompose(events -> local.confirmed(current.selection(), events));
   }
 
   private void watchLater(EventLoop loop, ParkedStreams parked) {

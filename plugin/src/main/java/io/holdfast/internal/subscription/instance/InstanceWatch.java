@@ -45,7 +45,7 @@ final class InstanceWatch implements InstanceHost {
 
   @Override
   public CompletionStage<?> confirm() {
-    return local.confirmed(Done.getInstance());
+    return local.confirmed(local.selection(local.definition()), Done.getInstance());
   }
 
   @Override

@@ -28,13 +28,14 @@ import java.util.stream.Collectors;
  *
  * <p>If the first parked event of a stream has never failed, its predecessor was replayed or
  * discarded. The instance then has the stream replayed, and adds nothing to it, so that even a busy
- * stream gets free.
+ * stream gets free. The same goes for an event that was deferred for another build, once the builds
+ * have changed.
  */
 final class ParkedStreams {
   /** The listings become rarer by one look for each this many events. */
   private static final int EVENTS_PER_LOOK = 200;
 
-  /** The looks between two listings that only serve metrics. */
+  /** The looks between two listings under a policy without order. */
   private static final int UNORDERED_LOOKS = 10;
 
   private static final int UNCOUNTED_LOOKS = 600;
@@ -42,6 +43,7 @@ final class ParkedStreams {
   private final InstanceStore store;
   private final FailurePolicy policy;
   private final Function<List<ParkedEvent>, CompletionStage<?>> replay;
+  private final Predicate<ParkedEvent> isDeferred;
   private final Map<String, Long> lowest = new ConcurrentHashMap<>();
   private final AtomicInteger added = new AtomicInteger();
   private final AtomicBoolean isReplaying = new AtomicBoolean();
@@ -55,10 +57,14 @@ final class ParkedStreams {
   private volatile boolean isListed;
   private final AtomicInteger looksLeft = new AtomicInteger();
 
-  ParkedStreams(InstanceStore store, Function<List<ParkedEvent>, CompletionStage<?>> replay) {
+  ParkedStreams(
+      InstanceStore store,
+      Function<List<ParkedEvent>, CompletionStage<?>> replay,
+      Predicate<ParkedEvent> isDeferred) {
     this.store = store;
     this.policy = store.handling().policy();
     this.replay = replay;
+    this.isDeferred = isDeferred;
   }
 
   FailurePolicy policy() {
@@ -71,7 +77,23 @@ final class ParkedStreams {
   }
 
   boolean hasRoom() {
-    return !policy.keepsOrder() || (!isUncounted && count() < policy.maxParked());
+    return hasRoomUnder(policy);
+  }
+
+  /** A rollback is no failure, so it parks under every policy. */
+  boolean hasRoomToDefer() {
+    return hasRoomUnder(policy.maxParked() == 0 ? FailurePolicy.parkStream() : policy);
+  }
+
+  private boolean hasRoomUnder(FailurePolicy bound) {
+    return !bound.keepsOrder() || (!isUncounted && count() < bound.maxParked());
+  }
+
+  /**
+   * Whether the event is replayed without an operator, as soon as it is the first of its stream.
+   */
+  boolean isDue(ParkedEvent event) {
+    return event.attempts() == 0 && !isDeferred.test(event);
   }
 
   /**
@@ -177,14 +199,14 @@ final class ParkedStreams {
             found -> {
               List<ParkedEvent> waiting =
                   found.orElse(List.of()).stream()
+                      .filter(event -> policy.keepsOrder() || isDue(event))
                       .collect(Collectors.groupingBy(ParkedEvent::streamId))
                       .values()
                       .stream()
-                      .filter(
-                          stream -> stream.get(0).attempts() == 0 && mayReplay.test(stream.get(0)))
+                      .filter(stream -> isDue(stream.get(0)) && mayReplay.test(stream.get(0)))
                       .flatMap(List::stream)
                       .toList();
-              if (policy.keepsOrder() && !waiting.isEmpty()) {
+              if (!waiting.isEmpty()) {
                 replayUnlessBusy(() -> completedFuture(waiting));
               }
             });

@@ -7,6 +7,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.PassedOffsets;
 import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.InTurn;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,7 @@ final class Unparking {
                 parked ->
                     parked.filter(List::isEmpty).isPresent()
                         ? deliveries
-                        : deliveries
+                        : InTurn.failing(deliveries)
                             .mapAsync(1, new Unparking(store, from, parked)::pass)
                             .mapConcat(passed -> passed));
     return Source.completionStageSource(unparked)
@@ -75,7 +76,7 @@ final class Unparking {
   private CompletionStage<List<Delivery>> pass(Delivery delivery, List<ParkedEvent> events) {
     if (events.stream().anyMatch(event -> PassedOffsets.hasPassed(from, event))) {
       // The source ends with an unreadable event, so the instance must get it to move on.
-      if (delivery instanceof Delivery.Given) {
+      if (!(delivery instanceof Delivery.Unreadable)) {
         return completedFuture(List.of());
       } else if (store.handling().policy().keepsOrder()) {
         return completedFuture(List.of(delivery)); // Its row holds later events back.

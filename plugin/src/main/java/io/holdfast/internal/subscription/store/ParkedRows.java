@@ -141,9 +141,4 @@ public record ParkedRows(SubscriptionStore store, String name, Subscription defi
             .map(row -> store.removeParked(name, row).toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
-
-  /** Removes an event, if it is parked. */
-  public CompletionStage<Void> remove(ParkedEvent event) {
-    return rowsOf(event).thenCompose(this::removeRows);
-  }
 }

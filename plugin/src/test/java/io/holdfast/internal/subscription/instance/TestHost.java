@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 record TestHost(EventLoop loop, Duration pollInterval, Consumer<String> problems)
     implements InstanceHost {
   static ParkedStreams withoutReplays(InstanceStore store) {
-    return new ParkedStreams(store, events -> new CompletableFuture<Void>());
+    return new ParkedStreams(store, events -> new CompletableFuture<Void>(), event -> false);
   }
 
   @Override

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Gives parked events up. A {@link LedgerHandler} has its own list of them, which a restore may
+ * bring back. It applies each listed event that has no row any more, unless the event is marked
+ * here as discarded. Thread-safe.
+ */
+public record Discards(ParkedRows rows) {
+  /** Marks are rows of parked events, in a partition that no instance has. */
+  private static final int PARTITION = -1;
+
+  /** Removes an event, if it is parked. */
+  public CompletionStage<Void> discard(ParkedEvent event) {
+    String build = rows.definition().build();
+    boolean hasLedger = build != null && Build.Stored.parse(build).hasLedger();
+    return rows.rowsOf(event)
+        .thenCompose(
+            found ->
+                hasLedger && !found.isEmpty()
+                    ? mark(event).thenCompose(done -> rows.removeRows(found))
+                    : rows.removeRows(found));
+  }
+
+  private CompletionStage<Void> mark(ParkedEvent event) {
+    return rows.store()
+        .park(
+            rows.name(),
+            new ParkedEvent(
+                PARTITION,
+                event.streamId(),
+                event.version(),
+                FeedOffset.beginning(),
+                0,
+                "discarded",
+                Instant.now(),
+                SubscriptionStore.newOwner()));
+  }
+
+  public CompletionStage<Boolean> isMarked(String stream, long version) {
+    return marks(stream, version).thenApply(found -> !found.isEmpty());
+  }
+
+  /**
+   * Must precede any other removal of a parked event, which may have been discarded before a
+   * rebuild.
+   */
+  public CompletionStage<Void> unmark(String stream, long version) {
+    return marks(stream, version).thenCompose(rows::removeRows);
+  }
+
+  private CompletionStage<List<ParkedEvent>> marks(String stream, long version) {
+    return rows.store().parked(rows.name(), PARTITION, stream, version, version);
+  }
+}

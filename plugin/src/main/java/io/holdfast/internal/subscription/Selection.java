@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.EventQuery;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The events that a subscription must not skip: those of its own filter, and those of the builds
+ * that its {@link Lineage} awaits. An event that only such a build selects or knows is
+ * <em>deferred</em>: parked until the stored build or the awaited ones change.
+ *
+ * <p>The feed is read with one filter that includes all others. A decoded event does not show why
+ * it was selected, so a doubtful one is read again with each filter. Immutable.
+ */
+public final class Selection {
+  /** The result of reading one event with one filter. */
+  private record Found(List<StreamDomainEvent<?>> parts, Optional<String> unreadableType) {
+    boolean has(int part) {
+      return parts.stream().anyMatch(event -> event.part() == part);
+    }
+
+    boolean includes(Found other) {
+      return unreadableType.isPresent()
+          || (other.unreadableType.isEmpty()
+              && other.parts.stream().allMatch(event -> has(event.part())));
+    }
+  }
+
+  private final EventStore store;
+  private final FeedFilter own;
+  private final List<Build> awaited;
+  private final Map<String, Integer> knownTypes;
+  private final List<FeedFilter> others;
+  private final FeedFilter widest;
+  private final String reason;
+
+  /** The selection of a subscription that awaits no build. */
+  Selection(EventStore store, FeedFilter own) {
+    this.store = store;
+    this.own = own;
+    this.awaited = List.of();
+    this.knownTypes = Map.of();
+    this.others = List.of();
+    this.widest = own;
+    this.reason = "";
+  }
+
+  Selection(EventStore store, FeedFilter own, Build build, Build.Stored stored) {
+    this.store = store;
+    this.own = own;
+    this.awaited = stored.lineage().awaited();
+    this.knownTypes = store.knownTypes();
+    this.others = awaited.stream().map(other -> including(List.of(other), build)).toList();
+    this.widest = including(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
+    this.reason =
+        "waits for a newer build, which knows it: build %s has replaced %s. Start the newer one again, or give its events up with acceptRollback() or holdfast subscriptions accept-rollback"
+            .formatted(stored.build().shortId(), awaited.stream().map(Build::shortId).toList());
+  }
+
+  /**
+   * The narrowest filter with which a reader gets all events of some builds. It leaves out the
+   * reader's damaged streams.
+   */
+  private static FeedFilter including(List<Build> builds, Build reader) {
+    FeedFilter filter =
+        FeedFilter.all()
+            .slices(
+                builds.stream().mapToInt(build -> build.slices().min()).min().orElseThrow(),
+                builds.stream().mapToInt(build -> build.slices().max()).max().orElseThrow());
+    String[] entities = anyOf(builds, build -> build.values("entityType"));
+    String[] categories = anyOf(builds, build -> build.values("category"));
+    String[] tags = anyOf(builds, build -> build.values("tag"));
+    String[] types =
+        anyOf(
+            builds,
+            build -> {
+              Set<String> named = new HashSet<>(build.sources());
+              named.removeAll(reader.sources()); // The reader's upcasters tell what these become.
+              named.addAll(build.values("eventType"));
+              return named;
+            });
+    filter = entities.length == 1 ? filter.entityType(entities[0]) : filter;
+    filter = categories.length > 0 ? filter.category(categories) : filter;
+    filter = tags.length > 0 ? filter.tag(tags) : filter;
+    filter = types.length > 0 ? filter.eventType(types) : filter;
+    for (String stream : reader.values(Build.EXCEPTED)) {
+      filter = filter.exceptStream(stream);
+    }
+    return filter;
+  }
+
+  /** The values of a condition in all builds; none if one of them lacks the condition. */
+  private static String[] anyOf(List<Build> builds, Function<Build, Set<String>> condition) {
+    List<Set<String>> all = builds.stream().map(condition).toList();
+    return all.contains(Set.<String>of())
+        ? new String[0]
+        : all.stream().flatMap(Set::stream).distinct().toArray(String[]::new);
+  }
+
+  FeedFilter widest() {
+    return widest;
+  }
+
+  boolean awaitsBuilds() {
+    return !awaited.isEmpty();
+  }
+
+  /**
+   * The error of deferred events. It names the builds, so it differs whenever other events are
+   * deferred.
+   */
+  public String reason() {
+    return reason;
+  }
+
+  public boolean isSameAs(Selection other) {
+    return reason.equals(other.reason);
+  }
+
+  /**
+   * Whether this selection has deferred the event, so that a replay need not ask {@link #defers}.
+   */
+  public boolean hasDeferred(ParkedEvent event) {
+    return event.attempts() == 0 && event.error().equals(reason);
+  }
+
+  public CompletionStage<Boolean> defers(String stream, long version) {
+    return awaitsBuilds()
+        ? read(own, stream, version).thenCompose(found -> defers(stream, version, found))
+        : completedFuture(false);
+  }
+
+  private CompletionStage<Boolean> defers(String stream, long version, Found found) {
+    CompletionStage<Boolean> any =
+        completedFuture(
+            found.parts().stream().anyMatch(this::isUnknown)
+                || found.unreadableType().filter(this::hasNewerVersion).isPresent());
+    for (FeedFilter other : others) {
+      any =
+          any.thenCompose(
+              known ->
+                  known
+                      ? completedFuture(true)
+                      : read(other, stream, version).thenApply(wanted -> !found.includes(wanted)));
+    }
+    return any;
+  }
+
+  private boolean isUnknown(StreamDomainEvent<?> event) {
+    return !knownTypes.containsKey(event.type()) && hasNewerVersion(event.type());
+  }
+
+  private boolean hasNewerVersion(String type) {
+    return awaited.stream()
+        .anyMatch(build -> build.knows(type, knownTypes.getOrDefault(type, 0) + 1));
+  }
+
+  /**
+   * The deliveries for the instance, given all those that the {@link #widest} filter has of one
+   * stored event.
+   */
+  CompletionStage<List<Delivery>> sort(List<Delivery> whole) {
+    if (whole.stream()
+        .allMatch(part -> part instanceof Delivery.Given given && isOwn(given.event().event()))) {
+      return completedFuture(whole);
+    }
+    Delivery last = whole.get(whole.size() - 1);
+    List<Delivery> deferred =
+        List.of(new Delivery.Deferred(last.streamId(), last.version(), last.offset(), reason));
+    return read(own, last.streamId(), last.version())
+        .thenCompose(
+            found ->
+                defers(last.streamId(), last.version(), found)
+                    .thenApply(defers -> defers ? deferred : ownParts(whole, found)));
+  }
+
+  private boolean isOwn(StreamDomainEvent<?> event) {
+    return own.includes(event.streamId(), event.type(), event.tags()) && !isUnknown(event);
+  }
+
+  private static List<Delivery> ownParts(List<Delivery> whole, Found found) {
+    List<Delivery> kept = new ArrayList<>(whole);
+    kept.removeIf(
+        part ->
+            found.unreadableType().isEmpty()
+                && (part instanceof Delivery.Given
+                    ? !found.has(part.part())
+                    : found.parts().isEmpty()));
+    if (!kept.isEmpty() && kept.get(kept.size() - 1) instanceof Delivery.Given last) {
+      kept.set(
+          kept.size() - 1,
+          new Delivery.Given(
+              new FeedEvent(
+                  last.event().event(),
+                  whole.get(whole.size() - 1).offset(),
+                  true,
+                  last.event().storedBytes())));
+    }
+    return kept;
+  }
+
+  /** Reads the parts of an event that the own filter selects; none if the event is deleted. */
+  public CompletionStage<List<FeedEvent>> selected(String stream, long version, FeedOffset offset) {
+    return parts(own, stream, version).thenApply(parts -> FeedEvent.sharing(offset, parts));
+  }
+
+  private CompletionStage<Found> read(FeedFilter filter, String stream, long version) {
+    return parts(filter, stream, version)
+        .thenApply(parts -> new Found(parts, Optional.empty()))
+        .exceptionallyCompose(
+            failure ->
+                Stages.unwrap(failure) instanceof UnreadableEventException unreadable
+                    ? completedFuture(new Found(List.of(), Optional.of(unreadable.type())))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletionStage<List<StreamDomainEvent<?>>> parts(
+      FeedFilter filter, String stream, long version) {
+    if (!filter.includesStream(stream)) {
+      return completedFuture(List.of());
+    }
+    Set<String> tags = filter.conditions().getOrDefault("tag", Set.of());
+    Stream<Set<String>> alternatives =
+        tags.isEmpty() ? Stream.of(tags) : tags.stream().map(Set::of);
+    EventQuery query =
+        new EventQuery(
+            alternatives.map(tag -> new EventQuery.Item(filter.eventTypes(), tag)).toList());
+    return store
+        .readStream(
+            stream, ReadStreamOptions.all().fromVersion(version).toVersion(version).matching(query))
+        .thenApply(read -> read.events());
+  }
+}
