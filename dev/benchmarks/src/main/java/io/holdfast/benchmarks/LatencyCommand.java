@@ -180,7 +180,7 @@ final class LatencyCommand implements Callable<Integer> {
           shim.delay(Duration.ofMillis(millis));
         }
         for (LatencyCase load : cases) {
-          String scenario = "sync + %s ms: %s".formatted(millis, load);
+          String scenario = LatencyPage.scenario(millis, load);
           System.err.printf("%s, round %s of %s%n", scenario, round, plan.rounds());
           benchmark
               .measure(new LatencyWorker.Request(load, plan.window().toMillis(), rate), floors)

@@ -33,13 +33,16 @@ final class PageCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    StringBuilder text = new StringBuilder();
-    Results.readJson(files)
+    Results results = Results.readJson(files);
+    StringBuilder text = new StringBuilder(LatencyPage.markdown(results));
+    results
         .scenarios()
         .forEach(
             (name, variants) -> {
               // Only tuning needs the CPU times of the whole job.
-              if (!name.contains(JobRound.CPU) && !ComparedCase.RETIRED.containsKey(name)) {
+              if (!LatencyPage.shows(name)
+                  && !name.contains(JobRound.CPU)
+                  && !ComparedCase.RETIRED.containsKey(name)) {
                 text.append("### " + title(name) + "\n\n" + Tables.markdown(variants) + "\n");
               }
             });
