@@ -151,12 +151,7 @@ final class LatencyCommand implements Callable<Integer> {
 
   private void warmUp(JobSubject subject, WorkerProcess worker, Duration time) throws Exception {
     System.err.println("Warm-up of " + subject);
-    if (cases.contains(LatencyCase.JOB)) {
-      worker.ask(
-          LatencyWorker.Request.class,
-          new LatencyWorker.Request(LatencyCase.JOB, 0, rate),
-          Latencies.class);
-    }
+
     List<LatencyCase> loads =
         List.of(
             LatencyCase.NEW_64,
@@ -168,6 +163,15 @@ final class LatencyCommand implements Callable<Integer> {
           LatencyWorker.Request.class,
           new LatencyWorker.Request(load, time.toMillis() / loads.size(), rate),
           Latencies.class);
+    }
+    // Last, because the reader of peer-jdbc begins after a stored event.
+    for (LatencyCase load : cases) {
+      if (load.clients == 0) {
+        worker.ask(
+            LatencyWorker.Request.class,
+            new LatencyWorker.Request(load, time.toMillis() / loads.size(), rate),
+            Latencies.class);
+      }
     }
   }
 

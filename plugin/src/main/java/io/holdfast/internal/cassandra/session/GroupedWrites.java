@@ -40,8 +40,7 @@ public final class GroupedWrites {
    */
   private static final int CELL_BYTES = 20;
 
-  /** Half of the threads with which Cassandra serves requests by default. */
-  private static final int REQUESTS_ON_SLOW_DISK = 64;
+  private static final int REQUESTS_ON_SLOW_DISK = DiskPace.THREADS / 2;
 
   /** The rows of one stream, all in one partition. */
   private static final class Write {
@@ -89,6 +88,9 @@ public final class GroupedWrites {
    */
   public CompletionStage<Void> write(List<BoundStatement> rows, Supplier<String> operation) {
     Write write = new Write(rows, operation);
+    if (requests.waitsForDisk()) {
+      pace.began(write.answer, System.nanoTime());
+    }
     Set<Node> replicas = requests.replicas(rows.get(0).getRoutingKey());
     if (replicas.isEmpty()) {
       sendAlone(write);

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.session;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class DiskPaceTest {
@@ -18,6 +20,19 @@ class DiskPaceTest {
     pace.stored(1, 0, 500 * MILLI);
     assertThat(pace.isSlow(500 * MILLI)).isFalse();
     assertThat(pace.isSlow(1_010 * MILLI)).isTrue();
+  }
+
+  @Test
+  void latencyUnderOverloadIsNoSlowDisk() {
+    DiskPace pace = new DiskPace(() -> true, 0);
+    for (int i = 0; i < DiskPace.THREADS; i++) {
+      pace.began(completedFuture(null), 0);
+      pace.began(new CompletableFuture<>(), 0);
+    }
+    assertThat(pace.isSlow(0)).isTrue();
+
+    pace.began(new CompletableFuture<>(), 0);
+    assertThat(pace.isSlow(0)).isFalse();
   }
 
   @Test
