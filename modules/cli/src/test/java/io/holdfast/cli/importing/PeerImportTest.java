@@ -3,10 +3,10 @@ package io.holdfast.cli.importing;
 
 import static io.holdfast.cli.importing.Account.ask;
 import static io.holdfast.cli.importing.OldTables.findings;
+import static io.holdfast.cli.importing.PeerSystems.stop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.importing.Account.Add;
@@ -19,12 +19,8 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
@@ -250,62 +246,6 @@ class PeerImportTest {
   }
 
   private ActorSystem start(String plugins, String snapshots) {
-    String settings =
-        String.format(
-            Locale.ROOT,
-            """
-        pekko.persistence {
-          journal.plugin = "%1$s.journal"
-          snapshot-store.plugin = "%1$s.%2$s"
-          cassandra {
-            journal = ${patient} { keyspace = "%3$s", target-partition-size = 7 }
-            journal.support-all-persistence-ids = off
-            snapshot = ${patient} { keyspace = "%3$s_snapshot" }
-            events-by-tag {
-              tag-write-timeout = 150 s
-              eventual-consistency-delay = 200 ms
-              first-time-bucket = "%5$s"
-            }
-          }
-        }
-        patient {
-          keyspace-autocreate = on
-          tables-autocreate = on
-          circuit-breaker.call-timeout = 150 s
-          recovery-event-timeout = 180 s
-        }
-        holdfast.cassandra { keyspace = "%4$s", connect.timeout = 60 s }
-        holdfast.feed.keep-deleted-events = forever
-        pekko.projection.jdbc {
-          dialect = h2-dialect
-          blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 1
-        }
-        pekko.loggers = ["org.apache.pekko.event.slf4j.Slf4jLogger"]
-        pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off
-        datastax-java-driver {
-          basic.request.timeout = 60 s
-          profiles.holdfast.basic.request.timeout = 60 s
-          advanced {
-            connection { connect-timeout = 60 s, init-query-timeout = 60 s }
-            control-connection.timeout = 60 s
-            netty.io-group.shutdown.quiet-period = 0
-            netty.admin-group.shutdown.quiet-period = 0
-          }
-        }
-        """,
-            plugins,
-            snapshots,
-            old,
-            tool.keyspace(),
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HH:mm", Locale.ROOT)
-                .format(LocalDateTime.now(ZoneOffset.UTC).minusHours(1)));
-    return ActorSystem.create(
-        "test",
-        ConfigFactory.load(ConfigFactory.parseString(settings).withFallback(CASSANDRA.config())));
-  }
-
-  private static void stop(ActorSystem system) throws Exception {
-    system.terminate();
-    Patience.get(system.getWhenTerminated());
+    return PeerSystems.start(CASSANDRA, plugins, snapshots, old, tool.keyspace());
   }
 }
