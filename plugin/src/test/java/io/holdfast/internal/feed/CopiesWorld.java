@@ -334,6 +334,8 @@ final class CopiesWorld {
     private @Nullable Object call(String method, Object[] a) {
       return switch (method) {
         case "copyOf" -> ByteBuffer.allocate(0);
+        // Copies arrive at any later time here, so delaying them would add no case.
+        case "logsEarly", "waitsForDisk" -> false;
         case "insertCopies" -> copiesInFlight.add((List<BatchCopy>) a[0]);
         case "insert" -> insert((long) a[1], (long) a[2], (long) a[4]);
         case "readRevocations" -> later("fence read", () -> List.copyOf(inbox));
@@ -414,6 +416,7 @@ final class CopiesWorld {
         case "readWriters", "readSummary" -> List.of();
         case "readCandidates" -> Optional.of(List.of());
         case "readLogLimit" -> Long.MAX_VALUE;
+        case "readAdoption" -> Optional.empty();
         case "readOwnership" -> Optional.ofNullable(owner);
         case "announce" -> {
           owner = owner == null ? StreamOwnership.unclaimed(List.of((Owner) a[1])) : owner;

@@ -18,6 +18,7 @@ import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
@@ -54,7 +55,7 @@ class EarlyEntriesTest {
   @BeforeAll
   static void startCassandra() {
     durable =
-        EmbeddedCassandra.builder()
+        TestConfig.patient(EmbeddedCassandra.builder())
             .disposable()
             .setting("commitlog_sync", "group")
             .setting("commitlog_sync_group_window", "1ms")

@@ -42,6 +42,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -75,6 +76,7 @@ class DeletingActorsTest {
   }
 
   @Test
+  @Tag("slow")
   void aLiveQueryGetsAllEventsOfActorsThatDeleteThem() {
     Source<EventEnvelope, NotUsed> live =
         Diary.queries(node)
@@ -82,15 +84,15 @@ class DeletingActorsTest {
             .filter(event -> event.persistenceId().startsWith("live-"))
             .takeWhile(event -> !event.persistenceId().equals("live-end"));
     CompletionStage<List<EventEnvelope>> following = live.runWith(Sink.seq(), node.system());
-    for (int i = 0; i < 20; i++) {
+    for (int i = 0; i < 100; i++) {
       run(node, "live-" + i, new Write("abcde"), new Delete(5));
     }
     run(node, "live-end", new Write("z"));
 
-    assertThat(get(following).size()).isEqualTo(100);
+    assertThat(get(following).size()).isEqualTo(500);
     assertThat(get(live.runWith(Sink.seq(), node.system())).size())
         .as("a late reader")
-        .isEqualTo(100);
+        .isEqualTo(500);
   }
 
   @Test

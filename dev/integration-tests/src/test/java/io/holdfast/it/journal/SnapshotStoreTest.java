@@ -78,6 +78,8 @@ class SnapshotStoreTest {
     Persistence persistence = Persistence.get(system);
     store = persistence.snapshotStoreFor("holdfast.snapshot-store", ConfigFactory.empty());
     chunking = persistence.snapshotStoreFor("chunking", ConfigFactory.empty());
+    // Some tests begin by planting rows, so the tables must exist.
+    assertThat(load(store, newId(), SnapshotSelectionCriteria.latest())).isEmpty();
   }
 
   @AfterAll

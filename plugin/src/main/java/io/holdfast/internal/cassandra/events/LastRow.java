@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The last row of a partition of {@code events}. Its batch need not be settled.
+ * The last row of a partition of the events table. Its batch need not be settled.
  *
  * @param event empty for a filler
  * @param logPosition the writer's next free log position when it issued the batch; 0 if it kept no

@@ -44,7 +44,8 @@ class LaneHeaderTest {
                 298,
                 Instant.ofEpochMilli(128)),
             ORDER);
-    return HexFormat.of().formatHex(bytes.array(), 0, bytes.limit());
+    return HexFormat.of()
+        .formatHex(bytes.array(), bytes.arrayOffset(), bytes.arrayOffset() + bytes.limit());
   }
 
   @Test
