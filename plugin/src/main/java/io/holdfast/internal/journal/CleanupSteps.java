@@ -3,6 +3,7 @@ package io.holdfast.internal.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
@@ -93,7 +94,7 @@ public final class CleanupSteps {
               DurableStateStoreRegistry.get(system)
                   .getDurableStateStoreFor(
                       DurableStateUpdateStore.class, store + ".durable-state-store");
-          return states.deleteObject(id).thenAccept(deleted -> {});
+          return Stages.on(system.dispatcher(), states.deleteObject(id)).thenAccept(deleted -> {});
         });
   }
 

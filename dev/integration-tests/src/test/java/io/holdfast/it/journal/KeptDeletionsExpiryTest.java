@@ -123,7 +123,7 @@ class KeptDeletionsExpiryTest {
               .count();
       System.out.println(
           "%s nodes, %s ids: %s pages scanned".formatted(nodes, 1000 * nodes, pages));
-      assertThat(pages).isBetween(1L, 5L + 10 * nodes);
+      assertThat(pages).isBetween(1L, 5 + 10L * nodes);
     } finally {
       all.forEach(JournalSystem::close);
     }
