@@ -114,6 +114,8 @@ class WriterCostsTest {
         .mapToObj(i -> write(writer, "s" + i))
         .toList()
         .forEach(written -> get(written));
+    // Batches that were unanswered when the log's last row was made are inspected one by one.
+    get(write(writer, "last"));
     WriterLogs.awaitSettled(storage, writer.id());
     QueryLog.QUERIES.clear();
     Sweeper.sweepUntil(storage, Duration.ofHours(1), this::haveAllEnded);
