@@ -31,8 +31,17 @@ function nodes(children) {
   return children.flat(Infinity).filter((child) => child != null && child !== false);
 }
 
+/** Replaces the children. Those that stay in their order are not detached, so they keep the focus and a click in progress. */
 export function show(parent, ...children) {
-  parent.replaceChildren(...nodes(children));
+  const wanted = nodes(children);
+  const kept = new Set(wanted);
+  for (const child of [...parent.childNodes]) if (!kept.has(child)) child.remove();
+  let next = parent.firstChild;
+  for (const child of wanted) {
+    if (child === next) next = next.nextSibling;
+    else if (next) next.before(child);
+    else parent.append(child);
+  }
   return parent;
 }
 

@@ -10,15 +10,22 @@ export function lagPlots(name, signal) {
   const age = plot("Time behind", "s");
   const all = [events, age];
   let points = [];
+  let instances = [];
   let next = 0;
   signal.addEventListener("abort", () => all.forEach((one) => one.close()));
 
-  async function look(instances) {
-    if (Date.now() >= next) {
-      next = Date.now() + EVERY_MILLIS;
-      // Without an answer, the points from before remain.
-      ({ points } = await get(`${subscriptionPath(name)}/lag`, { signal }).catch(() => ({ points })));
-    }
+  async function look(latest) {
+    instances = latest;
+    // A legend that came only with the history would move the parked events under the pointer.
+    draw();
+    if (Date.now() < next) return;
+    next = Date.now() + EVERY_MILLIS;
+    // Without an answer, the points from before remain.
+    ({ points } = await get(`${subscriptionPath(name)}/lag`, { signal }).catch(() => ({ points })));
+    draw();
+  }
+
+  function draw() {
     const now = { at: new Date().toISOString(), events: instances.map(({ lag }) => lag.events), millis: instances.map(({ lag }) => lag.millis) };
     const series = (valueOf) =>
       instances.map(({ instance }, at) => ({

@@ -24,10 +24,14 @@ export function parkedEvents(name, { signal, onChange }) {
     answer,
     list,
   );
+  let asked = 0;
 
   async function load() {
+    const own = ++asked;
     try {
       const { events, total } = await get(path, { signal });
+      // Answers may overtake each other.
+      if (own !== asked) return;
       const before = new Map([...list.children].map((row) => [row.dataset.event, row]));
       element.hidden = total === 0;
       show(heading, `Parked events: ${number(total)}`, events.length < total && `, the first ${number(events.length)}`);
@@ -35,7 +39,7 @@ export function parkedEvents(name, { signal, onChange }) {
       show(list, events.map((event) => before.get(JSON.stringify(keyOf(event))) ?? row(event)));
       showChosen();
     } catch (error) {
-      if (signal.aborted) return;
+      if (signal.aborted || own !== asked) return;
       element.hidden = false;
       show(answer, failure(error, load));
     }

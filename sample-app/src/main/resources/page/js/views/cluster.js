@@ -81,8 +81,7 @@ export function clusterView(root, { query, signal }) {
       cards.get(node.address).update(node);
     }
     for (const address of cards.keys()) if (!nodes.some((node) => node.address === address)) cards.delete(address);
-    const elements = nodes.map((node) => cards.get(node.address).element);
-    if (elements.length !== members.children.length || elements.some((element, at) => element !== members.children[at])) show(members, elements);
+    show(members, nodes.map((node) => cards.get(node.address).element));
   }
 
   function showShards(total) {

@@ -60,6 +60,6 @@ export function subscriptionsView(root, { signal }) {
       cards.get(status.name).update(status);
     }
     if (subscriptions.length === 0) show(list, empty("No subscriptions", "This application has none."));
-    else if (list.children.length !== cards.size || list.firstChild !== cards.values().next().value.element) show(list, [...cards.values()].map(({ element }) => element));
+    else show(list, [...cards.values()].map(({ element }) => element));
   }
 }

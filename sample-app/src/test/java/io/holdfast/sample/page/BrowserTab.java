@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -27,6 +28,35 @@ final class BrowserTab {
   private static final int MAX_TABS = 500;
   private static final Map<String, Object> TAB =
       Map.of("type", "keyDown", "key", "Tab", "code", "Tab", "windowsVirtualKeyCode", 9);
+
+  /**
+   * Returns the middle of an element, or null if it cannot be clicked now. The page may change
+   * before the mouse events arrive. So they are swallowed once one misses the element, and {@code
+   * window.aim} says whether it got its click.
+   */
+  private static final String AIM =
+      """
+      (e => {
+        if (!e || e.disabled) return null;
+        e.scrollIntoView({block: 'center', behavior: 'instant'});
+        const [box] = e.getClientRects();
+        if (!box) return null;
+        const aim = window.aim = {guard: new AbortController()};
+        for (const type of ['mousedown', 'mouseup', 'click']) {
+          addEventListener(type, event => {
+            aim.hasMissed ||= !e.contains(event.target);
+            if (aim.hasMissed) {
+              event.preventDefault();
+              event.stopImmediatePropagation();
+            } else if (type === 'click') {
+              aim.hasHit = true;
+              aim.guard.abort();
+            }
+          }, {capture: true, signal: aim.guard.signal});
+        }
+        return {x: box.x + box.width / 2, y: box.y + box.height / 2};
+      })\
+      """;
 
   private final DevTools tools;
   private final String session;
@@ -159,13 +189,15 @@ final class BrowserTab {
 
   /** Waits until an expression is true. */
   void until(String expression) {
+    until(expression, () -> evaluate("Boolean(" + expression + ")").asBoolean());
+  }
+
+  private void until(String description, Callable<Boolean> condition) {
     try {
-      Awaitility.await(expression)
-          .pollInterval(Duration.ofMillis(40))
-          .until(() -> evaluate("Boolean(" + expression + ")").asBoolean());
+      Awaitility.await(description).pollInterval(Duration.ofMillis(40)).until(condition);
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(
-          "not true: %s; %s; the page: %s".formatted(expression, complaints, text("body")), e);
+          "not true: %s; %s; the page: %s".formatted(description, complaints, text("body")), e);
     }
   }
 
@@ -184,20 +216,18 @@ final class BrowserTab {
 
   /** Clicks the middle of the first element that matches, when there is one that is enabled. */
   void click(String selector) {
-    String element = element(selector);
-    // What is shown with an animation stays where it is once that has ended.
-    until(
-        element
-            + " && !"
-            + element
-            + ".disabled && document.getAnimations().every(a => a.playState !== 'running' || a.effect?.getTiming().iterations === Infinity)");
-    JsonNode middle =
-        evaluate(
-            "(e => { e.scrollIntoView({block: 'center', behavior: 'instant'});"
-                + " const r = e.getBoundingClientRect();"
-                + " return {x: r.x + r.width / 2, y: r.y + r.height / 2}; })("
-                + element
-                + ")");
+    clickElement(element(selector));
+  }
+
+  private void clickElement(String element) {
+    until("clicked " + element, () -> tryClick(element));
+  }
+
+  private boolean tryClick(String element) {
+    JsonNode middle = evaluate(AIM + "(" + element + ")");
+    if (!middle.isObject()) {
+      return false;
+    }
     for (String type : List.of("mouseMoved", "mousePressed", "mouseReleased")) {
       call(
           "Input.dispatchMouseEvent",
@@ -213,6 +243,7 @@ final class BrowserTab {
               "clickCount",
               1));
     }
+    return evaluate("aim.guard.abort(), aim.hasHit").asBoolean();
   }
 
   /** Clicks the first button that has this text, in the dialog if one is open. */
@@ -226,33 +257,29 @@ final class BrowserTab {
   }
 
   private void clickFirst(String selector, String condition) {
-    String elements =
-        "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('%s')]"
-            .formatted(selector);
-    until(
-        elements
-            + ".find(e => "
-            + condition
-            + " && !e.disabled && !e.setAttribute('data-test', ''))");
-    click("[data-test]");
-    evaluate("document.querySelector('[data-test]')?.removeAttribute('data-test')");
+    clickElement(
+        "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('%s')].find(e => %s && !e.disabled)"
+            .formatted(selector, condition));
   }
 
   /** Replaces the text of a field, by typing. */
   void fill(String selector, String text) {
-    until(element(selector));
-    evaluate(element(selector) + ".focus(), " + element(selector) + ".select?.()");
+    until("filled " + selector, () -> tryFill(element(selector), text));
+  }
+
+  private boolean tryFill(String field, String text) {
+    if (!evaluate("(e => (e?.focus(), e?.select(), e === document.activeElement))(" + field + ")")
+        .asBoolean()) {
+      return false;
+    }
     call("Input.insertText", Map.of("text", text));
+    return evaluate(field + "?.value === " + quote(text)).asBoolean();
   }
 
   void choose(String selector, String value) {
-    until(element(selector));
-    evaluate(
-        "(e => { e.value = "
-            + quote(value)
-            + "; e.dispatchEvent(new Event('change', {bubbles: true})); })("
-            + element(selector)
-            + ")");
+    until(
+        "(e => e && (e.value = %s, e.dispatchEvent(new Event('change', {bubbles: true}))))(%s)"
+            .formatted(quote(value), element(selector)));
   }
 
   void choose(String selector, Path file) {

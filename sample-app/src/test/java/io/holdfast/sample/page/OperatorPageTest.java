@@ -74,8 +74,10 @@ class OperatorPageTest extends PageFixture {
     tab.until("!document.querySelector('" + row + "')");
 
     append("order-parked", "OrderShipped", "{}");
+    tab.click(row + " > input");
     append("order-parked", "OrderShipped", "[]");
     tab.until("document.querySelectorAll('" + row + "').length === 2");
+    assertThat(tab.count(row + " > input:checked:focus")).as("rows that kept the focus").isOne();
     tab.click("main .subscription .push input");
     tab.clickButton("Drop …");
     tab.untilText("dialog h2", "parked events");
@@ -129,8 +131,11 @@ class OperatorPageTest extends PageFixture {
     tab.until("document.querySelectorAll('" + behind + ".series').length === 4");
     assertThat(tab.text("main .subscription tbody td")).isEqualTo("0");
     assertThat(tab.text(behind + ".legend")).contains("instance 0").doesNotContain("instance 4");
+    // Each instance pauses by itself, and may still be paused from another test.
+    untilAllInstancesAre("running");
+    tab.untilText("main .subscription .hint", " 0 events behind");
     tab.clickButton("Pause");
-    tab.untilText("main .subscription tbody", "paused");
+    untilAllInstancesAre("paused");
     append("order-late", "OrderPaid", "{}");
     tab.until(
         "[...document.querySelectorAll('"
@@ -147,6 +152,12 @@ class OperatorPageTest extends PageFixture {
     tab.untilText("main .subscription .hint", " 0 events behind");
     tab.clickButton("Resume");
     tab.untilText("main .subscription .hint", "Running");
+  }
+
+  private static void untilAllInstancesAre(String state) {
+    tab.until(
+        "[...document.querySelectorAll('main .subscription tbody .tag')].every(e => e.textContent === '%s')"
+            .formatted(state));
   }
 
   @Test

@@ -132,8 +132,8 @@ class PageTest extends PageFixture {
     append("recent-1", "Changed", "{}");
 
     show("/streams");
-    tab.untilText("main .streams a:first-child", "recent-1");
-    assertThat(tab.text("main .streams a:first-child")).contains("2", "Changed");
+    tab.untilText("main .streams a:first-child", "Changed");
+    assertThat(tab.text("main .streams a:first-child")).contains("recent-1", "2");
     picture("recent-streams", 560);
     showsWholeTypeAndOwnTime("main .streams a[title=recent-2]");
     tab.press("/");
