@@ -24,6 +24,7 @@ import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Stages;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.serialization.CompositeEventSerializer;
 import io.holdfast.serialization.CompressingEventSerializer;
 import io.holdfast.serialization.EventSerializer;
@@ -357,7 +358,7 @@ class UpcastTypesTest {
     MasterKey master = MasterKey.ofFile(Files.writeString(folder.resolve("key"), key));
     EventStore store = erased(master, json, "Placed");
     int events = get(store.readStream(STREAM)).events().size();
-    ActorTestKit kit = ActorTestKit.create();
+    ActorTestKit kit = ActorTestKit.create(TestConfig.PATIENT);
     try {
       assertThat(
               get(

@@ -8,6 +8,7 @@ import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlGate.Side;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.StoredOwner;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.EnumMap;
@@ -53,7 +54,8 @@ class CutOffClaimsTest {
   private void cutOffAndQuery(String feed, ClaimStep... steps) throws InterruptedException {
     String settings = "holdfast.journal.feed = " + feed + "\n";
     try (JournalSystem survivor = JournalSystem.start(CASSANDRA, keyspace, settings)) {
-      try (JournalSystem owner = JournalSystem.start(CASSANDRA, keyspace, settings)) {
+      try (JournalSystem owner =
+          JournalSystem.start(CASSANDRA, keyspace, settings + TestConfig.ORDERLY_END)) {
         for (ClaimStep step : steps) {
           store(step, survivor, owner);
         }

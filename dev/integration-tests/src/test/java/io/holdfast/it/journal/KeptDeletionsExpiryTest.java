@@ -16,6 +16,7 @@ import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.QueryLog;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.journal.Diary.Delete;
 import io.holdfast.it.journal.Diary.Write;
 import io.holdfast.journal.Cleanup;
@@ -53,7 +54,9 @@ class KeptDeletionsExpiryTest {
     for (int hours : List.of(30, 10)) {
       JournalSetup earlier =
           new JournalSetup(InstantSource.offset(InstantSource.system(), Duration.ofHours(-hours)));
-      try (JournalSystem node = JournalSystem.start(CASSANDRA, keyspace, keep("1 day"), earlier)) {
+      try (JournalSystem node =
+          JournalSystem.start(
+              CASSANDRA, keyspace, keep("1 day") + TestConfig.ORDERLY_END, earlier)) {
         run(node, "a", new Write(hours == 30 ? "ab" : "cd"), new Delete(Long.MAX_VALUE));
       }
     }

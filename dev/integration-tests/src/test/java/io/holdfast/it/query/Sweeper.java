@@ -17,7 +17,7 @@ import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The sweeps of a node for which ten seconds pass between two looks at the list of writers. */
+/** The sweeps of a node whose clock runs fast. */
 final class Sweeper {
 
   private Sweeper() {}
@@ -37,7 +37,9 @@ final class Sweeper {
     await()
         .until(
             () -> {
-              nanos.addAndGet(Duration.ofSeconds(10).toNanos());
+              // The clock slows down, because four hours of silence would begin another sweep.
+              boolean isEarly = nanos.get() < Duration.ofMinutes(10).toNanos();
+              nanos.addAndGet(Duration.ofMillis(isEarly ? 10_000 : 500).toNanos());
               sweep.maintain();
               return isDone.call();
             });

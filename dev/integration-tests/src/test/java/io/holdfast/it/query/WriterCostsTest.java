@@ -97,11 +97,13 @@ class WriterCostsTest {
 
   @Test
   void crashedWritersShareAScanAndLeaveTheOffsets() {
+    journal.stop(); // Its own sweeps would count, too.
+
     startWriters(20).forEach(writer -> WriterLogs.awaitSettled(storage, writer.id()));
     Sweeper.sweepUntil(storage, Duration.ofHours(1), this::haveAllEnded);
 
     assertThat(requests("streams WHERE token")).isEqualTo(16);
-    journal.store("a", 1, "x");
+    startWriters(1);
     assertThat(get(Feed.get(journal.system(), "holdfast").find(FeedOffset.now())))
         .asString()
         .matches("\\w+:22:21\\.\\d");
@@ -109,6 +111,7 @@ class WriterCostsTest {
 
   @Test
   void aSweepReadsStreamsTogether() {
+    journal.stop();
     Writer<EventRow> writer = Sweeper.newWriter(storage);
     IntStream.range(0, 400)
         .mapToObj(i -> write(writer, "s" + i))

@@ -4,6 +4,7 @@ package io.holdfast.it.readmodel;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.it.fixtures.Stages;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -16,6 +17,7 @@ class H2ReadModelTest extends ReadModelContract {
           Behaviors.empty(),
           "memory",
           ConfigFactory.parseString(SETTINGS + "pekko.actor.provider = local")
+              .withFallback(TestConfig.PATIENT)
               .withFallback(ConfigFactory.load()));
   private final EventStore store = configured(InMemoryEventStore.builder()).start();
 

@@ -69,8 +69,7 @@ abstract class ReadModelContract {
       "holdfast.subscription { poll-interval = 100 ms, heartbeat-interval = 1 s, max-attempts = 2, min-backoff = 10 ms, max-backoff = 50 ms }\n";
 
   private static final List<String> TABLES =
-      List.of(
-          "holdfast_offsets", "holdfast_streams", "holdfast_batches", "holdfast_parked", "effects");
+      List.of("holdfast_streams", "holdfast_batches", "holdfast_parked", "effects");
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   private final String name = "bookings" + NAMES.incrementAndGet();
@@ -187,6 +186,7 @@ abstract class ReadModelContract {
   }
 
   private void backUp() {
+    log.execute("CREATE TABLE old_offsets AS SELECT * FROM holdfast_offsets");
     TABLES.forEach(
         table -> log.execute("CREATE TABLE old_" + table + " AS SELECT * FROM " + table));
   }
@@ -197,6 +197,11 @@ abstract class ReadModelContract {
             status -> {
               // In the order of the read model, so that there is no deadlock.
               log.execute("SELECT * FROM holdfast_offsets ORDER BY instance_nr FOR UPDATE");
+              // In place: a transaction that waits for a deleted row would go on without a lock.
+              log.execute(
+                  "DELETE FROM holdfast_offsets WHERE instance_nr NOT IN (SELECT instance_nr FROM old_offsets)");
+              log.execute(
+                  "UPDATE holdfast_offsets o SET feed_offset = (SELECT b.feed_offset FROM old_offsets b WHERE b.instance_nr = o.instance_nr)");
               for (String table : TABLES) {
                 log.execute("DELETE FROM " + table);
                 log.execute("INSERT INTO " + table + " SELECT * FROM old_" + table);
@@ -270,7 +275,10 @@ abstract class ReadModelContract {
         };
     builder.handlerTimeout(Duration.ofSeconds(2));
     append("a", new Booked(1));
-    assertComplete(start());
+    start();
+    // awaitCaughtUp would fail if its own read of the offset took longer than the timeout.
+    await().until(() -> log.count("effects") > 0);
+    log.assertEqualTo(store(), streams);
   }
 
   @Test

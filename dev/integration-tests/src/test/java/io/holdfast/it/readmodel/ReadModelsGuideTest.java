@@ -19,6 +19,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.Stages;
+import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
@@ -127,6 +128,7 @@ class ReadModelsGuideTest {
           Behaviors.empty(),
           "memory",
           ConfigFactory.parseString(ReadModelContract.SETTINGS + "pekko.actor.provider = local")
+              .withFallback(TestConfig.PATIENT)
               .withFallback(ConfigFactory.load()));
   private final EventStore store =
       InMemoryEventStore.create(OrderPaid.class, ParcelRequested.class);

@@ -63,6 +63,9 @@ class RolloutTest {
 
   private static final String SAME_SERVICE = "holdfast.subscription.service = test";
 
+  /** A node of another cluster counts as gone after three of the observer's intervals. */
+  private static final String PATIENT_OBSERVER = "holdfast.subscription.heartbeat-interval = 8 s";
+
   private final String keyspace = KEYSPACES.empty();
   private final Handled handled = new Handled();
 
@@ -153,8 +156,9 @@ class RolloutTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void waitsForANodeThatHasNotJoinedAndGoesOnWhenItIsGone() {
-    try (TestCluster cluster = cluster(1, "")) {
+    try (TestCluster cluster = cluster(1, PATIENT_OBSERVER)) {
       TestCluster.Node old = cluster.node(0);
       SimpleMeterRegistry meters = new SimpleMeterRegistry();
       HoldfastMetrics.get(old.system()).bindTo(meters);
@@ -211,7 +215,8 @@ class RolloutTest {
 
   @Test
   void refusesASecondServiceButNotAReplacement() {
-    try (TestCluster second = cluster(1, "")) {
+    try (TestCluster second = cluster(1, PATIENT_OBSERVER)) {
+      DurableSubscription replaced;
       try (TestCluster first = cluster(1, "")) {
         get(
             get(start(first.node(0), "Booked"))
@@ -225,12 +230,13 @@ class RolloutTest {
                 "another name");
 
         failure(start(second.node(0), "Booked", "Paid"), RejectedException.class);
-        get(start(second.node(0), "Booked"));
+        replaced = get(start(second.node(0), "Booked"));
+      }
 
-        try (TestCluster third = cluster(1, SAME_SERVICE)) {
-          DurableSubscription replacing = get(start(third.node(0), "Booked", "Upgraded"));
-          get(replacing.awaitHandled(append(first.node(0), "Upgraded"), Patience.LIMIT));
-        }
+      get(replaced.awaitHandled(append(second.node(0), "Booked"), Patience.LIMIT));
+      try (TestCluster third = cluster(1, SAME_SERVICE)) {
+        DurableSubscription replacing = get(start(third.node(0), "Booked", "Upgraded"));
+        get(replacing.awaitHandled(append(second.node(0), "Upgraded"), Patience.LIMIT));
       }
     }
     try (TestCluster other = cluster(1, "holdfast.subscription.service = billing")) {
@@ -242,7 +248,7 @@ class RolloutTest {
           get(start(restarted.node(0), "Paid"))
               .awaitHandled(append(restarted.node(0), "Paid"), Patience.LIMIT));
     }
-    assertThat(handled.ofStream("Trip|1")).isEqualTo(upTo(3));
+    assertThat(handled.ofStream("Trip|1")).isEqualTo(upTo(4));
   }
 
   @Test

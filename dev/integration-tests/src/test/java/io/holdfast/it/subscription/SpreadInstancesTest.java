@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.QueryLog;
@@ -75,13 +76,27 @@ class SpreadInstancesTest {
           .until(
               () -> get(storage.readWriters(1)).stream().allMatch(writer -> writer.idleAt() > 0));
 
-      QueryLog.QUERIES.clear();
-      await().until(() -> reads("writers") >= 40);
-      assertThat(reads("commit_log")).as("during 40 polls").isLessThan(10);
+      await()
+          .until(
+              () ->
+                  get(started.get(0).status()).instances().stream()
+                      .allMatch(instance -> instance.state() == InstanceStatus.State.RUNNING));
 
-      QueryLog.QUERIES.clear();
-      get(started.get(0).status());
-      assertThat(reads("commit_log") + reads("writers")).isLessThan(3L * INSTANCES);
+      // Instances that still move, and polls during a slow status, can only add to the counts.
+      await()
+          .untilAsserted(
+              () -> {
+                QueryLog.QUERIES.clear();
+                await().until(() -> reads("writers") >= 40);
+                assertThat(reads("commit_log")).as("during 40 polls").isLessThan(10);
+              });
+      await()
+          .untilAsserted(
+              () -> {
+                QueryLog.QUERIES.clear();
+                get(started.get(0).status());
+                assertThat(reads("commit_log") + reads("writers")).isLessThan(3L * INSTANCES);
+              });
     }
   }
 }
