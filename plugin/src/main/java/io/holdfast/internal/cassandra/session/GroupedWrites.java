@@ -40,8 +40,6 @@ public final class GroupedWrites {
    */
   private static final int CELL_BYTES = 20;
 
-  private static final int REQUESTS_ON_SLOW_DISK = DiskPace.THREADS / 2;
-
   /** The rows of one stream, all in one partition. */
   private static final class Write {
     final Supplier<String> operation;
@@ -73,12 +71,11 @@ public final class GroupedWrites {
     this.pace = new DiskPace(requests::waitsForDisk, System.nanoTime());
     this.requests = requests;
     this.settings = settings;
-    this.groups = new RequestGroups<>(settings, this::maxPartialRequests, this::send);
+    this.groups = new RequestGroups<>(settings, this::maxWrites, this::send);
   }
 
-  private int maxPartialRequests() {
-    return Math.max(
-        settings.maxPartialRequests(), pace.isSlow(System.nanoTime()) ? REQUESTS_ON_SLOW_DISK : 0);
+  private int maxWrites() {
+    return Math.min(settings.maxRequestPartitions(), pace.groupSize(System.nanoTime()));
   }
 
   /**
@@ -89,7 +86,7 @@ public final class GroupedWrites {
   public CompletionStage<Void> write(List<BoundStatement> rows, Supplier<String> operation) {
     Write write = new Write(rows, operation);
     if (requests.waitsForDisk()) {
-      pace.began(write.answer, System.nanoTime());
+      pace.began(write.answer);
     }
     Set<Node> replicas = requests.replicas(rows.get(0).getRoutingKey());
     if (replicas.isEmpty()) {

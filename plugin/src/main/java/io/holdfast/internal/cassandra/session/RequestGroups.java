@@ -54,19 +54,19 @@ final class RequestGroups<T> {
   }
 
   private final CassandraSettings settings;
-  private final IntSupplier maxPartialRequests;
+  private final IntSupplier maxItems;
   private final Request<T> request;
   private final Map<Set<Node>, Lane<T>> lanes = new ConcurrentHashMap<>();
 
   RequestGroups(CassandraSettings settings, Request<T> request) {
-    this(settings, settings::maxPartialRequests, request);
+    this(settings, settings::maxRequestPartitions, request);
   }
 
   /**
-   * @param maxPartialRequests the requests in flight from which items are collected
+   * @param maxItems the number of items that fill a request at present
    */
-  RequestGroups(CassandraSettings settings, IntSupplier maxPartialRequests, Request<T> request) {
-    this.maxPartialRequests = maxPartialRequests;
+  RequestGroups(CassandraSettings settings, IntSupplier maxItems, Request<T> request) {
+    this.maxItems = maxItems;
     this.settings = settings;
     this.request = request;
   }
@@ -100,9 +100,9 @@ final class RequestGroups<T> {
   /** The items that must be sent now, if there are any. */
   private @Nullable List<T> due(Lane<T> lane) {
     boolean go =
-        lane.gathering.size() >= settings.maxRequestPartitions()
+        lane.gathering.size() >= maxItems.getAsInt()
             || lane.gatheringBytes >= settings.maxRequestBytes()
-            || lane.underWay < maxPartialRequests.getAsInt();
+            || lane.underWay < settings.maxPartialRequests();
     return go && !lane.gathering.isEmpty() ? lane.take() : null;
   }
 

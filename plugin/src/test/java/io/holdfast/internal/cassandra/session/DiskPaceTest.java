@@ -14,31 +14,37 @@ class DiskPaceTest {
   void aDiskIsSlowUnlessARecentRequestWasQuickForItsPartitions() {
     DiskPace pace = new DiskPace(() -> true, 0);
     pace.stored(1, 0, 5 * MILLI);
-    assertThat(pace.isSlow(5 * MILLI)).isTrue();
+    assertThat(pace.groupSize(5 * MILLI)).isOne();
 
     pace.stored(10, 0, 10 * MILLI);
     pace.stored(1, 0, 500 * MILLI);
-    assertThat(pace.isSlow(500 * MILLI)).isFalse();
-    assertThat(pace.isSlow(1_010 * MILLI)).isTrue();
+    assertThat(pace.groupSize(500 * MILLI)).isEqualTo(Integer.MAX_VALUE);
+    assertThat(pace.groupSize(1_010 * MILLI)).isOne();
   }
 
   @Test
-  void latencyUnderOverloadIsNoSlowDisk() {
+  void groupsOnASlowDiskGrowWithTheWritesInFlight() {
     DiskPace pace = new DiskPace(() -> true, 0);
-    for (int i = 0; i < DiskPace.THREADS; i++) {
-      pace.began(completedFuture(null), 0);
-      pace.began(new CompletableFuture<>(), 0);
+    CompletableFuture<Void> answer = new CompletableFuture<>();
+    for (int i = 0; i < 64; i++) {
+      pace.began(completedFuture(null));
+      pace.began(answer);
     }
-    assertThat(pace.isSlow(0)).isTrue();
+    assertThat(pace.groupSize(0)).isOne();
 
-    pace.began(new CompletableFuture<>(), 0);
-    assertThat(pace.isSlow(0)).isFalse();
+    for (int i = 64; i < 200; i++) {
+      pace.began(answer);
+    }
+    assertThat(pace.groupSize(0)).isEqualTo(4);
+
+    answer.complete(null);
+    assertThat(pace.groupSize(0)).isOne();
   }
 
   @Test
   void latencyWithoutSyncsIsNoSlowDisk() {
     DiskPace pace = new DiskPace(() -> false, 0);
     pace.stored(1, 0, 50 * MILLI);
-    assertThat(pace.isSlow(50 * MILLI)).isFalse();
+    assertThat(pace.groupSize(50 * MILLI)).isEqualTo(Integer.MAX_VALUE);
   }
 }
