@@ -53,15 +53,22 @@ final class CassandraOptions {
           "--cassandra-setting has commitlog_sync=%s, but the run needs %s; leave it out, or use job --sync"
               .formatted(mode, sync));
     }
-    Map<String, String> all = new LinkedHashMap<>(settings);
+    Map<String, String> all = settingsOf(mode);
+    all.putAll(settings);
+    return new CassandraNodes(replicas, Duration.ZERO, all, javaHome);
+  }
+
+  /** The manual's settings for a value of {@code commitlog_sync}. */
+  static Map<String, String> settingsOf(String mode) {
+    Map<String, String> all = new LinkedHashMap<>();
     all.put("commitlog_sync", mode);
     if (mode.equals("group")) {
-      all.putIfAbsent("commitlog_sync_group_window", "1ms");
+      all.put("commitlog_sync_group_window", "1ms");
     }
-    if (isDurable) {
-      all.putIfAbsent("concurrent_writes", "128");
+    if (!mode.equals("periodic")) {
+      all.put("concurrent_writes", "128");
     }
-    return new CassandraNodes(replicas, Duration.ZERO, all, javaHome);
+    return all;
   }
 
   /** These options as {@link JobCommand} takes them. */

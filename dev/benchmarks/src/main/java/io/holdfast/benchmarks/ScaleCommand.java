@@ -39,6 +39,9 @@ final class ScaleCommand implements Callable<Integer>, ScaleCase.Counts {
       description = "The cases to run: ${COMPLETION-CANDIDATES} (default: all).")
   private List<Name> only = List.of(Name.values());
 
+  @Option(names = "--durable", description = "Cassandra waits for its disk, as in production.")
+  private boolean isDurable;
+
   private boolean missed;
 
   private static ScaleCase caseOf(Name name) {
@@ -60,7 +63,11 @@ final class ScaleCommand implements Callable<Integer>, ScaleCase.Counts {
             .map(ScaleCommand::caseOf)
             .collect(Collectors.groupingBy(ScaleCase::replicas));
     for (Map.Entry<Integer, List<ScaleCase>> cases : byReplicas.entrySet()) {
-      try (CassandraNodes nodes = new CassandraNodes(cases.getKey(), Duration.ZERO, Map.of())) {
+      try (CassandraNodes nodes =
+          new CassandraNodes(
+              cases.getKey(),
+              Duration.ZERO,
+              CassandraOptions.settingsOf(isDurable ? "group" : "periodic"))) {
         for (ScaleCase one : cases.getValue()) {
           one.run(nodes.contact(), this);
         }
