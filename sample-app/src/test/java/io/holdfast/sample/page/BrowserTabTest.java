@@ -21,7 +21,6 @@ class BrowserTabTest extends PageFixture {
       })
   void clicksOnlyTheWantedElement(String change) {
     for (String moment : List.of("mousemove", "mousedown")) {
-      leaveThePage();
       tab.evaluate(
           """
           document.body.innerHTML = '<button id=wanted>Wanted</button><button id=other>The other</button>';
