@@ -6,12 +6,15 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.Stages;
 import io.holdfast.serialization.SerializationException;
+import java.io.NotSerializableException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.serialization.AsyncSerializer;
@@ -45,6 +48,12 @@ public final class ObjectSerialization {
 
   private static final Logger LOG = LoggerFactory.getLogger(ObjectSerialization.class);
   private static final long WARNING_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /** The id of Pekko's serializer for the origins and version vectors of replicated events. */
+  private static final int REPLICATION_SERIALIZER = 40;
+
+  /** A chain of causes may be a cycle. */
+  private static final int MAX_CAUSES = 32;
 
   private final AtomicLong nextWarning = new AtomicLong(System.nanoTime());
   private final Serialization serialization;
@@ -99,26 +108,58 @@ public final class ObjectSerialization {
         });
   }
 
-  /** The metadata of an event or a snapshot; empty if there is none, or if it cannot be read. */
+  /**
+   * The metadata of an event or a snapshot; empty if there is none, or if this build does not know
+   * its class, manifest or serializer. Any other failure may be temporary, and fails the future.
+   * The metadata of a replica is never left out: it would then apply events twice.
+   */
   public CompletableFuture<Optional<Object>> metadata(
       @Nullable SerializedObject metadata, String persistenceId, long sequenceNr) {
     if (metadata == null) {
       return completedFuture(Optional.empty());
     }
     return deserialize(metadata)
-        .handle(
-            (value, failure) -> {
-              if (failure != null && mayWarn()) {
+        .thenApply(Optional::ofNullable)
+        .exceptionally(
+            failure -> {
+              Throwable cause = Stages.unwrap(failure);
+              requireDispensable(metadata, cause);
+              if (mayWarn()) {
                 LOG.warn(
                     "The metadata of '{}' at {} (serializer {}, manifest '{}') cannot be read, and is left out: {}. This is logged once a minute",
                     persistenceId,
                     sequenceNr,
                     metadata.serializerId(),
                     metadata.manifest(),
-                    Stages.unwrap(failure).toString());
+                    cause.toString());
               }
-              return Optional.ofNullable(value);
+              return Optional.empty();
             });
+  }
+
+  private static void requireDispensable(SerializedObject metadata, Throwable failure) {
+    boolean isOfReplica = metadata.serializerId() == REPLICATION_SERIALIZER;
+    if (isOfReplica || !isUnknownType(failure)) {
+      throw new SerializationException(
+          "serializer %s has failed at its metadata (manifest '%s'): %s. %s"
+              .formatted(
+                  metadata.serializerId(),
+                  metadata.manifest(),
+                  failure,
+                  isOfReplica
+                      ? "Use the version of Pekko that wrote it, because replicated event sourcing needs it"
+                      : "To leave the metadata out, let the serializer throw a NotSerializableException"),
+          failure);
+    }
+  }
+
+  private static boolean isUnknownType(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(
+            cause ->
+                cause instanceof NotSerializableException
+                    || cause instanceof ClassNotFoundException);
   }
 
   private boolean mayWarn() {

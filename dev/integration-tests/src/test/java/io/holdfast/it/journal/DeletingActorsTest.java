@@ -7,33 +7,30 @@ import static io.holdfast.it.journal.Diary.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
+import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestEvent;
+import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.it.journal.Diary.Delete;
 import io.holdfast.it.journal.Diary.Save;
+import io.holdfast.it.journal.Diary.SaveUnreadable;
 import io.holdfast.it.journal.Diary.Write;
 import io.holdfast.journal.Cleanup;
 import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.journal.JournalException;
 import io.holdfast.metrics.HoldfastMetrics;
-import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.pattern.Patterns;
-import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.SnapshotMetadata;
-import org.apache.pekko.persistence.SnapshotProtocol;
-import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
@@ -53,8 +50,8 @@ class DeletingActorsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
-  private static final Save SAVE = new Save(true);
-  private static final Save UNREADABLE = new Save(false);
+  private static final Save SAVE = new Save();
+  private static final SaveUnreadable UNREADABLE = new SaveUnreadable(TestEvent.NEWER);
 
   private final String keyspace = KEYSPACES.empty();
   private JournalSystem node;
@@ -127,14 +124,14 @@ class DeletingActorsTest {
         SAVE,
         new Delete(2),
         new Write("c"),
-        UNREADABLE,
+        new SaveUnreadable(TestEvent.UNLINKED),
         new Write("d"),
         UNREADABLE,
         new Write("e"));
 
     assertThat(run(node, "back", UNREADABLE)).isEqualTo("abcde at 5");
     assertThat(new HoldfastHealthCheck(node.system()).recentProblems().get("snapshot-unreadable"))
-        .contains("'back' at 4", "the one at 2");
+        .contains("'back' at 4", "unknown manifest", "the one at 2");
     assertThatThrownBy(() -> run(node, "back")).hasMessageContaining("'back' at 5");
   }
 
@@ -167,6 +164,7 @@ class DeletingActorsTest {
         new Write("d"));
     run(node, "plain", new Write("ab"));
 
+    awaitLog("old");
     get(cleanup.dryRun().cleanupBeforeSnapshot("old", 1));
     assertThat(get(cleanup.deleteBeforeSnapshot("old", 1, 0)).map(SnapshotMetadata::sequenceNr))
         .contains(1L);
@@ -217,6 +215,7 @@ class DeletingActorsTest {
   @Test
   void aReaderCountsTheDeletedEventsThatItPasses() {
     run(node, "Counted|1", new Write("ab"), new Write("cde"), new Delete(3));
+    awaitLog("Counted|1");
     get(new Cleanup(node.system()).eraseDeletedEvents("Counted|1"));
     try (JournalSystem reader = JournalSystem.start(CASSANDRA, keyspace, "")) {
       SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -232,6 +231,13 @@ class DeletingActorsTest {
     }
   }
 
+  /** A claim before the log's marker would log the last batch again. */
+  private void awaitLog(String id) {
+    WriterLogs.awaitSettled(
+        new CassandraStorage(node.system()),
+        StoredOwner.of(CASSANDRA.session(), keyspace, id).writer());
+  }
+
   private int rows(String table, String id) {
     return CASSANDRA
         .session()
@@ -244,24 +250,13 @@ class DeletingActorsTest {
   }
 
   @Test
-  void leavesOutMetadataWhoseClassIsGone() {
-    TestEvent gone = new TestEvent(TestEvent.UNLINKED);
-    node.replay("meta");
-    node.write(
-        JournalSystem.atomic(
-            List.of(
-                JournalSystem.event("meta", 1, new Tagged("a", Set.of(Diary.TAG)))
-                    .withMetadata(gone))));
-    assertThat(run(node, "meta")).isEqualTo("a at 1");
-    assertThat(inFeed(node, "meta")).isEqualTo("a");
-
-    get(
-        Patterns.ask(
-            Persistence.get(node.system())
-                .snapshotStoreFor("holdfast.snapshot-store", ConfigFactory.empty()),
-            new SnapshotProtocol.SaveSnapshot(
-                SnapshotMetadata.apply("meta", 1).withMetadata(gone), "A"),
-            Patience.LIMIT));
-    assertThat(run(node, "meta")).isEqualTo("A at 1");
+  void callbacksOfACleanupMayBlock() {
+    // The driver refuses a blocking request on its own threads.
+    int left =
+        get(
+            new Cleanup(node.system())
+                .deleteAllSnapshots("none")
+                .thenApply(done -> rows("snapshots", "none")));
+    assertThat(left).isZero();
   }
 }

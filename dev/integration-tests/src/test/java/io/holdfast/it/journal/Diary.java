@@ -31,8 +31,10 @@ final class Diary extends AbstractPersistentActor {
   /** Persists one event for each letter. */
   record Write(String letters) {}
 
-  /** Saves a snapshot, which this build may be unable to read. */
-  record Save(boolean isReadable) {}
+  record Save() {}
+
+  /** Saves a {@link TestEvent} in the place of the state. */
+  record SaveUnreadable(String text) {}
 
   record Delete(long toSequenceNr) {}
 
@@ -117,7 +119,8 @@ final class Diary extends AbstractPersistentActor {
   public Receive createReceive() {
     return receiveBuilder()
         .match(Write.class, this::write)
-        .match(Save.class, this::save)
+        .match(Save.class, save -> save(state))
+        .match(SaveUnreadable.class, save -> save(new TestEvent(save.text())))
         .match(Delete.class, this::delete)
         .match(SaveSnapshotSuccess.class, saved -> answer())
         .match(DeleteMessagesSuccess.class, deleted -> answer())
@@ -137,9 +140,9 @@ final class Diary extends AbstractPersistentActor {
     defer("stored", done -> answer());
   }
 
-  private void save(Save save) {
+  private void save(Object snapshot) {
     asker = getSender();
-    saveSnapshot(save.isReadable() ? state : new TestEvent(TestEvent.UNLINKED));
+    saveSnapshot(snapshot);
   }
 
   private void delete(Delete delete) {
