@@ -175,7 +175,7 @@ public final class Cleanup {
     }
   }
 
-  private static CompletionStage<Done> forEach(
+  private CompletionStage<Done> forEach(
       List<String> persistenceIds, Function<String, CompletionStage<Void>> step) {
     persistenceIds.forEach(PersistenceIds::check);
     CompletionStage<Void> all = completedFuture(null);
@@ -185,9 +185,9 @@ public final class Cleanup {
     return Stages.unwrapped(all.thenApply(done -> Done.getInstance()));
   }
 
-  private static <T> CompletionStage<T> run(String id, Function<String, CompletionStage<T>> step) {
+  private <T> CompletionStage<T> run(String id, Function<String, CompletionStage<T>> step) {
     return Stages.translated(
-        completedFuture(id).thenCompose(step),
+        steps.forCaller(completedFuture(id).thenCompose(step)),
         failure ->
             new JournalException(
                 "the cleanup has stopped at '%s', and may be done in part; a retry completes it: %s"

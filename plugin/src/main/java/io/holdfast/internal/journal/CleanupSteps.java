@@ -50,6 +50,13 @@ public final class CleanupSteps {
     return new CleanupSteps(system, store, true);
   }
 
+  /**
+   * Moves a result off the driver's threads, where a callback that blocks would stall all requests.
+   */
+  public <T> CompletionStage<T> forCaller(CompletionStage<T> result) {
+    return Stages.on(system.dispatcher(), result);
+  }
+
   /** Deletes events as their actor would. */
   public CompletionStage<Void> deleteEvents(String id, long to) {
     return asOwner(
