@@ -2,13 +2,16 @@
 package io.holdfast.cli.importing;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,10 +33,7 @@ final class OldSettings {
    */
   private record Rule(Pattern old, String ours, String action) {
     Rule(String old, String ours, String action) {
-      this(
-          Pattern.compile("(?:pekko|akka)\\.persistence\\.cassandra\\.(?:" + old + ")(?=\\.|$)"),
-          ours,
-          action);
+      this(Pattern.compile("(?:" + old + ")(?=\\.|$)"), ours, action);
     }
   }
 
@@ -80,6 +80,10 @@ final class OldSettings {
               "\\w+\\.(?:table-compaction-strategy|gc-grace-seconds)",
               "",
               "change the options of Holdfast's tables with CQL, if you need to"),
+          new Rule("journal\\.table", "", "give this tool its value with --messages-table"),
+          new Rule(
+              "journal\\.metadata-table", "", "give this tool its value with --metadata-table"),
+          new Rule("snapshot\\.table", "", "give this tool its value with --snapshots-table"),
           new Rule("events-by-tag\\.time-to-live", "feed.retention", "set %s"),
           new Rule(
               "query\\.gap-free-sequence-numbers", "", "if it is off, import with --gaps keep"),
@@ -96,9 +100,12 @@ final class OldSettings {
   private static final Pattern PROFILE =
       Pattern.compile(
           "datastax-java-driver\\.profiles\\.(pekko|akka)-persistence-cassandra[\\w-]*");
-  private static final Pattern NAME =
-      Pattern.compile(
-          "(?:org\\.apache\\.)?(?:pekko|akka)\\.persistence\\.cassandra\\.(journal|snapshot|query|healthcheck)(\\.\\w+)*");
+  private static final String PACKAGE = "org.apache.pekko.persistence.cassandra";
+  private static final String JOURNAL_CLASS = ".journal.class";
+  private static final Set<String> JOURNALS =
+      Set.of(
+          PACKAGE + ".journal.CassandraJournal",
+          "akka.persistence.cassandra.journal.CassandraJournal");
 
   private final Config config;
   private final String store;
@@ -118,22 +125,52 @@ final class OldSettings {
    */
   List<SettingAdvice> advice(Config old) {
     Map<String, String> actions = new TreeMap<>();
-    Stream.concat(own(config), own(old)).forEach(setting -> advise(setting.getKey(), actions));
+    List<String> sections = Stream.concat(sections(config), sections(old)).distinct().toList();
+    Stream.concat(own(config), own(old))
+        .forEach(setting -> advise(setting.getKey(), sections, actions));
+    Pattern names =
+        Pattern.compile(
+            Stream.concat(Stream.of(PACKAGE), sections.stream())
+                .map(Pattern::quote)
+                .collect(Collectors.joining("|", "(?:", ")(?:\\.|$)([\\w-]*)[\\w.-]*")));
     own(config)
         .forEach(
-            setting -> {
-              Matcher name = NAME.matcher(String.valueOf(setting.getValue().unwrapped()));
-              if (name.matches()) {
-                actions.put(
-                    setting.getKey(), "it names the old plugin; use " + replacement(name.group(1)));
-              }
-            });
+            setting ->
+                values(setting.getValue())
+                    .map(names::matcher)
+                    .filter(Matcher::matches)
+                    .forEach(
+                        name ->
+                            actions.putIfAbsent(
+                                setting.getKey(),
+                                "it names the old plugin; use " + replacement(name.group(1)))));
     return actions.entrySet().stream()
         .map(one -> new SettingAdvice(one.getKey(), one.getValue()))
         .toList();
   }
 
-  private void advise(String path, Map<String, String> actions) {
+  /**
+   * The old plugin's section and its copies. The tool's {@code reference.conf} gives them a class.
+   */
+  private static Stream<String> sections(Config config) {
+    return Stream.concat(
+        Stream.of("pekko.persistence.cassandra", "akka.persistence.cassandra"),
+        config.entrySet().stream()
+            .filter(
+                setting ->
+                    setting.getKey().endsWith(JOURNAL_CLASS)
+                        && values(setting.getValue()).anyMatch(JOURNALS::contains))
+            .map(Map.Entry::getKey)
+            .map(path -> path.substring(0, path.length() - JOURNAL_CLASS.length())));
+  }
+
+  private static Stream<String> values(ConfigValue value) {
+    return value instanceof ConfigList list
+        ? list.stream().flatMap(OldSettings::values)
+        : Stream.of(String.valueOf(value.unwrapped()));
+  }
+
+  private void advise(String path, List<String> sections, Map<String, String> actions) {
     Matcher profile = PROFILE.matcher(path);
     if (profile.lookingAt()) {
       actions.put(
@@ -141,13 +178,21 @@ final class OldSettings {
           "move timeouts to datastax-java-driver.profiles.holdfast, and choose the quorum with %s.cassandra.consistency"
               .formatted(store));
     }
+    for (String section : sections) {
+      if (path.startsWith(section + ".")) {
+        applyRules(section, path.substring(section.length() + 1), actions);
+      }
+    }
+  }
+
+  private void applyRules(String section, String path, Map<String, String> actions) {
     for (Rule rule : RULES) {
       Matcher old = rule.old().matcher(path);
       if (old.lookingAt()) {
         String ours = store + "." + rule.old().matcher(old.group()).replaceFirst(rule.ours());
         if (rule.ours().isEmpty()
             || !isSet(rule.action().equals(MOVE) ? ours + path.substring(old.end()) : ours)) {
-          actions.put(old.group(), rule.action().replace("%s", ours));
+          actions.put(section + "." + old.group(), rule.action().replace("%s", ours));
         }
       }
     }
@@ -157,7 +202,8 @@ final class OldSettings {
     return switch (part) {
       case "healthcheck" -> "io.holdfast.journal.HoldfastHealthCheck";
       case "snapshot" -> store + ".snapshot-store";
-      default -> store + "." + part;
+      case "journal", "query" -> store + "." + part;
+      default -> "the default, or one of your own";
     };
   }
 
