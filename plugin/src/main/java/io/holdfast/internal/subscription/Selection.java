@@ -54,6 +54,9 @@ public final class Selection {
   private final FeedFilter widest;
   private final String reason;
 
+  /** The ids of the stored build and of the awaited ones; empty if none is awaited. */
+  private final List<String> builds;
+
   /** The selection of a subscription that awaits no build. */
   Selection(EventStore store, FeedFilter own) {
     this.store = store;
@@ -63,6 +66,7 @@ public final class Selection {
     this.others = List.of();
     this.widest = own;
     this.reason = "";
+    this.builds = List.of();
   }
 
   Selection(EventStore store, FeedFilter own, Build build, Build.Stored stored) {
@@ -72,6 +76,8 @@ public final class Selection {
     this.knownTypes = store.knownTypes();
     this.others = awaited.stream().map(other -> including(List.of(other), build)).toList();
     this.widest = including(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
+    this.builds =
+        Stream.concat(Stream.of(stored.build()), awaited.stream()).map(Build::id).toList();
     this.reason =
         "waits for a newer build, which knows it: build %s has replaced %s. Start the newer one again, or give its events up with acceptRollback() or holdfast subscriptions accept-rollback"
             .formatted(stored.build().shortId(), awaited.stream().map(Build::shortId).toList());
@@ -134,7 +140,7 @@ public final class Selection {
   }
 
   public boolean isSameAs(Selection other) {
-    return reason.equals(other.reason);
+    return builds.equals(other.builds);
   }
 
   /**
