@@ -29,11 +29,6 @@ public record ActorDeletions(
     OwnDeletions own,
     Supplier<Writer<EventRow>> temporaryWriters) {
 
-  /** Whether every node leaves kept events out of recoveries. */
-  public static boolean mayKeep(SchemaVersion version) {
-    return version.number() >= 9;
-  }
-
   /** Deletes events, and erases them unless the feed keeps them. */
   public CompletionStage<Void> delete(Writer<?> owner, String persistenceId, long toSequenceNr) {
     return settings.keeps()
@@ -51,7 +46,7 @@ public record ActorDeletions(
     String properties =
         KeptDeletions.in(stream.properties()).with(to, clocks.wall().millis(), settings.step());
     return StorageException.withoutEffect(
-            storage.with(tables -> tables.allows(ActorDeletions::mayKeep)))
+            storage.with(tables -> tables.allows(SchemaVersion::keepsDeletions)))
         .thenApply(
             allowed -> {
               if (!allowed) {
@@ -76,6 +71,7 @@ public record ActorDeletions(
                 completedFuture(
                     new Writer.Change(
                         KeptDeletions.in(stream.properties()).madeBy(millis), Optional.empty())))
+        .thenCompose(erased -> skipLost(owner, persistenceId, erased, millis))
         .thenCompose(
             erased ->
                 StorageException.ofUnknownEffect(
@@ -88,6 +84,18 @@ public record ActorDeletions(
                                     KeptDeletions.in(stream.properties())
                                         .without(stream.deletedTo()))))))
         .thenAccept(changed -> own.note(persistenceId, changed));
+  }
+
+  /**
+   * After a restore, a deletion may end beyond the last event. Its numbers must stay used up
+   * without its mark.
+   */
+  private static CompletionStage<RecoveredStream> skipLost(
+      Writer<?> owner, String persistenceId, RecoveredStream erased, long millis) {
+    long to = KeptDeletions.in(erased.properties()).madeBy(millis);
+    return to > erased.highestSequenceNr()
+        ? StorageException.ofUnknownEffect(owner.skipTo(persistenceId, to))
+        : completedFuture(erased);
   }
 
   /**

@@ -201,7 +201,7 @@ public final class SettledEvents {
               if (!settled.complete()) {
                 throw unsettled(persistenceId, settled);
               }
-              return settled.sequenceNr();
+              return KeptDeletions.usedTo(settled.sequenceNr(), settled.properties());
             });
   }
 

@@ -15,7 +15,6 @@ import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.SettledStream;
-import io.holdfast.internal.journal.ActorDeletions;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,7 +64,7 @@ final class StreamCopy {
   Outcome run(String id) {
     SettledStream original = source.settled(id);
     if (KeptDeletions.deletedTo(0, original.properties()) > original.deletedTo()
-        && !ActorDeletions.mayKeep(Answers.get(target.storage().connect()).version())) {
+        && !Answers.get(target.storage().connect()).version().keepsDeletions()) {
       return new Outcome(
           0,
           "it keeps deleted events: raise the target's schema version with 'holdfast schema migrate'");

@@ -322,7 +322,9 @@ final class Planner {
       leave(findings, "not mended, since the actor's events are damaged or in another journal");
     } else {
       long highest =
-          reads.get(keyspace -> keyspace.readHighestSequenceNr(persistenceId, owner.get()));
+          KeptDeletions.usedTo(
+              reads.get(keyspace -> keyspace.readHighestSequenceNr(persistenceId, owner.get())),
+              owner.get().properties());
       List<StoredSnapshot> all = reads.get(keyspace -> keyspace.readSnapshots(persistenceId));
       Optional<StoredSnapshot> kept = latestUsable(all, highest);
       Optional<String> loss =

@@ -63,7 +63,7 @@ record StreamSummary(
   static StreamReply.Info info(SettledStream settled) {
     StreamProperties properties = StreamProperties.of(settled.properties());
     return new StreamReply.Info(
-        settled.sequenceNr(),
+        KeptDeletions.usedTo(settled.sequenceNr(), settled.properties()),
         KeptDeletions.deletedTo(settled.deletedTo(), settled.properties()),
         properties.closed(),
         properties.metadata(),

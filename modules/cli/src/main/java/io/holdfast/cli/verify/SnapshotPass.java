@@ -4,6 +4,7 @@ package io.holdfast.cli.verify;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.Reads;
+import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.ArrayList;
@@ -68,8 +69,11 @@ final class SnapshotPass {
         && !findings.hasChangedEvents(snapshot.persistenceId())
         && snapshot.sequenceNr() > Math.max(owner.get().head(), owner.get().deletedTo())) {
       long highest =
-          reads.get(
-              keyspace -> keyspace.readHighestSequenceNr(snapshot.persistenceId(), owner.get()));
+          KeptDeletions.usedTo(
+              reads.get(
+                  keyspace ->
+                      keyspace.readHighestSequenceNr(snapshot.persistenceId(), owner.get())),
+              owner.get().properties());
       // Events that are deleted meanwhile are not missed.
       if (snapshot.sequenceNr() > highest && reads.owner(snapshot.persistenceId()).equals(owner)) {
         return finding(

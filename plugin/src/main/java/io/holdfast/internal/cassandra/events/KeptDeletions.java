@@ -60,9 +60,14 @@ public final class KeptDeletions {
   }
 
   /**
-   * A stream as its actor sees it. Deleted numbers stay used up, even if a restore has lost their
-   * events.
+   * The highest sequence number that is used up. Deleted numbers count, even if a restore has lost
+   * their events.
    */
+  public static long usedTo(long highestStored, @Nullable String properties) {
+    return Math.max(highestStored, deletedTo(0, properties));
+  }
+
+  /** A stream as its actor sees it: see {@link #deletedTo} and {@link #usedTo}. */
   public static RecoveredStream applyTo(RecoveredStream stream) {
     long to = deletedTo(stream.deletedTo(), stream.properties());
     return new RecoveredStream(Math.max(to, stream.highestSequenceNr()), to, stream.properties());

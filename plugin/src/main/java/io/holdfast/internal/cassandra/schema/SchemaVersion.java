@@ -65,6 +65,11 @@ public record SchemaVersion(int number) {
     return number >= 9;
   }
 
+  /** The feed may keep deleted events: every node leaves them out of recoveries. */
+  public boolean keepsDeletions() {
+    return number >= 9;
+  }
+
   /** The disadvantages of a version below {@link Schema#VERSION}, for people. */
   public String limits() {
     List<String> limits = new ArrayList<>();
