@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures the last run of an import, from the start of the tool's process to its end. Both tools
- * take turns on one keyspace, which the baseline has filled.
+ * take turns on one keyspace, which the baseline has created.
  */
 @Command(
     name = "import",
@@ -59,9 +59,9 @@ final class ImportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (ids < 100 || events < 2 || rounds < 1 || rounds > 50) {
+    if (ids < 100 || events < 2 || rounds < 1 || rounds > 33) {
       throw new IllegalArgumentException(
-          "--ids is %s, --events %s and --rounds %s; give at least 100, at least 2, and 1-50"
+          "--ids is %s, --events %s and --rounds %s; give at least 100, at least 2, and 1-33"
               .formatted(ids, events, rounds));
     }
     Path own = WorkerProcess.self().resolve("../../../..").normalize();
@@ -72,16 +72,19 @@ final class ImportCommand implements Callable<Integer> {
     try (EmbeddedCassandra cassandra = CassandraNodes.single().start();
         CqlSession session = HoldfastNode.contact(cassandra).connect()) {
       PeerRows rows = new PeerRows(session);
-      fill(rows);
-      timed("first import", first, cassandra, (long) ids * events - (ids + 19) / 20);
       if (baseline != null) {
+        run(first, on(cassandra, IMPORT)); // creates a keyspace that both tools can use
         run(own, on(cassandra, List.of("schema", "migrate"))); // only adds the missing columns
       }
+      fill(rows);
+      timed("first import", own, cassandra, (long) ids * events - (ids + 19) / 20);
       double before = 0;
       double now = 0;
       for (int i = 0; i < rounds; i++) {
-        before += baseline == null ? 0 : lastRun("baseline", first, rows, cassandra);
-        now += lastRun("holdfast", own, rows, cassandra);
+        // The guide asks for such a run. It also catches up with the baseline's changes.
+        afterChanges("run before the stop", own, rows, cassandra);
+        now += afterChanges("last run, holdfast", own, rows, cassandra);
+        before += baseline == null ? 0 : afterChanges("last run, baseline", first, rows, cassandra);
       }
       if (baseline != null) {
         System.out.printf(
@@ -109,7 +112,7 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   /** Returns the seconds. */
-  private double lastRun(String name, Path clone, PeerRows rows, EmbeddedCassandra cassandra)
+  private double afterChanges(String title, Path clone, PeerRows rows, EmbeddedCassandra cassandra)
       throws Exception {
     int changed = ids / 100;
 
@@ -119,7 +122,7 @@ final class ImportCommand implements Callable<Integer> {
     }
     rows.finish();
     round++;
-    return timed("last run, " + name, clone, cassandra, changed);
+    return timed(title, clone, cassandra, changed);
   }
 
   private double timed(String title, Path clone, EmbeddedCassandra cassandra, long newEvents)

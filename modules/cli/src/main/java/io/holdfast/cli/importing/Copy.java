@@ -6,6 +6,7 @@ import java.util.NavigableMap;
 /**
  * An id in the target, without its events.
  *
+ * @param owner a hash of the stream's owners, and of whether they have ended in good order
  * @param deletedTo the events up to here are erased
  * @param hiddenTo recoveries skip the events up to here, although the feed may keep them
  * @param isLogged whether the feed has the last batch. A run that was killed may have only stored
@@ -15,6 +16,7 @@ import java.util.NavigableMap;
  */
 record Copy(
     Holder holder,
+    long owner,
     long deletedTo,
     long hiddenTo,
     long highest,
@@ -36,6 +38,6 @@ record Copy(
 
   static Copy withoutStream(NavigableMap<Long, Long> snapshots) {
     return new Copy(
-        snapshots.isEmpty() ? Holder.NOBODY : Holder.OTHER, 0, 0, 0, true, false, snapshots);
+        snapshots.isEmpty() ? Holder.NOBODY : Holder.OTHER, 0, 0, 0, 0, true, false, snapshots);
   }
 }

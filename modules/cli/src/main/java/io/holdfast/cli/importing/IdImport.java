@@ -14,6 +14,7 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
+import io.holdfast.internal.cassandra.tool.FingerprintsTable;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -47,7 +48,7 @@ final class IdImport {
 
   /**
    * @param target null for a dry run without a keyspace
-   * @param from the first sequence number to read in the source
+   * @param compared the rows that an earlier run has found equal; only the last one is read again
    */
   private IdImport(
       SourceTables tables,
@@ -55,7 +56,8 @@ final class IdImport {
       Choices choices,
       Original original,
       Copy copy,
-      long from) {
+      RowSum compared) {
+    long from = Math.max(original.deletedTo() + 1, compared.highest());
     this.tables = tables;
     this.target = target;
     this.choices = choices;
@@ -64,7 +66,8 @@ final class IdImport {
     this.id = original.listed().id();
     this.from = copy.holder() == Holder.OTHER ? Math.max(from, copy.deletedTo() + 1) : from;
     this.findings = new Findings(id);
-    this.events = new SourceEvents(tables, original, from, copy.highest(), choices, findings);
+    this.events =
+        new SourceEvents(tables, original, from, compared, copy.highest(), choices, findings);
     this.writes =
         target == null || choices.mode() != Mode.IMPORT
             ? null
@@ -72,8 +75,8 @@ final class IdImport {
   }
 
   /**
-   * An import compares only the last event that an earlier one has written. A second writer or a
-   * difference shows there, and then all events are compared.
+   * If the rows of an earlier run are unchanged, an import begins at the last of them. If it finds
+   * a second writer or a difference there, it compares all events.
    *
    * @throws StorageException if the attempt has failed; it can be retried
    */
@@ -88,15 +91,53 @@ final class IdImport {
               "its deleted_to or a snapshot is above the highest sequence number, %,d; correct that row",
               Limits.MAX_SEQUENCE_NR));
     }
-    long first = original.deletedTo() + 1;
-    if (choices.mode() == Mode.IMPORT && copy.holder() == Holder.IMPORT && copy.highest() > first) {
-      IdImport brief = new IdImport(tables, target, choices, original, copy, copy.highest());
+    if (choices.mode() == Mode.IMPORT && hasOnlyGrown(tables, original, copy)) {
+      IdImport brief =
+          new IdImport(tables, target, choices, original, copy, original.listed().comparedRows());
       if (brief.compareCommon() && !brief.findings.has(Kind.DUPLICATE)) {
-        return brief.goOn();
+        return brief.remember(brief.goOn(), 0);
       }
     }
-    IdImport whole = new IdImport(tables, target, choices, original, copy, first);
-    return whole.compareCommon() ? whole.goOn() : whole.different();
+    IdImport whole = new IdImport(tables, target, choices, original, copy, RowSum.NONE);
+    return whole.compareCommon()
+        ? whole.remember(whole.goOn(), original.deletedTo())
+        : whole.different();
+  }
+
+  /** Whether the listed rows are those of the fingerprint, and perhaps later ones. */
+  private static boolean hasOnlyGrown(SourceTables tables, Original original, Copy copy) {
+    ListedId listed = original.listed();
+    RowSum compared = listed.comparedRows();
+    return copy.holder() == Holder.IMPORT
+        && compared.highest() > original.deletedTo() + 1
+        && compared.highest() <= copy.highest()
+        && compared
+            .plus(tables.keys().sum(listed, compared.highest(), Long.MAX_VALUE))
+            .equals(listed.rows());
+  }
+
+  /**
+   * Stores the fingerprint of an equal id. An id with two writers gets none, because the choice
+   * between them depends on all its rows and snapshots.
+   *
+   * @param unreadTo the rows up to here are deleted and not added up yet. The old journal may not
+   *     have removed them
+   */
+  private IdResult remember(IdResult result, long unreadTo) {
+    if (target != null
+        && writes != null
+        && result.equal()
+        && !findings.has(Kind.DUPLICATE)
+        && (writes.owns() || copy.holder() == Holder.IMPORT)) {
+      target
+          .fingerprints()
+          .store(
+              id,
+              events.sum().plus(tables.keys().sum(original.listed(), 0, unreadTo)),
+              original.deletedTo(),
+              writes.owns() ? target.self() : copy.owner());
+    }
+    return result;
   }
 
   private boolean compareCommon() {
@@ -313,7 +354,16 @@ final class IdImport {
   /** An import makes the change, a verification reports it, and a dry run expects it. */
   private void change(String news, Consumer<StreamWrites> change) {
     if (choices.mode() == Mode.VERIFY) {
-      findings.problem(Kind.BEHIND, news + "; run the import again");
+      boolean isLost = requireNonNull(target).fingerprints().isUnchanged(original.listed());
+      findings.problem(
+          Kind.BEHIND,
+          news
+              + "; run the import again"
+              + (isLost
+                  ? ", and if this finding stays, truncate the table "
+                      + FingerprintsTable.NAME
+                      + " first"
+                  : ""));
     }
     write(change);
   }

@@ -29,17 +29,16 @@ import java.util.stream.Stream;
  */
 final class IdListing implements AutoCloseable {
   enum Fact {
-    /** A partition of the source's events, with its number. */
+    /** A partition of the source's events, with its number and its {@link RowSum}. */
     PARTITION,
     /** A row of the source's metadata, with its {@code deleted_to}. */
     DELETION,
     /** A snapshot of the source, with its sequence number and timestamp. */
     SNAPSHOT,
-    /**
-     * A stream of the target that an import of this source owns, with its {@code deleted_to} and
-     * {@link ListedId#finishedAfter}.
-     */
+    /** A stream of the target that an import of this source owns, with its {@link Copy#owner}. */
     IMPORTED,
+    /** A fingerprint of an earlier run, with its {@link RowSum} and its state. */
+    FINGERPRINT,
     /** A snapshot of the target, with its sequence number and timestamp. */
     TARGET_SNAPSHOT
   }
@@ -49,8 +48,8 @@ final class IdListing implements AutoCloseable {
   private static final int BUFFER_BYTES = 4 << 10;
   private static final int SLICE_BYTES = 512 << 10;
 
-  /** The fact and its two numbers. */
-  private static final int NUMBER_BYTES = Integer.BYTES + 2 * Long.BYTES;
+  /** The fact and its three numbers. */
+  private static final int NUMBER_BYTES = Integer.BYTES + 3 * Long.BYTES;
 
   private final Path directory;
   private final List<ByteArrayOutputStream> buffers =
@@ -65,11 +64,15 @@ final class IdListing implements AutoCloseable {
   }
 
   void add(String id, Fact fact, long first, long second) {
+    add(id, fact, first, second, 0);
+  }
+
+  void add(String id, Fact fact, long first, long second, long third) {
     int bucket = Math.floorMod(id.hashCode(), BUCKETS);
     byte[] text = id.getBytes(UTF_8);
     ByteBuffer entry = ByteBuffer.allocate(Integer.BYTES + text.length + NUMBER_BYTES);
     entry.putInt(text.length).put(text).putInt(FACTS.indexOf(fact));
-    entry.putLong(first).putLong(second);
+    entry.putLong(first).putLong(second).putLong(third);
     ByteArrayOutputStream buffer = buffers.get(bucket);
     synchronized (buffer) {
       buffer.writeBytes(entry.array());
@@ -133,7 +136,11 @@ final class IdListing implements AutoCloseable {
         if (isWanted.test(id)) {
           ByteBuffer numbers = ByteBuffer.wrap(entry, length, NUMBER_BYTES);
           ids.computeIfAbsent(id, ListedId::new)
-              .add(FACTS.get(numbers.getInt()), numbers.getLong(), numbers.getLong());
+              .add(
+                  FACTS.get(numbers.getInt()),
+                  numbers.getLong(),
+                  numbers.getLong(),
+                  numbers.getLong());
         }
       }
     }

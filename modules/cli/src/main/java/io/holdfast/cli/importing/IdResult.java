@@ -2,10 +2,8 @@
 package io.holdfast.cli.importing;
 
 import io.holdfast.cli.copy.EventDigest;
-import io.holdfast.internal.cassandra.events.EventRow;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The result for one persistence id, and a line of the report file.
@@ -29,21 +27,19 @@ record IdResult(
    * @param sha256 the digest of all that belongs to them
    */
   record Side(long events, long snapshots, String sha256) {
+    static final Side NOTHING = of(new EventDigest());
+
     static Side of(EventDigest digest) {
       EventDigest.Value value = digest.value();
       return new Side(value.events(), digest.snapshots(), value.sha256());
     }
   }
 
-  /** The result for an id that has the same last event on both sides, or none. */
-  static IdResult unchanged(ListedId listed, @Nullable EventRow last) {
-    EventDigest digest = new EventDigest();
-    if (last != null) {
-      digest.add(last);
-    }
-    Side both = Side.of(digest);
-    long from = last == null ? listed.deletedTo() + 1 : last.sequenceNr();
-    return new IdResult(listed.id(), true, false, from, both, both, 0, 0, List.of());
+  /** The result for an id that has not changed since an earlier run found it equal. */
+  static IdResult unchanged(ListedId listed) {
+    long from = Math.max(listed.deletedTo(), listed.rows().highest()) + 1;
+    return new IdResult(
+        listed.id(), true, false, from, Side.NOTHING, Side.NOTHING, 0, 0, List.of());
   }
 
   IdResult with(Finding note) {
@@ -65,14 +61,14 @@ record IdResult(
 
   /** The result for an id of which nothing was compared. */
   static IdResult of(Finding finding) {
-    Side nothing = Side.of(new EventDigest());
+
     return new IdResult(
         finding.persistenceId(),
         !finding.problem(),
         false,
         0,
-        nothing,
-        nothing,
+        Side.NOTHING,
+        Side.NOTHING,
         0,
         0,
         List.of(finding));

@@ -63,13 +63,9 @@ final class ImportRun {
     Target written = choices.mode() == Mode.IMPORT ? target : null;
     try (IdListing listing = new IdListing();
         IdListing toVisit = new IdListing()) {
-      if (target != null) {
-        scan(runner, "Listing the ids of Holdfast", listing, target::list);
-      }
       scan(runner, "Listing snapshots and deletions", listing, tables::listDeletionsAndSnapshots);
-      scan(runner, "Listing partitions", listing, tables::listPartitions);
-      ChangeSearch search = new ChangeSearch(tables, target);
-      read(runner, "Looking for changes", listing, ids -> select(ids, search, toVisit));
+      scan(runner, "Listing events", listing, this::listEvents);
+      read(runner, "Looking for changes", listing, ids -> ids.forEach(id -> select(id, toVisit)));
       searched = System.nanoTime();
       read(
           runner,
@@ -83,7 +79,12 @@ final class ImportRun {
     }
     long visitNanos = System.nanoTime() - searched;
     results.expect(
-        estimate.seconds(startNanos, searched - began, visitNanos),
+        estimate.seconds(
+            startNanos,
+            searched - began,
+            written == null
+                ? 0
+                : estimate.repeatedNanos(visitNanos, written.fingerprints().stored())),
         written == null ? null : estimate.millisPerId(visitNanos));
     results.complete(written == null ? Optional.empty() : written.feedEnd());
   }
@@ -93,24 +94,28 @@ final class ImportRun {
     return hasDeletions && tables.hasTags();
   }
 
-  /** Runs that read everything make the search only to measure it. */
-  private void select(List<ListedId> slice, ChangeSearch search, IdListing toVisit) {
-    List<ListedId> ids =
-        slice.stream().filter(listed -> listed.isInSource() || listed.has(Fact.IMPORTED)).toList();
-    ids.forEach(estimate::listed);
-    if (ids.stream().anyMatch(listed -> listed.deletedTo() > 0)) {
+  /** Lists both sides in one pass, because each has its own rate. */
+  private void listEvents(TokenRange range, IdListing listing) {
+    tables.keys().list(range, listing);
+    if (target != null) {
+      target.list(range, listing);
+    }
+  }
+
+  private void select(ListedId listed, IdListing toVisit) {
+    if (!listed.isInSource() && !listed.has(Fact.IMPORTED)) {
+      return;
+    }
+    estimate.listed(listed);
+    if (listed.deletedTo() > 0) {
       hasDeletions = true;
     }
-    search.run(
-        ids,
-        (listed, result) -> {
-          if (choices.mode() == Mode.IMPORT) {
-            results.addUnchanged(result);
-          } else {
-            listed.copyTo(toVisit);
-          }
-        },
-        listed -> listed.copyTo(toVisit));
+    if (choices.mode() != Mode.IMPORT
+        || !requireNonNull(target).fingerprints().isUnchanged(listed)) {
+      listed.copyTo(toVisit);
+    } else if (listed.isInSource()) {
+      results.addUnchanged(IdResult.unchanged(listed));
+    }
   }
 
   private void read(
@@ -137,7 +142,6 @@ final class ImportRun {
   }
 
   private void visit(ListedId listed) {
-
     try {
       PersistenceIds.check(listed.id());
     } catch (IllegalArgumentException e) {
@@ -146,13 +150,8 @@ final class ImportRun {
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        Optional<IdResult> result = attempt(listed, attempt > 1);
-        result.ifPresent(results::add);
-        estimate.visited(
-            choices.mode() == Mode.IMPORT
-                && result
-                    .filter(one -> one.eventsWritten() + one.snapshotsWritten() > 0)
-                    .isEmpty());
+        attempt(listed, attempt > 1).ifPresent(results::add);
+        estimate.visited();
         failures.set(0);
         return;
       } catch (CancellationException | UncheckedIOException e) {
@@ -198,6 +197,9 @@ final class ImportRun {
     if (!copy.hasEvents() && !isGone) {
       return Optional.of(IdImport.run(tables, target, choices, original, copy));
     } else if (!copy.hasEvents() && copy.snapshots().isEmpty()) {
+      if (choices.mode() == Mode.IMPORT) {
+        requireNonNull(target).fingerprints().store(id, RowSum.NONE, 0, copy.owner());
+      }
       return Optional.empty();
     }
     String detail =

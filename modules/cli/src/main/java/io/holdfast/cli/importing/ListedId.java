@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.importing;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.cli.importing.IdListing.Fact;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -11,23 +13,29 @@ import java.util.TreeMap;
 
 /** The facts that the listing has found about a persistence id. They may be outdated. */
 final class ListedId {
+  private record Values(long second, long third) {}
+
   private final String id;
 
-  /** The second number of each fact, by its first one. */
-  private final Map<Fact, NavigableMap<Long, Long>> facts = new EnumMap<>(Fact.class);
+  /** The other numbers of each fact, by its first one. */
+  private final Map<Fact, NavigableMap<Long, Values>> facts = new EnumMap<>(Fact.class);
 
   ListedId(String id) {
     this.id = id;
   }
 
   /** Keeps the earlier one of two facts with the same first number. */
-  void add(Fact fact, long first, long second) {
-    facts.computeIfAbsent(fact, absent -> new TreeMap<>()).putIfAbsent(first, second);
+  void add(Fact fact, long first, long second, long third) {
+    facts
+        .computeIfAbsent(fact, absent -> new TreeMap<>())
+        .putIfAbsent(first, new Values(second, third));
   }
 
   void copyTo(IdListing listing) {
     facts.forEach(
-        (fact, all) -> all.forEach((first, second) -> listing.add(id, fact, first, second)));
+        (fact, all) ->
+            all.forEach(
+                (first, rest) -> listing.add(id, fact, first, rest.second(), rest.third())));
   }
 
   String id() {
@@ -42,7 +50,6 @@ final class ListedId {
     return has(Fact.PARTITION) || has(Fact.SNAPSHOT) || has(Fact.DELETION);
   }
 
-  /** Includes partitions that have only the static column of an early schema. */
   NavigableSet<Long> partitions() {
     return all(Fact.PARTITION).navigableKeySet();
   }
@@ -63,19 +70,36 @@ final class ListedId {
     return has(Fact.DELETION) ? Math.max(0, all(Fact.DELETION).lastKey()) : 0;
   }
 
-  /** Only for an imported id. */
-  long targetDeletedTo() {
+  long highestIn(long partition) {
+    return requireNonNull(all(Fact.PARTITION).get(partition)).second();
+  }
+
+  /** All rows of the source's events. */
+  RowSum rows() {
+    RowSum sum = RowSum.NONE;
+    for (Values partition : all(Fact.PARTITION).values()) {
+      sum = sum.plus(new RowSum(partition.second(), partition.third()));
+    }
+    return sum;
+  }
+
+  /** The rows that an earlier run has found equal. */
+  RowSum comparedRows() {
+    Map.Entry<Long, Values> print = all(Fact.FINGERPRINT).lastEntry();
+    return print == null ? RowSum.NONE : new RowSum(print.getKey(), print.getValue().second());
+  }
+
+  /** Only for an id with a fingerprint. */
+  long comparedState() {
+    return all(Fact.FINGERPRINT).lastEntry().getValue().third();
+  }
+
+  /** See {@link Copy#owner}. Only for an imported id. */
+  long owner() {
     return all(Fact.IMPORTED).lastKey();
   }
 
-  /**
-   * The target's events above this sequence number are settled and logged. Only for an imported id.
-   */
-  long finishedAfter() {
-    return all(Fact.IMPORTED).lastEntry().getValue();
-  }
-
-  private NavigableMap<Long, Long> all(Fact fact) {
+  private NavigableMap<Long, Values> all(Fact fact) {
     return facts.getOrDefault(fact, Collections.emptyNavigableMap());
   }
 }

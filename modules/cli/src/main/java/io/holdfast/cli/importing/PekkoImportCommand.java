@@ -81,7 +81,8 @@ final class PekkoImportCommand extends HoldfastCommand {
       names = "--rate",
       paramLabel = "ROWS",
       converter = AtLeastOne.class,
-      description = "The most rows read from each side in a second (default: ${DEFAULT-VALUE}).")
+      description =
+          "The most rows read from each side in a second. Ten keys of the old tables count as one row (default: ${DEFAULT-VALUE}).")
   private int rate = Reads.USUAL_RATE;
 
   @Mixin private Confirmation confirmation = new Confirmation();
@@ -105,9 +106,14 @@ final class PekkoImportCommand extends HoldfastCommand {
       long confirmed = System.nanoTime();
       try (KeyspaceReader keyspace = hasTarget ? connection().open() : null;
           Target target =
-              keyspace == null ? null : Target.start(new Reads(keyspace, rate), tables.name());
+              keyspace == null
+                  ? null
+                  : Target.start(new Reads(keyspace, rate), tables.name(), mode);
           Results results = new Results(mode, tables.name(), reportFile)) {
         long startNanos = sourceNanos + System.nanoTime() - confirmed;
+        if (target != null && mode == Mode.IMPORT) {
+          target.fingerprints().advice().ifPresent(this::tell);
+        }
         ImportRun run = new ImportRun(tables, target, choices, results);
         return GracefulEnd.run(
             pace::stop,

@@ -29,6 +29,7 @@ final class SourceEvents {
   private final Findings findings;
   private final String id;
   private final long from;
+  private final long comparedTo;
   private final long imported;
   private final Deque<Long> partitions;
   private final ReplayFilter filter = new ReplayFilter(this::discarded);
@@ -42,6 +43,7 @@ final class SourceEvents {
   private @Nullable Rows rows;
   private @Nullable EventRow next;
   private boolean ended;
+  private RowSum sum;
 
   /** The highest sequence number of all rows so far, and of those of earlier partitions. */
   private long lastRow;
@@ -50,12 +52,15 @@ final class SourceEvents {
 
   /**
    * @param from the first sequence number to read
+   * @param compared the rows that an earlier run has found equal, which end at {@code from}; or
+   *     none
    * @param imported the target's highest sequence number. Up to there, all choices are made
    */
   SourceEvents(
       SourceTables tables,
       Original original,
       long from,
+      RowSum compared,
       long imported,
       Choices choices,
       Findings findings) {
@@ -65,6 +70,8 @@ final class SourceEvents {
     this.findings = findings;
     this.id = original.listed().id();
     this.from = from;
+    this.comparedTo = compared.highest();
+    this.sum = compared;
     this.imported = imported;
     this.partitions = tables.partitions(original.listed(), from, from > original.deletedTo() + 1);
   }
@@ -72,6 +79,11 @@ final class SourceEvents {
   /** The highest sequence number of the rows that were read, discarded or not; 0 for none. */
   long lastRow() {
     return lastRow;
+  }
+
+  /** The rows that were compared earlier, and those that were read after them. */
+  RowSum sum() {
+    return sum;
   }
 
   boolean hasNext() {
@@ -112,6 +124,9 @@ final class SourceEvents {
       return;
     }
     long sequenceNr = tables.eventRows().sequenceNr(row);
+    if (sequenceNr > comparedTo) {
+      sum = sum.plus(RowSum.of(row));
+    }
     long before = Math.max(lastRow, from - 1);
     if (sequenceNr > before) {
       rivals.forEach(this::offer);

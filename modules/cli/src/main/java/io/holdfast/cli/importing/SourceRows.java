@@ -64,10 +64,6 @@ final class SourceRows {
     return hasSeenTags;
   }
 
-  String id(Row row) {
-    return text(row, "persistence_id");
-  }
-
   long sequenceNr(Row row) {
     return row.getLong(position("sequence_nr"));
   }

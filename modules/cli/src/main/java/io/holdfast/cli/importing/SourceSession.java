@@ -33,8 +33,11 @@ import org.jspecify.annotations.Nullable;
 final class SourceSession implements AutoCloseable {
   private static final int ATTEMPTS = 5;
   private static final int FIRST_PAGE_ROWS = 32;
-  private static final int MAX_PAGE_ROWS = 1_000;
+  private static final int MAX_PAGE_ROWS = 2_000;
   private static final int PAGE_BYTES = 512 << 10;
+
+  /** This many rows without their content count as one, for the rate and for the first page. */
+  private static final int KEYS_PER_ROW = 10;
 
   /** The factor by which a page grows at most, and shrinks after a failure. */
   private static final int STEP = 8;
@@ -76,15 +79,18 @@ final class SourceSession implements AutoCloseable {
   }
 
   Rows read(PreparedStatement query, Object... values) {
-    return new Rows(query.bind(values));
+    return new Rows(query.bind(values), 1);
   }
 
-  /** Reads without pages, which Cassandra needs to order several partitions. Makes one attempt. */
-  List<Row> readWhole(PreparedStatement query, Object... values) {
+  /** For a query that selects only keys and numbers. */
+  Rows readKeys(PreparedStatement query, Object... values) {
+    return new Rows(query.bind(values), KEYS_PER_ROW);
+  }
+
+  /** Whether a query finds a row. Makes one attempt. */
+  boolean hasRows(PreparedStatement query) {
     try {
-      List<Row> rows = session.execute(query.bind(values).setPageSize(Integer.MAX_VALUE)).all();
-      pace.count(Math.max(1, rows.size()));
-      return rows;
+      return session.execute(query.bind()).one() != null;
     } catch (DriverException e) {
       throw failure(e);
     }
@@ -96,12 +102,15 @@ final class SourceSession implements AutoCloseable {
 
   /** The rows of a query. Pages are sized by the bytes of the rows so far. Not thread-safe. */
   final class Rows {
+    private final int countAsOne;
     private @Nullable BoundStatement query;
     private Iterator<Row> page = Collections.emptyIterator();
-    private int pageRows = FIRST_PAGE_ROWS;
+    private int pageRows;
     private int maxPageRows = MAX_PAGE_ROWS;
 
-    private Rows(BoundStatement query) {
+    private Rows(BoundStatement query, int countAsOne) {
+      this.countAsOne = countAsOne;
+      this.pageRows = FIRST_PAGE_ROWS * countAsOne;
       this.query = query;
     }
 
@@ -134,7 +143,7 @@ final class SourceSession implements AutoCloseable {
       pageRows = Math.max(1, Math.min(fitting, Math.min(maxPageRows, pageRows * STEP)));
       query = following == null ? null : statement.setPagingState(following);
       page = rows.iterator();
-      pace.count(Math.max(1, rows.size()));
+      pace.count(Math.max(1, rows.size() / countAsOne));
     }
 
     /** A page may fail for its bytes or its tombstones, so each retry asks for fewer rows. */

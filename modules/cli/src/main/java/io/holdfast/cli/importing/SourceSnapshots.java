@@ -80,8 +80,8 @@ final class SourceSnapshots {
   /** Filters only if it must, because a guardrail of Cassandra may forbid that. */
   private Rows scan(TokenRange range, long first, long last) {
     return first == 0 && last == Long.MAX_VALUE
-        ? session.read(scan, range.after(), range.upTo())
-        : session.read(
+        ? session.readKeys(scan, range.after(), range.upTo())
+        : session.readKeys(
             session.prepare(scan.getQuery() + BETWEEN + " ALLOW FILTERING", consistency),
             range.after(),
             range.upTo(),

@@ -6,20 +6,16 @@ import static java.util.Objects.requireNonNull;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.type.DataTypes;
 import io.holdfast.cli.importing.IdListing.Fact;
 import io.holdfast.cli.importing.SourceSession.Rows;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.NavigableMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +33,10 @@ final class SourceTables {
 
   private final SourceSession session;
   private final String name;
-  private final PreparedStatement scanPartitions;
+  private final SourceKeys keys;
   private final PreparedStatement probe;
   private final PreparedStatement events;
-  private final PreparedStatement lastRows;
+
   private final SourceRows eventRows;
   private final @Nullable Metadata metadata;
   private final @Nullable SourceSnapshots snapshots;
@@ -57,29 +53,19 @@ final class SourceTables {
     this.session = session;
     this.name = snapshots == null ? messages : messages + " and " + snapshots.table();
     this.tagViews = tagViews;
-    this.scanPartitions =
-        session.prepare(
-            "SELECT DISTINCT persistence_id, partition_nr FROM "
-                + messages
-                + inRange("persistence_id, partition_nr"),
-            consistency);
-    if (!scanPartitions.getVariableDefinitions().get(0).getType().equals(DataTypes.BIGINT)) {
-      throw new IllegalArgumentException(
-          "The cluster of %s does not use the Murmur3Partitioner, which the import needs."
-              .formatted(messages));
-    }
+
     this.probe =
         session.prepare(
             "SELECT sequence_nr FROM " + messages + PARTITION + " LIMIT 1", consistency);
-    this.events = session.prepare("SELECT * FROM " + messages + PARTITION, consistency);
-    this.lastRows =
-        session.prepare(
-            "SELECT * FROM "
-                + messages
-                + " WHERE persistence_id IN ? AND partition_nr = ? AND sequence_nr >= 0"
-                + " ORDER BY sequence_nr DESC PER PARTITION LIMIT 2",
-            consistency);
+    StringJoiner columns = new StringJoiner(", ").add(RowSum.COLUMNS);
+    session
+        .prepare("SELECT * FROM " + messages + PARTITION, consistency)
+        .getResultSetDefinitions()
+        .forEach(column -> columns.add(column.getName().asCql(false)));
+    this.events =
+        session.prepare("SELECT " + columns + " FROM " + messages + PARTITION, consistency);
     this.eventRows = new SourceRows(messages, events, "event", "message");
+    this.keys = new SourceKeys(session, messages, consistency);
     this.metadata = metadata == null ? null : prepareMetadata(session, metadata, consistency);
     this.snapshots = snapshots;
   }
@@ -103,21 +89,19 @@ final class SourceTables {
 
   void listDeletionsAndSnapshots(TokenRange range, IdListing listing) {
     if (metadata != null) {
-      list(metadata.scan(), range, listing, Fact.DELETION);
+      session
+          .readKeys(metadata.scan(), range.after(), range.upTo())
+          .forEach(
+              row ->
+                  listing.add(requireNonNull(row.getString(0)), Fact.DELETION, row.getLong(1), 0));
     }
     if (snapshots != null) {
       snapshots.list(range, listing);
     }
   }
 
-  void listPartitions(TokenRange range, IdListing listing) {
-    list(scanPartitions, range, listing, Fact.PARTITION);
-  }
-
-  private void list(PreparedStatement scan, TokenRange range, IdListing listing, Fact fact) {
-    session
-        .read(scan, range.after(), range.upTo())
-        .forEach(row -> listing.add(requireNonNull(row.getString(0)), fact, row.getLong(1), 0));
+  SourceKeys keys() {
+    return keys;
   }
 
   long deletedTo(String id) {
@@ -170,42 +154,15 @@ final class SourceTables {
         .anyMatch(nr -> hasEvents(listed.id(), nr, 0));
   }
 
-  /** For each id that has events, one or more rows with its highest sequence number. */
-  Map<String, List<Row>> lastRows(List<ListedId> ids) {
-    Map<Long, List<String>> byPartition = new HashMap<>();
-    for (ListedId listed : ids) {
-      listed
-          .partitions()
-          .forEach(
-              nr -> byPartition.computeIfAbsent(nr, absent -> new ArrayList<>()).add(listed.id()));
-    }
-    Map<String, List<Row>> found = new HashMap<>();
-    byPartition.forEach(
-        (nr, group) -> {
-          for (Row row : session.readWhole(lastRows, group, nr)) {
-            List<Row> highest =
-                found.computeIfAbsent(eventRows.id(row), absent -> new ArrayList<>());
-            long sequenceNr = eventRows.sequenceNr(row);
-            highest.removeIf(other -> eventRows.sequenceNr(other) < sequenceNr);
-            if (highest.isEmpty() || eventRows.sequenceNr(highest.get(0)) == sequenceNr) {
-              highest.add(row);
-            }
-          }
-        });
-    return found;
-  }
-
   /** Whether the application uses tags. Only the tag views show those of deleted events. */
   boolean hasTags() {
     try {
       return eventRows.hasSeenTags()
           || (tagViews != null
-              && !session
-                  .readWhole(
-                      session.prepare(
-                          "SELECT tag_name FROM " + tagViews + " LIMIT 1",
-                          ConsistencyLevel.LOCAL_ONE))
-                  .isEmpty());
+              && session.hasRows(
+                  session.prepare(
+                      "SELECT tag_name FROM " + tagViews + " LIMIT 1",
+                      ConsistencyLevel.LOCAL_ONE)));
     } catch (StorageException | IllegalArgumentException unreadable) {
       return true; // The role need not read that table, and a needless notice does no harm.
     }

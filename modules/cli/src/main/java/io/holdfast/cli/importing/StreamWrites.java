@@ -57,6 +57,11 @@ final class StreamWrites {
     return written;
   }
 
+  /** Whether the stream was taken over. */
+  boolean owns() {
+    return owned;
+  }
+
   long deletedTo() {
     return deletedTo;
   }

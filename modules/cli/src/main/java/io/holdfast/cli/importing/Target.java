@@ -8,13 +8,12 @@ import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.copy.EventDigest;
 import io.holdfast.cli.copy.EventReads;
+import io.holdfast.cli.importing.Choices.Mode;
 import io.holdfast.cli.importing.Copy.Holder;
 import io.holdfast.cli.importing.IdListing.Fact;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
-import io.holdfast.internal.cassandra.events.LastRow;
-import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
@@ -22,28 +21,20 @@ import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.internal.fence.Owner;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
-import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.writerlog.StoredBatch;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 
 /**
  * The keyspace of Holdfast during a run. Thread-safe.
@@ -67,20 +58,25 @@ final class Target implements AutoCloseable {
   private final Set<UUID> finished;
 
   private final Adoptions adoptions;
+  private final Fingerprints fingerprints;
 
-  /** For each writer, the log position below which the outcome of all its batches is certain. */
-  private final Map<UUID, Long> certainTo = new ConcurrentHashMap<>();
-
-  private Target(WritingNode node, Adoptions adoptions, long mark, Set<UUID> finished) {
+  private Target(
+      WritingNode node,
+      Adoptions adoptions,
+      Fingerprints fingerprints,
+      long mark,
+      Set<UUID> finished) {
     this.node = node;
     this.adoptions = adoptions;
+    this.fingerprints = fingerprints;
     this.reads = node.reads();
     this.events = new EventReads(node.storage(), reads);
     this.mark = mark;
     this.finished = finished;
   }
 
-  static Target start(Reads reads, String source) {
+  static Target start(Reads reads, String source, Mode mode) {
+    Fingerprints fingerprints = new Fingerprints(reads, mode == Mode.IMPORT);
     long mark =
         UUID.nameUUIDFromBytes(source.getBytes(UTF_8)).getLeastSignificantBits() & MARK_BITS;
     Set<UUID> finished =
@@ -93,7 +89,10 @@ final class Target implements AutoCloseable {
         new UUID(
             fresh.getMostSignificantBits(), (fresh.getLeastSignificantBits() & ~MARK_BITS) | mark);
     Adoptions adoptions = new Adoptions();
-    return new Target(WritingNode.start(reads, writer, adoptions), adoptions, mark, finished);
+    WritingNode node = WritingNode.start(reads, writer, adoptions);
+    // Connects during the listing. The first request reports a failure.
+    node.storage().connect().exceptionally(failure -> null);
+    return new Target(node, adoptions, fingerprints, mark, finished);
   }
 
   private static boolean hasEndedItself(WriterRow writer) {
@@ -107,6 +106,10 @@ final class Target implements AutoCloseable {
     return node;
   }
 
+  Fingerprints fingerprints() {
+    return fingerprints;
+  }
+
   private boolean isImported(StreamOwnership stream) {
     return stream.owners().stream()
         .allMatch(owner -> (owner.writer().getLeastSignificantBits() & MARK_BITS) == mark);
@@ -117,30 +120,42 @@ final class Target implements AutoCloseable {
     return adoptions.recover(node, id, isNew);
   }
 
-  /** The events above this sequence number are those of an import that has ended in good order. */
-  private long finishedAfter(StreamOwnership row) {
-    return row.owners().size() == 1 && finished.contains(row.owner()) ? row.head() : Long.MAX_VALUE;
+  private boolean hasFinishedOwner(StreamOwnership row) {
+    return row.owners().size() == 1 && finished.contains(row.owner());
+  }
+
+  /** Without a feed, writers are not listed, and have nothing to finish. */
+  private long ownerOf(StreamOwnership row) {
+    long writers = 0;
+    for (Owner owner : row.owners()) {
+      writers += Hashes.of(owner.writer());
+    }
+    return hasFinishedOwner(row) || !reads.keyspace().hasFeed() ? writers : ~writers;
+  }
+
+  /**
+   * The {@link Copy#owner} that this run's streams will have if it ends in good order. After a
+   * kill, the feed may lack their last batches, and their fingerprints do not match.
+   */
+  long self() {
+    return Hashes.of(node.writer().id());
   }
 
   void list(TokenRange range, IdListing listing) {
+    fingerprints.list(range, listing);
     reads.forEachPage(
-        reads.keyspace().scanStreams(range),
+        reads.keyspace().scanStreams(range).inLongPages(),
         page -> {
           for (StoredStream stream : page) {
             stream
                 .owner()
                 .filter(this::isImported)
                 .ifPresent(
-                    row ->
-                        listing.add(
-                            stream.persistenceId(),
-                            Fact.IMPORTED,
-                            row.deletedTo(),
-                            finishedAfter(row)));
+                    row -> listing.add(stream.persistenceId(), Fact.IMPORTED, ownerOf(row), 0));
           }
         });
     reads.forEachPage(
-        reads.keyspace().scanSnapshots(range),
+        reads.keyspace().scanSnapshots(range).inLongPages(),
         page -> {
           for (StoredSnapshot one : page) {
             Instant savedAt = one.savedAt();
@@ -153,55 +168,6 @@ final class Target implements AutoCloseable {
         });
   }
 
-  /**
-   * Reads the last rows of imported streams together. A stream that ends elsewhere than expected
-   * shows another row, or none.
-   *
-   * @param expected the highest sequence numbers, by id
-   */
-  Map<String, LastRow> lastRows(Map<String, Long> expected) {
-    Partitions partitions = reads.keyspace().partitions();
-    int batchSize = WritingNode.maxBatchSize(reads.keyspace());
-    NavigableMap<Long, List<String>> ids = new TreeMap<>();
-    expected.forEach(
-        (id, highest) ->
-            LongStream.rangeClosed(
-                    partitions.after(Math.max(0, highest - batchSize)), partitions.after(highest))
-                .forEach(nr -> ids.computeIfAbsent(nr, absent -> new ArrayList<>()).add(id)));
-    Map<String, LastRow> rows = new HashMap<>();
-    ids.forEach(
-        (nr, group) -> {
-          reads.count(group.size());
-          Answers.get(reads.keyspace().readLastRows(group, nr))
-              .forEach(row -> rows.put(row.persistenceId(), row));
-        });
-    return rows;
-  }
-
-  /**
-   * The ids of those rows whose batches were certainly acknowledged, and so are settled and logged.
-   */
-  Set<String> acknowledged(List<LastRow> rows) {
-    Set<String> ids = new HashSet<>();
-    for (LastRow row : rows) {
-      if (row.logPosition() != StoredBatch.UNLOGGED
-          && row.logPosition() < certainTo.computeIfAbsent(row.writer(), this::readCertainTo)) {
-        ids.add(row.persistenceId());
-      }
-    }
-    if (!ids.isEmpty()) {
-      ids.removeAll(Answers.get(node.storage().withUnloggedBatches(ids)));
-    }
-    return ids;
-  }
-
-  private long readCertainTo(UUID writer) {
-    long end = reads.get(keyspace -> keyspace.readLogEnd(writer));
-    List<LogRow> last =
-        reads.get(keyspace -> keyspace.readLog(writer, Math.max(LogRow.FIRST_POSITION, end - 1)));
-    return last.isEmpty() ? 0 : last.get(0).deletableTo();
-  }
-
   /** Reads the owner after the snapshots: if it is an import, no application has saved them. */
   Copy read(ListedId listed, boolean isRetry) {
     String id = listed.id();
@@ -212,12 +178,13 @@ final class Target implements AutoCloseable {
       return Copy.withoutStream(snapshots);
     }
     boolean imported = isImported(row);
-    if (imported && finishedAfter(row) == row.head()) {
+    if (imported && hasFinishedOwner(row)) {
       Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
       long highest = Math.max(tail.sequenceNr(), Math.max(row.head(), row.deletedTo()));
       if (highest > row.head() || highest == row.deletedTo()) {
         return new Copy(
             Holder.IMPORT,
+            ownerOf(row),
             row.deletedTo(),
             KeptDeletions.deletedTo(row.deletedTo(), row.properties()),
             highest,
@@ -229,6 +196,7 @@ final class Target implements AutoCloseable {
     SettledStream settled = node.node().settled(id);
     return new Copy(
         imported ? Holder.IMPORT : Holder.OTHER,
+        ownerOf(row),
         settled.deletedTo(),
         KeptDeletions.deletedTo(settled.deletedTo(), settled.properties()),
         settled.sequenceNr(),

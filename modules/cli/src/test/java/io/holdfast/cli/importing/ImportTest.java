@@ -91,7 +91,9 @@ class ImportTest {
             old.command("--json", "--duplicates", "discard", "--gaps", "keep", "--delete-removed"));
     assertThat(second.code()).as(second.out() + second.err()).isEqualTo(ExitCode.FINE);
     assertThat(second.json().get("eventsWritten").asInt()).isEqualTo(2 + 2 + 1 + 4 + 4 + 1 + 1);
-    assertThat(second.json().get("events").asInt()).as("and one of ODD").isEqualTo(15 + 1);
+    assertThat(second.json().get("events").asInt())
+        .as("and one each of ODD and above")
+        .isEqualTo(15 + 2);
 
     try (KeyspaceReader keyspace = tool.open();
         LocalNode node = LocalNode.start(keyspace)) {

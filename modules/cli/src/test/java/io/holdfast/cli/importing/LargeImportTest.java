@@ -51,7 +51,7 @@ class LargeImportTest {
     fill(ids / 10, events + 1, events + 1);
     JsonNode last = timed("last pass", folder);
     assertThat(last.get("eventsWritten").asInt()).isEqualTo(ids / 10);
-    assertThat(last.get("events").asInt()).isEqualTo(ids + ids / 10);
+    assertThat(last.get("events").asInt()).isEqualTo(2 * (ids / 10));
     assertThat(timed("verification", folder, "--verify").get("events").asInt())
         .isEqualTo(ids * events + ids / 10);
   }

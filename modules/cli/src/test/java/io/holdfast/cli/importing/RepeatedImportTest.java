@@ -46,7 +46,6 @@ class RepeatedImportTest {
             "reborn",
             "rival",
             "cleaned",
-            "lost-events",
             "lost-snapshot")) {
       old.events(id, 0, 1, 5, "a");
       old.snapshot(id, 2, 1);
@@ -67,7 +66,7 @@ class RepeatedImportTest {
     old.events("reborn", 0, 1, 5, "a");
     old.events("rival", 0, 5, 5, "b");
     old.removeEvents("cleaned");
-    inTarget("DELETE FROM %s.events WHERE persistence_id = 'lost-events' AND partition_nr = 0");
+
     try (KeyspaceReader keyspace = tool.open();
         LocalNode node = LocalNode.start(keyspace)) {
       Patience.get(node.snapshots().delete("lost-snapshot", SnapshotCriteria.between(2, 2)));
@@ -77,7 +76,7 @@ class RepeatedImportTest {
         .containsExactlyInAnyOrder(
             "note gap gap 1", "different reborn", "note duplicate rival 5", "removed cleaned");
     assertThat(second.path("idsUnchanged").asInt()).isEqualTo(1);
-    assertThat(second.get("eventsWritten").asInt()).isEqualTo(1 + 1 + 1 + 2 + 5);
+    assertThat(second.get("eventsWritten").asInt()).isEqualTo(1 + 1 + 1 + 2);
     assertThat(second.get("snapshotsWritten").asInt()).isEqualTo(3);
     assertThat(second.get("expectedStopSeconds").asLong()).isPositive();
 
@@ -85,9 +84,63 @@ class RepeatedImportTest {
     assertThat(findings(third))
         .containsExactlyInAnyOrder(
             "different reborn", "note duplicate rival 5", "note removed cleaned");
-    assertThat(third.get("idsUnchanged").asInt()).isEqualTo(15 - 3);
+    assertThat(third.get("idsUnchanged").asInt()).isEqualTo(14 - 3);
     assertThat(findings(run("--verify")))
         .containsExactlyInAnyOrder("different reborn", "note duplicate rival 5");
+  }
+
+  @Test
+  void findsLateWritesBelowTheLastEvent() throws Exception {
+    for (String id : List.of("same", "rival", "rival-and-longer", "overwritten", "thinned")) {
+      old.events(id, 0, 1, 3, "a");
+      old.events(id, 1, 4, 5, "a");
+    }
+    old.events("filled", 0, 1, 1, "a");
+    old.events("filled", 0, 3, 5, "a");
+    assertThat(findings(run("--gaps", "keep"))).containsExactly("note gap filled 2");
+
+    old.events("filled", 0, 2, 2, "a");
+    old.events("rival", 0, 2, 2, "b");
+    old.events("rival-and-longer", 0, 2, 2, "b");
+    old.events("rival-and-longer", 1, 6, 6, "a");
+    old.change("overwritten", "event = 0x00");
+    old.run(
+        "DELETE FROM %s.journal WHERE persistence_id = 'thinned' AND partition_nr = 0 AND sequence_nr = 2");
+    for (int again = 0; again < 2; again++) {
+      JsonNode late = run();
+      assertThat(findings(late))
+          .filteredOn(finding -> finding.startsWith("different"))
+          .containsExactlyInAnyOrder(
+              "different filled",
+              "different rival",
+              "different rival-and-longer",
+              "different overwritten",
+              "different thinned");
+      assertThat(late.get("idsUnchanged").asInt()).isEqualTo(1);
+      assertThat(late.get("eventsWritten").asInt()).isZero();
+    }
+  }
+
+  @Test
+  void comparesAllEventsWithoutFingerprints(@TempDir Path folder) throws Exception {
+    old.events("same", 0, 1, 5, "a");
+    old.events("lost", 0, 1, 5, "a");
+    run();
+    inTarget("DELETE FROM %s.events WHERE persistence_id = 'lost' AND partition_nr = 0");
+    JsonNode verified = run("--verify");
+    assertThat(findings(verified)).containsExactly("behind lost");
+    assertThat(verified.at("/findings/0/detail").asText())
+        .contains("truncate the table import_fingerprints");
+
+    inTarget("DROP TABLE %s.import_fingerprints");
+    Path config =
+        Files.writeString(folder.resolve("a.conf"), "holdfast.cassandra.schema.create = off");
+    Tool.Result without = tool.run(old.command("--json", "--config", config.toString()));
+    assertThat(without.code()).as(without.err()).isEqualTo(ExitCode.FINE);
+    assertThat(without.err())
+        .contains("CREATE TABLE IF NOT EXISTS %s.import_fingerprints".formatted(tool.keyspace()));
+    assertThat(without.json().get("events").asInt()).isEqualTo(10);
+    assertThat(without.json().get("eventsWritten").asInt()).isEqualTo(5);
   }
 
   @Test

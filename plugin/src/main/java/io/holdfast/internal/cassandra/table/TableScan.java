@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads rows page by page. Not thread-safe. */
 public final class TableScan<T> {
+  private static final int MAX_LONG_PAGE_ROWS = 2_000;
+
   private final Requests requests;
   private final LargestLately largestRow;
   private final String operation;
@@ -21,6 +23,8 @@ public final class TableScan<T> {
 
   /** The request for the next page; null at the end. */
   private @Nullable BoundStatement next;
+
+  private boolean hasLongPages;
 
   /**
    * @param largestRow the largest recent row, which decides on the number of rows in a page
@@ -39,6 +43,21 @@ public final class TableScan<T> {
     this.reader = reader;
   }
 
+  /** Saves requests in a table whose rows are all small. Returns this scan. */
+  public TableScan<T> inLongPages() {
+    hasLongPages = true;
+    return this;
+  }
+
+  private int pageRows() {
+    long bytes = largestRow.bytes();
+    int usual = PageSize.firstRows(bytes);
+    return hasLongPages && bytes > 0
+        ? (int)
+            Math.max(usual, Math.min(MAX_LONG_PAGE_ROWS, PageSize.BYTES / PageSize.held(1, bytes)))
+        : usual;
+  }
+
   /** The next rows; empty at the end. After a failure, the next call asks for the same rows. */
   public CompletionStage<List<T>> next() {
     BoundStatement select = next;
@@ -46,7 +65,7 @@ public final class TableScan<T> {
       return completedFuture(List.of());
     }
     return requests
-        .readPage(select.setPageSize(PageSize.firstRows(largestRow.bytes())), "%s", operation)
+        .readPage(select.setPageSize(pageRows()), "%s", operation)
         .thenCompose(
             page -> {
               next = page.hasMorePages() ? Requests.following(page) : null;

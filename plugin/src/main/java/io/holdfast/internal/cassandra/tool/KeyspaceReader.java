@@ -8,7 +8,6 @@ import io.holdfast.internal.DamageException;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.Tables;
 import io.holdfast.internal.cassandra.events.EventsTable;
-import io.holdfast.internal.cassandra.events.LastRow;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.events.StreamsTable;
@@ -111,6 +110,14 @@ public final class KeyspaceReader implements AutoCloseable {
     return new KeyspaceReader(KeyspaceSession.open(config, store));
   }
 
+  KeyspaceSession session() {
+    return keyspace;
+  }
+
+  Requests requests() {
+    return requests;
+  }
+
   public String keyspace() {
     return keyspace.settings().keyspace();
   }
@@ -200,12 +207,6 @@ public final class KeyspaceReader implements AutoCloseable {
         partitionNr,
         from,
         to);
-  }
-
-  /** See {@link LastRow#read}. */
-  public CompletionStage<List<LastRow>> readLastRows(
-      List<String> persistenceIds, long partitionNr) {
-    return LastRow.read(requests, keyspace.statements(), persistenceIds, partitionNr);
   }
 
   /** The last row of a partition; empty if the partition has no rows. */

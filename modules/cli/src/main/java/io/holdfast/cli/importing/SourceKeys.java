@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.importing;
+
+import static java.util.Objects.requireNonNull;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.type.DataTypes;
+import io.holdfast.cli.importing.IdListing.Fact;
+import io.holdfast.cli.importing.SourceSession.Rows;
+import io.holdfast.internal.cassandra.table.TokenRange;
+import java.util.Objects;
+
+/** Adds up the rows of the source's events, without fetching their content. Thread-safe. */
+final class SourceKeys {
+  private static final int PARTITION_NR = 0;
+  private static final int SEQUENCE_NR = 1;
+  private static final int ID = 4;
+
+  private final SourceSession session;
+  private final PreparedStatement scan;
+  private final PreparedStatement between;
+
+  SourceKeys(SourceSession session, String table, ConsistencyLevel consistency) {
+    this.session = session;
+    String select = "SELECT " + RowSum.COLUMNS + ", persistence_id FROM " + table;
+    this.scan =
+        session.prepare(select + SourceTables.inRange("persistence_id, partition_nr"), consistency);
+    if (!scan.getVariableDefinitions().get(0).getType().equals(DataTypes.BIGINT)) {
+      throw new IllegalArgumentException(
+          "The cluster of %s does not use the Murmur3Partitioner, which the import needs."
+              .formatted(table));
+    }
+    this.between =
+        session.prepare(
+            select
+                + SourceTables.ID
+                + " AND partition_nr = ? AND sequence_nr > ? AND sequence_nr <= ?",
+            consistency);
+  }
+
+  /**
+   * Lists the partitions that have events. Others may have only the static column of an early
+   * schema.
+   */
+  void list(TokenRange range, IdListing listing) {
+    Rows rows = session.readKeys(scan, range.after(), range.upTo());
+    Row row = rows.next();
+    while (row != null) {
+      Row first = row;
+      RowSum sum = RowSum.NONE;
+      while (row != null && isSame(first, row, ID) && isSame(first, row, PARTITION_NR)) {
+        if (!row.isNull(SEQUENCE_NR)) {
+          sum = sum.plus(RowSum.of(row));
+        }
+        row = rows.next();
+      }
+      if (!sum.equals(RowSum.NONE)) {
+        listing.add(
+            requireNonNull(first.getString(ID)),
+            Fact.PARTITION,
+            first.getLong(PARTITION_NR),
+            sum.highest(),
+            sum.hash());
+      }
+    }
+  }
+
+  private static boolean isSame(Row one, Row other, int column) {
+    return Objects.equals(one.getBytesUnsafe(column), other.getBytesUnsafe(column));
+  }
+
+  /** Reads the listed partitions again, each up to its listed end at most. */
+  RowSum sum(ListedId listed, long after, long upTo) {
+    RowSum sum = RowSum.NONE;
+    for (long partition : listed.partitions()) {
+      long last = Math.min(upTo, listed.highestIn(partition));
+      if (last > after) {
+        Rows rows = session.readKeys(between, listed.id(), partition, after, last);
+        for (Row row = rows.next(); row != null; row = rows.next()) {
+          sum = sum.plus(RowSum.of(row));
+        }
+      }
+    }
+    return sum;
+  }
+}
