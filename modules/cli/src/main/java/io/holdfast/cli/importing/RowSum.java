@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.importing;
 
-import static java.util.Objects.requireNonNull;
-
 import com.datastax.oss.driver.api.core.cql.Row;
+import java.nio.ByteBuffer;
 
 /**
  * Stands for a set of an id's rows in the source's table of events. The order of the rows does not
@@ -21,12 +20,28 @@ record RowSum(long highest, long hash) {
    */
   static final String COLUMNS = "partition_nr, sequence_nr, timestamp, writetime(event)";
 
+  static final int PARTITION_NR = 0;
+  static final int SEQUENCE_NR = 1;
+  private static final int TIMESTAMP = 2;
+  private static final int WRITE_TIME = 3;
+
   static RowSum of(Row row) {
-    long sequenceNr = row.getLong(1);
+    long sequenceNr = word(row, SEQUENCE_NR, 0);
     return new RowSum(
         sequenceNr,
         Hashes.of(
-            row.getLong(0), sequenceNr, Hashes.of(requireNonNull(row.getUuid(2))), row.getLong(3)));
+            word(row, PARTITION_NR, 0),
+            sequenceNr,
+            Hashes.of(word(row, TIMESTAMP, 0), word(row, TIMESTAMP, 1)),
+            word(row, WRITE_TIME, 0)));
+  }
+
+  /**
+   * Eight bytes of a column; 0 if it is null. The driver's getters look up a codec in each call.
+   */
+  private static long word(Row row, int column, int index) {
+    ByteBuffer bytes = row.getBytesUnsafe(column);
+    return bytes == null ? 0 : bytes.getLong(bytes.position() + index * Long.BYTES);
   }
 
   RowSum plus(RowSum other) {

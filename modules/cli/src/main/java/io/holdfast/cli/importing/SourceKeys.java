@@ -14,8 +14,7 @@ import java.util.Objects;
 
 /** Adds up the rows of the source's events, without fetching their content. Thread-safe. */
 final class SourceKeys {
-  private static final int PARTITION_NR = 0;
-  private static final int SEQUENCE_NR = 1;
+
   private static final int ID = 4;
 
   private final SourceSession session;
@@ -50,8 +49,8 @@ final class SourceKeys {
     while (row != null) {
       Row first = row;
       RowSum sum = RowSum.NONE;
-      while (row != null && isSame(first, row, ID) && isSame(first, row, PARTITION_NR)) {
-        if (!row.isNull(SEQUENCE_NR)) {
+      while (row != null && isSame(first, row, ID) && isSame(first, row, RowSum.PARTITION_NR)) {
+        if (!row.isNull(RowSum.SEQUENCE_NR)) {
           sum = sum.plus(RowSum.of(row));
         }
         row = rows.next();
@@ -60,7 +59,7 @@ final class SourceKeys {
         listing.add(
             requireNonNull(first.getString(ID)),
             Fact.PARTITION,
-            first.getLong(PARTITION_NR),
+            first.getLong(RowSum.PARTITION_NR),
             sum.highest(),
             sum.hash());
       }

@@ -36,7 +36,6 @@ final class SourceTables {
   private final SourceKeys keys;
   private final PreparedStatement probe;
   private final PreparedStatement events;
-
   private final SourceRows eventRows;
   private final @Nullable Metadata metadata;
   private final @Nullable SourceSnapshots snapshots;
@@ -53,7 +52,6 @@ final class SourceTables {
     this.session = session;
     this.name = snapshots == null ? messages : messages + " and " + snapshots.table();
     this.tagViews = tagViews;
-
     this.probe =
         session.prepare(
             "SELECT sequence_nr FROM " + messages + PARTITION + " LIMIT 1", consistency);

@@ -44,6 +44,11 @@ final class PeerSystems {
         }
         holdfast.cassandra { keyspace = "%4$s", connect.timeout = 60 s }
         holdfast.feed.keep-deleted-events = 7 days
+        holdfast {
+          journal { circuit-breaker.call-timeout = 150 s, recovery-event-timeout = 180 s }
+          snapshot-store.circuit-breaker.call-timeout = 150 s
+        }
+        pekko.coordinated-shutdown.phases.before-actor-system-terminate.timeout = 5 minutes
         pekko.projection.jdbc {
           dialect = h2-dialect
           blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 1
