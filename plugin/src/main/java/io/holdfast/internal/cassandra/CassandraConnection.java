@@ -21,6 +21,7 @@ import io.holdfast.internal.cassandra.schema.ReplicationWatch;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaSetup;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
+import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StorageDemands;
 import io.holdfast.internal.cassandra.schema.StoreIdentity;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
@@ -109,7 +110,9 @@ final class CassandraConnection {
 
   private volatile boolean closed;
   private volatile boolean makesCopies;
-  private volatile boolean hasEarlyEntries;
+
+  /** Null until this node is connected. */
+  private volatile @Nullable SettingsTable settingsTable;
 
   /** See {@link #get}. */
   CassandraConnection(ActorSystem system, CassandraSettings settings, ReadBudget reads) {
@@ -152,7 +155,8 @@ final class CassandraConnection {
 
   /** See {@link SchemaVersion#hasEarlyEntries}; false until this node is connected. */
   boolean hasEarlyEntries() {
-    return hasEarlyEntries;
+    SettingsTable table = settingsTable;
+    return table != null && table.lastVersion().hasEarlyEntries();
   }
 
   Measurements measurements() {
@@ -440,8 +444,9 @@ final class CassandraConnection {
             shared != null,
             measurements::report);
     makesCopies = settings.copies() && SchemaVersion.of(stored).hasCopies();
-    hasEarlyEntries = SchemaVersion.of(stored).hasEarlyEntries();
-    return Tables.of(requests, statements, settings, reads, stored, address());
+    Tables ready = Tables.of(requests, statements, settings, reads, stored, address());
+    settingsTable = ready.settings();
+    return ready;
   }
 
   private String address() {

@@ -106,7 +106,7 @@ public record Tables(
         new SubscriptionsTable(requests, statements),
         new SubscriptionInstancesTable(requests, statements),
         new ParkedEventsTable(requests, statements),
-        new SettingsTable(requests, statements),
+        new SettingsTable(requests, statements, version),
         new DiskUsage(requests),
         String.valueOf(stored.get(Schema.STORE_ID)),
         version);

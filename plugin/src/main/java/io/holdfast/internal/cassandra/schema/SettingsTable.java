@@ -46,8 +46,10 @@ public final class SettingsTable {
 
   private final Requests requests;
   private final Statements statements;
+  private volatile SchemaVersion lastVersion;
 
-  public SettingsTable(Requests requests, Statements statements) {
+  public SettingsTable(Requests requests, Statements statements, SchemaVersion atStart) {
+    this.lastVersion = atStart;
     this.requests = requests;
     this.statements = statements;
   }
@@ -65,8 +67,18 @@ public final class SettingsTable {
 
   /** The keyspace's present schema version. */
   public CompletionStage<SchemaVersion> version() {
-    return readVersion(null)
-        .thenApply(row -> new SchemaVersion(Integer.parseInt(String.valueOf(row.getString(0)))));
+    return readVersion(null).thenApply(SettingsTable::versionOf);
+  }
+
+  /**
+   * The version that was read last. A journal {@linkplain #probe reads it} a few times a minute.
+   */
+  public SchemaVersion lastVersion() {
+    return lastVersion;
+  }
+
+  private static SchemaVersion versionOf(Row row) {
+    return new SchemaVersion(Integer.parseInt(String.valueOf(row.getString(0))));
   }
 
   /** Whether the caller is the one node that scans for expired deletions in this interval. */
@@ -100,6 +112,7 @@ public final class SettingsTable {
                     "the table 'settings' has no schema version any more: rows were deleted",
                     Effect.NONE);
               }
+              lastVersion = versionOf(row);
               return row;
             });
   }

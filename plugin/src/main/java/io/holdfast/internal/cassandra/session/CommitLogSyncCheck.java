@@ -8,7 +8,6 @@ import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.slf4j.Logger;
@@ -25,10 +24,15 @@ public final class CommitLogSyncCheck {
   /** A problem must be reported again within a minute. */
   private static final Duration INTERVAL = Duration.ofSeconds(50);
 
+  private enum Sync {
+    NOT_ASKED,
+    BEFORE_ANSWER,
+    PERIODIC
+  }
+
   private final ActorSystem system;
   private final CassandraSettings settings;
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
-  private final AtomicBoolean hasAsked = new AtomicBoolean();
+  private volatile Sync sync = Sync.NOT_ASKED;
 
   public CommitLogSyncCheck(ActorSystem system, CassandraSettings settings) {
     this.system = system;
@@ -65,21 +69,23 @@ public final class CommitLogSyncCheck {
 
   /** Whether the nodes have been asked, and none is known to acknowledge writes before a sync. */
   public boolean waitsForDisk() {
-    return hasAsked.get() && !hasWarned.get();
+    return sync == Sync.BEFORE_ANSWER;
   }
 
-  private CommitLogSyncModes report(CommitLogSyncModes modes) {
+  private synchronized CommitLogSyncModes report(CommitLogSyncModes modes) {
+    Sync before = sync;
+    // A node that does not answer may be the periodic one.
+    boolean staysPeriodic = before == Sync.PERIODIC && !modes.unknown().isEmpty();
+    sync = modes.problem().isPresent() || staysPeriodic ? Sync.PERIODIC : Sync.BEFORE_ANSWER;
 
     if (modes.problem().isPresent()) {
       String problem = modes.problem().get();
       Measurements.get(system).report(Problem.COMMITLOG_PERIODIC, problem);
-      if (!hasWarned.getAndSet(true)) {
+      if (before != Sync.PERIODIC) {
         LOG.warn(problem);
       }
-    } else if (modes.unknown().isEmpty()) {
-      hasWarned.set(false);
     }
-    if (!hasAsked.getAndSet(true) && !modes.unknown().isEmpty()) {
+    if (before == Sync.NOT_ASKED && !modes.unknown().isEmpty()) {
       LOG.atLevel(settings.requireCommitLogSync() ? Level.WARN : Level.INFO)
           .log(
               "commitlog_sync is not checked on the Cassandra nodes {}: they do not answer, or this role must not read system_views.settings",
