@@ -340,7 +340,10 @@ public final class Feed {
             .thenCompose(new FinalRows(storage, clocks, settings.settleDelay())::awaitOrPrecede)
             .thenApply(now -> now.logPositions().withStreams(StreamPlace.BEGINNING))
         : snapshot()
-            .thenCompose(new FinalRows(storage, clocks, settings.settleTimeout())::await)
+            .thenCompose(
+                now ->
+                    new FinalRows(storage, clocks, settings.settleTimeout())
+                        .awaitOrSettle(now, lastRows))
             .thenApply(FeedSnapshot::logPositions);
   }
 

@@ -5,10 +5,12 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.FeedRow;
 import io.holdfast.internal.feed.offset.FeedPosition;
@@ -23,6 +25,7 @@ import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -145,6 +148,54 @@ class EarlyEntriesTest {
   }
 
   @Test
+  void aReaderFromNowGetsAnEventThatIsStoredAfterItsStart() throws IOException {
+    holdAllButOneLogRow();
+    Supplier<JournalSystem.Written> slow = sendUntilLogged();
+    FeedOffset now;
+    try (JournalSystem impatient =
+        JournalSystem.start(
+            CASSANDRA, KEYSPACE, open.settings() + "holdfast.feed.settle-timeout = 500 ms")) {
+      // It fails until the reader has revoked the silent writer.
+      Feed feed = Feed.get(impatient.system(), "holdfast");
+      now =
+          await()
+              .ignoreExceptions()
+              .until(() -> get(feed.find(FeedOffset.now())), Objects::nonNull);
+    }
+
+    gate.releaseAnswers();
+    assertThat(slow.get().stored()).isEmpty();
+    assertThat(writing.replay(id).texts()).containsExactly("1", "2");
+    assertThat(names(read(now))).containsExactly("slow 2");
+  }
+
+  @Test
+  void aMigrationNeedsNoRestart() {
+    writing.close();
+    try (CqlSession session =
+        CqlSession.builder()
+            .addContactPoint(durable.contactPoint())
+            .withLocalDatacenter(durable.datacenter())
+            .withConfigLoader(TestConfig.driver(""))
+            .build()) {
+      try {
+        setVersion(session, 8);
+        writing = start(gate);
+        assertThat(writing.replay(id).texts()).containsExactly("1");
+        assertThat(new CassandraStorage(writing.system()).logsEarly(1)).isFalse();
+      } finally {
+        setVersion(session, Schema.VERSION);
+      }
+    }
+    // The journal makes this request every 20 seconds.
+    get(new CassandraStorage(writing.system()).probe(null));
+    await().until(() -> new CassandraStorage(writing.system()).logsEarly(1));
+
+    gate.holdRequests(CqlRequest.EVENT_WRITE.of(id));
+    sendUntilLogged();
+  }
+
+  @Test
   void aWriterMayDieBetweenItsLogRowAndItsEvent() {
     holdAllButOneLogRow();
     sendUntilLogged();
@@ -177,6 +228,12 @@ class EarlyEntriesTest {
 
     gate.releaseAnswers();
     assertThat(slow.get().stored()).containsExactly(2L);
+  }
+
+  private static void setVersion(CqlSession session, int version) {
+    session.execute(
+        "UPDATE %s.settings SET value = '%s' WHERE name = 'schema-version' IF EXISTS"
+            .formatted(KEYSPACE, version));
   }
 
   /** The writer seems to be frozen just after its log row has left. */
