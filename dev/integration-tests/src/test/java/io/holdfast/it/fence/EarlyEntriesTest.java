@@ -191,6 +191,7 @@ class EarlyEntriesTest {
     get(new CassandraStorage(writing.system()).probe(null));
     await().until(() -> new CassandraStorage(writing.system()).logsEarly(1));
 
+    writer = get(storage.readOwnership(id)).orElseThrow().owner();
     gate.holdRequests(CqlRequest.EVENT_WRITE.of(id));
     sendUntilLogged();
   }
