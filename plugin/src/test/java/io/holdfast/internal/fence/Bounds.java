@@ -8,6 +8,8 @@ final class Bounds {
   /** The longest stream. */
   static final int MAX_SEQUENCE_NR = 3;
 
+  private static final int UNLIMITED = -1;
+
   private final int writers;
   private final int activations;
   private final int writes;
@@ -47,6 +49,8 @@ final class Bounds {
   private boolean imports;
   private boolean earlyEntries;
   private boolean snapshots;
+  private int failures = UNLIMITED;
+  private boolean takeover;
 
   private Bounds(int writers, int activations, int writes, String description) {
     this.writers = writers;
@@ -103,6 +107,8 @@ final class Bounds {
     copy.imports = imports;
     copy.earlyEntries = earlyEntries;
     copy.amnesia = amnesia;
+    copy.failures = failures;
+    copy.takeover = takeover;
     change.accept(copy);
     return copy;
   }
@@ -298,6 +304,25 @@ final class Bounds {
 
   boolean earlyEntries() {
     return earlyEntries;
+  }
+
+  /** At most so many requests fail. Writers still pause or die at any step. */
+  Bounds withFailures(int count) {
+    return with(count + " failures", copy -> copy.failures = count);
+  }
+
+  /** Negative for no limit. */
+  int failures() {
+    return failures;
+  }
+
+  /** The other writers start only when the first one has created the stream and sent events. */
+  Bounds withTakeover() {
+    return with("a takeover", copy -> copy.takeover = true);
+  }
+
+  boolean takeover() {
+    return takeover;
   }
 
   /** Writers record their adoptions after a recovery, as imports do. */

@@ -157,8 +157,21 @@ class FencingSearchTest {
     return Bounds.of(writers, activations, writes).withFeed(1).withEarlyEntries();
   }
 
+  private static Bounds takeover(Bounds bounds) {
+    return bounds.withTakeover().withFailures(0);
+  }
+
+  private static Bounds earlyClosing() {
+    return takeover(early(2, 1, 1).withQuietWriter().withClosing());
+  }
+
+  private static Bounds imports(int writes) {
+    return Bounds.of(2, 2, writes).withFeed(1).withQuietWriter().withImports();
+  }
+
   static List<Bounds> earlyBounds() {
     return List.of(
+        takeover(early(2, 1, 1)),
         early(1, 1, 2),
         early(1, 1, 1).withNewcomer(),
         early(1, 1, 1).withClosing(),
@@ -172,6 +185,12 @@ class FencingSearchTest {
     findsNoViolation(bounds);
   }
 
+  @Test
+  @Tag("slow")
+  void aRecordedAdoptionProvesItsBatch() {
+    findsNoViolation(takeover(imports(2)));
+  }
+
   /** The fence needs replicas that keep what they have acknowledged. */
   @Test
   void aClaimClearsTheLastCopyOfAnEventThatAReplicaHasForgotten() {
@@ -183,6 +202,10 @@ class FencingSearchTest {
 
   static List<Bounds> largerBounds() {
     return List.of(
+        imports(1),
+        early(2, 1, 1),
+        earlyClosing(),
+        early(1, 1, 2).withDeletions(1),
         early(1, 2, 1),
         early(1, 1, 2).withFeed(2),
         early(1, 1, 1).withParts(1),
@@ -315,9 +338,7 @@ class FencingSearchTest {
             Bounds.of(2, 2, 2).withQuietWriter().forgetful().withCleanUps(1)),
         Arguments.of(Fault.CLOCKS_STAND_STILL, once.withWeek()),
         Arguments.of(Fault.NO_DEPENDENCIES, once.withFeed(1)),
-        Arguments.of(
-            Fault.NO_DEPENDENCY_ON_ADOPTER,
-            Bounds.of(2, 2, 2).withFeed(1).withQuietWriter().withImports()),
+        Arguments.of(Fault.NO_DEPENDENCY_ON_ADOPTER, takeover(imports(2))),
         Arguments.of(
             Fault.NO_DEPENDENCY_ON_PROVER, Bounds.of(3, 1, 1).withFeed(1).withQuietWriter()),
         Arguments.of(Fault.NO_DEPENDENCY_ON_DELETED, once.withFeed(1).withDeletions(1)),
@@ -325,6 +346,8 @@ class FencingSearchTest {
         Arguments.of(Fault.NO_ADOPTION, Bounds.of(2, 1, 0).withParts(1).withFeed(1)),
         Arguments.of(Fault.TAIL_ADOPTED_ALONE, Bounds.of(2, 1, 2).withFeed(1)),
         Arguments.of(Fault.EARLY_ENTRY_PASSED, early(1, 1, 1)),
+        Arguments.of(Fault.NO_DEPENDENCIES, takeover(early(2, 1, 1))),
+        Arguments.of(Fault.CLOSED_WITHOUT_NOTICE, earlyClosing()),
         Arguments.of(Fault.POSITIONS_AFTER_OPEN_ROWS, early(1, 1, 1).withNewcomer()),
         Arguments.of(Fault.SEVERAL_ROWS_LOGGED_EARLY, damaged().withEarlyEntries()),
         Arguments.of(Fault.STALE_FENCE_READ, early(1, 1, 1)),

@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -90,10 +91,17 @@ final class ModelActor {
     return new Writer<>(
         new UUID(index, identities++),
         view,
-        world.clock(index, this::skew, view::pause),
+        clocks(),
         settings,
         ModelDamage.falseAlarms(world),
         predecessor);
+  }
+
+  private Clocks clocks() {
+    Clocks shared = world.clock(index, this::skew, view::pause);
+    return bounds.earlyEntries()
+        ? new Clocks(shared.wall(), () -> shared.now().nanoTime() + view.loggingNanos, view::pause)
+        : shared;
   }
 
   /** Of two births of one writer, the second may have the later epoch or the earlier one. */
@@ -525,6 +533,18 @@ final class ModelActor {
     view.immediate = true;
     writer.maintain();
     view.immediate = false;
+  }
+
+  /** The grace of an early entry has no effect once its insert is answered, so it ends at once. */
+  void endIdleGrace() {
+    ModelStorage.Request grace = view.idleGrace();
+    if (grace != null) {
+      String before = writer.log().toString();
+      grace.succeed(ModelEvents.Pair.SINGLE);
+      if (!writer.log().toString().equals(before)) {
+        world.violate("the model itself fails: it has ended a pause that changes the log");
+      }
+    }
   }
 
   void restIfQuiet() {

@@ -70,6 +70,7 @@ final class ModelFeedReader {
   private final ModelStorage.View view;
   private final Fault fault;
   private final boolean earlyEntries;
+  private final boolean cleanUps;
   private final Progress eager = new Progress();
   private final @Nullable Progress free;
   private final @Nullable ModelNewcomer newcomer;
@@ -85,6 +86,7 @@ final class ModelFeedReader {
     this.storage = storage;
     this.fault = fault;
     this.earlyEntries = bounds.earlyEntries();
+    this.cleanUps = bounds.cleanUps() > 0 || bounds.closing() || bounds.weeks() > 0;
     this.free = bounds.freeFeedReader() ? new Progress() : null;
     this.newcomer = bounds.newcomer() ? new ModelNewcomer(storage, world, bounds, fault) : null;
     this.deletion = new ModelLogDeletion(storage, bounds, this::needed);
@@ -160,11 +162,19 @@ final class ModelFeedReader {
     return eager.delivered.size();
   }
 
-  /** The eager reader reads on; to be called after each step of the others. */
-  void readOn() {
+  /**
+   * The eager reader reads on; to be called after each step of the others. Returns whether its
+   * state has changed.
+   */
+  boolean readOn() {
+    // Without clean-ups, a second revocation of an epoch changes nothing.
+    boolean dropped = !cleanUps && revocations.removeIf(storage::isRevoked);
+    int sent = revocations.size();
+    Map<UUID, Long> before = new TreeMap<>(eager.positions);
     isReadingOn = true;
     new Step().readAll(eager);
     isReadingOn = false;
+    return dropped || revocations.size() > sent || !eager.positions.equals(before);
   }
 
   /**

@@ -56,10 +56,10 @@ import org.jspecify.annotations.Nullable;
  * birth takes two steps, and is answered with the second.
  *
  * <p>That an answer may arrive long after the effect needs no steps of its own: whatever happens
- * meanwhile could as well happen before what the answer sets off. An answer that is lost after the
- * effect is one that is lost before, with the effect coming at once. Rows that are cleared, and
- * requests that can have no effect any more, are dropped, so that states that differ in nothing
- * else are one.
+ * meanwhile could as well happen before what the answer sets off. The exception is the insert of an
+ * early entry, whose answer races with a timer. An answer that is lost after the effect is one that
+ * is lost before, with the effect coming at once. Rows that are cleared, and requests that can have
+ * no effect any more, are dropped, so that states that differ in nothing else are one.
  */
 final class ModelStorage {
   /** A violation of the protocol that storage sees by itself. */
@@ -187,6 +187,11 @@ final class ModelStorage {
       return remaining.size() == 3;
     }
 
+    /** Whether it may take effect in a step before that of its answer. */
+    boolean mayBeAnsweredLater() {
+      return earlyEntries && events.replicas() == 1 && effect instanceof Insert && !isSpent();
+    }
+
     void reach(int replica) {
       remaining.remove(replica);
       ((ReplicatedWrite) effect).reach(replica);
@@ -253,6 +258,12 @@ final class ModelStorage {
   private static final String LOG = "log ";
   private static final String UNLOGGED = LOG + "has not ";
   private static final String PAUSE = "pause";
+  private static final String GRACE = LOG + "waits no longer for the insert";
+
+  /**
+   * How long a log row takes. This makes the grace of an early entry longer than a marker's delay.
+   */
+  private static final Duration ROW_TIME = Duration.ofMillis(10);
 
   private final ModelEvents events;
   private final int writers;
@@ -301,6 +312,7 @@ final class ModelStorage {
   private final TreeMap<UUID, Long> closedAt = new TreeMap<>();
   private final List<Request> requests = new ArrayList<>();
   private final List<Request> orphans = new ArrayList<>();
+  private boolean hasGotInsert;
 
   ModelStorage(Bounds bounds, Fault fault) {
     this.events = new ModelEvents(bounds.replicas(), bounds.partitionSize());
@@ -353,6 +365,10 @@ final class ModelStorage {
       }
     }
     return parts.subList(1, parts.size());
+  }
+
+  boolean hasGotInsert() {
+    return hasGotInsert;
   }
 
   List<Request> requests() {
@@ -770,7 +786,7 @@ final class ModelStorage {
       if (again != null) {
         throw new Violation("a batch that was logged and acknowledged is logged again: " + again);
       }
-      LogRow before = log(writer).put(row.position(), row);
+      LogRow before = logs.computeIfAbsent(writer, id -> new TreeMap<>()).put(row.position(), row);
       if (before != null && !before.equals(row)) {
         throw new Violation("two rows at one position of a log: " + before + " and " + row);
       }
@@ -784,7 +800,7 @@ final class ModelStorage {
   }
 
   private NavigableMap<Long, LogRow> log(UUID writer) {
-    return logs.computeIfAbsent(writer, id -> new TreeMap<>());
+    return logs.getOrDefault(writer, new TreeMap<>());
   }
 
   /** The rows of a log from a position on, without gap. */
@@ -894,12 +910,11 @@ final class ModelStorage {
   /** Whether somebody has revoked the stream from its owner, or from one that may be it. */
   boolean isBeingClaimed() {
     StreamOwnership row = ownership();
-    return row != null
-        && row.owners().stream()
-            .anyMatch(
-                owner ->
-                    inbox(owner.writer()).stream()
-                        .anyMatch(r -> r.covers(World.STREAM, owner.epoch())));
+    return row != null && row.owners().stream().anyMatch(this::isRevoked);
+  }
+
+  boolean isRevoked(Owner owner) {
+    return inbox(owner.writer()).stream().anyMatch(r -> r.covers(World.STREAM, owner.epoch()));
   }
 
   private final class Revoke implements Effectful<Boolean> {
@@ -1071,6 +1086,9 @@ final class ModelStorage {
 
     /** Whether this is a node that deletes rows of logs. */
     boolean deleting;
+
+    /** The time that the stored log rows have taken. */
+    long loggingNanos;
 
     /**
      * Whether the next fence read is left out: without a closing, an adoption learns nothing from
@@ -1565,8 +1583,7 @@ final class ModelStorage {
               deletableTo(row),
               row.loggedAt());
       CompletionStage<Void> stored =
-          done(
-              unnoted(
+          done(unnoted(
                   LOG + shortened(logger) + " " + shortened(logged),
                   true,
                   new Log(
@@ -1575,7 +1592,8 @@ final class ModelStorage {
                       logged.adopted().stream()
                           .filter(batch -> deletedBefore.contains(shortened(batch)))
                           .findFirst()
-                          .orElse(null))));
+                          .orElse(null))))
+              .thenRun(() -> loggingNanos += ROW_TIME.toNanos());
       return row.adopted().isEmpty() || (closing && fault != Fault.ADOPTION_NOT_CONFIRMED)
           ? stored
           : withoutConfirmation(stored);
@@ -1636,7 +1654,22 @@ final class ModelStorage {
     CompletionStage<Void> pause(Duration time) {
       return time.equals(CommitLog.RETRY_DELAY)
           ? completedFuture(null)
-          : done(unnoted(PAUSE, false, () -> true));
+          : done(
+              unnoted(
+                  earlyEntries && time.compareTo(ROW_TIME) > 0 ? GRACE : PAUSE, false, () -> true));
+    }
+
+    /** The grace of an early entry, if no insert of this writer is in flight. */
+    @Nullable Request idleGrace() {
+      Request grace = null;
+      for (Request request : requests) {
+        if (request.writer == writer && request.effect instanceof Insert) {
+          return null;
+        } else if (request.writer == writer && request.label.equals(GRACE)) {
+          grace = request;
+        }
+      }
+      return grace;
     }
 
     /** A request of the log, which itself says what was answered. */
@@ -1672,6 +1705,7 @@ final class ModelStorage {
         staleInbox = inbox(writerId);
         answers.add("inbox " + staleInbox);
       }
+      hasGotInsert = true;
       List<Row> inserted = new ArrayList<>();
       for (long filled = batchFirst; filled < batch.firstSequenceNr(); filled++) {
         inserted.add(

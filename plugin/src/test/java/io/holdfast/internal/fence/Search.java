@@ -31,6 +31,9 @@ final class Search {
    */
   record Result(int states, Optional<String> violation) {}
 
+  /** Marks a choice that leaves the reader of the feed as it is. A replay saves its reads. */
+  private static final int IDLE_READER = 0x80;
+
   private static final String VIOLATED = "violated";
   private static final Pattern REPLICAS = Pattern.compile("( @| reaches | on )[ABC]+");
 
@@ -160,9 +163,9 @@ final class Search {
   /** Returns the state that a choice leads to if it is new and right, otherwise -1. */
   private int take(World world, int state, int choice) {
     try {
-      world.take(world.choice(choice));
+      boolean hasRead = world.take(world.choice(choice));
       world.checkStep();
-      int found = add(state, choice, world.describe());
+      int found = add(state, hasRead ? choice : choice | IDLE_READER, world.describe());
       if (found >= 0) {
         int count = world.choices().size();
         synchronized (this) {
@@ -196,7 +199,7 @@ final class Search {
     }
     int[] path = new int[length];
     for (int s = state; s > 0; s = parents[s]) {
-      path[--length] = choices[s];
+      path[--length] = Byte.toUnsignedInt(choices[s]);
     }
     return path;
   }
@@ -204,7 +207,12 @@ final class Search {
   private World replay(int[] path) {
     World world = new World(bounds, fault);
     for (int choice : path) {
-      world.take(world.choice(choice));
+      World.Choice next = world.choice(choice & ~IDLE_READER);
+      if ((choice & IDLE_READER) == 0) {
+        world.take(next);
+      } else {
+        world.takeWithoutReader(next);
+      }
     }
     return world;
   }
@@ -214,7 +222,7 @@ final class Search {
     List<String> steps = new ArrayList<>();
     try {
       for (int choice : path) {
-        World.Choice next = world.choice(choice);
+        World.Choice next = world.choice(choice & ~IDLE_READER);
         steps.add(next.label().get());
         world.take(next);
       }

@@ -50,6 +50,7 @@ final class World {
   private int weeks;
   private int replacements;
   private int partReads;
+  private int failures;
   private boolean hasForgotten;
 
   /** The batches that were issued, as far as they have more than one event. */
@@ -72,6 +73,7 @@ final class World {
     this.weeks = bounds.weeks();
     this.replacements = bounds.replacements();
     this.partReads = bounds.partReads();
+    this.failures = bounds.failures();
   }
 
   /**
@@ -123,7 +125,7 @@ final class World {
         return choices;
       }
       // Before they start, all are alike.
-      if (i == 0 || bounds.weeks() > 0 || actors.get(i - 1).hasStarted()) {
+      if (i == 0 || (!awaitsEvents() && (bounds.weeks() > 0 || actors.get(i - 1).hasStarted()))) {
         actors.get(i).addChoices(choices);
       }
     }
@@ -145,6 +147,10 @@ final class World {
       addReadersChoices(choices);
     }
     return choices;
+  }
+
+  private boolean awaitsEvents() {
+    return bounds.takeover() && !storage.hasGotInsert();
   }
 
   private void addReplicasChoices(List<Choice> choices, ModelEvents.Differences replicas) {
@@ -227,13 +233,29 @@ final class World {
                 request.succeed(ModelEvents.Pair.SINGLE);
               }));
     }
+    if (request.mayBeAnsweredLater()) {
+      choices.add(
+          new Choice(() -> who + request.label + ": stored, answer later", () -> request.reach(0)));
+    }
     if (request.mayBeLost()) {
-      choices.add(new Choice(() -> who + request.label + ": no answer", request::lose));
-      if (request.isBatchesRow()) {
-        choices.add(new Choice(() -> who + request.label + ": not sent", request::refuse));
-      }
-    } else if (request.label.startsWith("fence")) {
-      choices.add(new Choice(() -> who + request.label + ": not sent", request::refuse));
+      addFailure(choices, () -> who + request.label + ": no answer", request::lose);
+    }
+    if (request.isBatchesRow() || request.label.startsWith("fence")) {
+      addFailure(choices, () -> who + request.label + ": not sent", request::refuse);
+    }
+  }
+
+  private void addFailure(List<Choice> choices, Supplier<String> label, Runnable failure) {
+    if (failures != 0) {
+      choices.add(
+          new Choice(
+              label,
+              () -> {
+                if (failures > 0) {
+                  failures--;
+                }
+                failure.run();
+              }));
     }
   }
 
@@ -253,12 +275,17 @@ final class World {
     actors.forEach(actor -> actor.note("week"));
   }
 
-  void take(Choice choice) {
+  /** Returns whether the step has changed the eager reader of the feed. */
+  boolean take(Choice choice) {
+    takeWithoutReader(choice);
+    return feed != null && feed.readOn();
+  }
+
+  /** Repeats a step that is known not to change that reader. */
+  void takeWithoutReader(Choice choice) {
     choice.action().run();
+    actors.forEach(ModelActor::endIdleGrace);
     actors.forEach(ModelActor::restIfQuiet);
-    if (feed != null) {
-      feed.readOn();
-    }
   }
 
   void issue(List<String> batch) {
@@ -467,7 +494,7 @@ final class World {
     storage.describe(state);
     state.append(acknowledged).append(refused).append(weeks).append(replacements).append(partReads);
     state.append(requestedDeletion).append(acknowledgedDeletion).append(snapshots);
-    state.append(hasForgotten ? "forgotten" : "");
+    state.append(hasForgotten ? "forgotten" : "").append(failures).append(awaitsEvents());
     transactions.describe(state);
     if (closer != null) {
       closer.describe(state);
