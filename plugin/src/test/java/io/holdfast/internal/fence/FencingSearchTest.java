@@ -204,7 +204,7 @@ class FencingSearchTest {
     return List.of(
         imports(1),
         early(2, 1, 1),
-        earlyClosing(),
+        early(2, 1, 1).withQuietWriter().withClosing().withTakeover(),
         early(1, 1, 2).withDeletions(1),
         early(1, 2, 1),
         early(1, 1, 2).withFeed(2),
