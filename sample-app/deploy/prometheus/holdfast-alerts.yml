@@ -20,7 +20,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: Members have been unreachable for two minutes, and nobody has downed them; their streams stand still
+          summary: Members have been unreachable for two minutes, and nobody has downed them; their subscriptions stand still
       - alert: HoldfastClusterSplit
         expr: max by (job) (pekko_cluster_members_up{job="holdfast"}) != min by (job) (pekko_cluster_members_up{job="holdfast"})
         for: 5m

@@ -17,8 +17,8 @@ import org.apache.pekko.persistence.query.Offset;
  * part has an offset of its own.
  *
  * <p>An offset is a vector with a position for each writer whose log the reader has begun and not
- * finished. It takes about ten bytes for each node. Nodes that died in the last few days count as
- * well, and so do up to a few dozen ended writers while a reader is catching up. Offsets have no
+ * finished. It takes about ten bytes for each node. Dead nodes whose logs are not closed yet count
+ * as well, and so do up to a few dozen ended writers while a reader is catching up. Offsets have no
  * meaningful order. An offset is valid only in the store that it comes from; other stores refuse it
  * with a {@link ForeignOffsetException}.
  *

@@ -100,7 +100,7 @@ public record Tables(
             version.number() > Schema.CLAIMING_VERSION),
         new SnapshotWrites(snapshots, chunks, reads),
         new SnapshotLoads(snapshots, chunks, reads),
-        new StreamSnapshotsTable(requests, statements, reads),
+        new StreamSnapshotsTable(requests, statements, reads, settings),
         new DurableStatesTable(requests, statements, settings.consistency(), reads),
         new SubjectKeysTable(requests, statements),
         new SubscriptionsTable(requests, statements),

@@ -6,8 +6,6 @@ import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.repair.Result.State;
-import io.holdfast.internal.cassandra.table.TableScan;
-import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -18,13 +16,11 @@ import java.util.function.Consumer;
 final class Repair {
   private final Reads reads;
   private final ChangeRecord record;
-  private final boolean restored;
 
   /** One for each change. Guarded by this object. */
   private final List<Result> results = new ArrayList<>();
 
-  Repair(Reads reads, List<Mend> mends, ChangeRecord record, boolean restored) {
-    this.restored = restored;
+  Repair(Reads reads, List<Mend> mends, ChangeRecord record) {
     this.reads = reads;
     this.record = record;
     mends.forEach(mend -> results.add(new Result(mend, State.PLANNED, "")));
@@ -44,11 +40,7 @@ final class Repair {
   void run(int threads, Consumer<String> progress) {
     List<Result> planned = results();
     try (WritingNode node = WritingNode.start(reads)) {
-      if (restored && hasCopies()) {
-        // They may be of events that the backup lacks, so that no deletion would find them.
-        progress.accept("Emptying the table event_copies");
-        node.change(() -> node.storage().with(tables -> tables.copies().truncate()));
-      }
+
       new PassRunner(reads, threads, progress)
           .run(
               new Pass("Repair", planned.size(), i -> apply(i, planned.get(i).mend(), node)),
@@ -56,11 +48,6 @@ final class Repair {
               () -> false,
               node::maintain);
     }
-  }
-
-  private boolean hasCopies() {
-    TableScan<?> scan = reads.keyspace().scanCopies(TokenRange.part(0, 1));
-    return !reads.get(keyspace -> scan.next()).isEmpty();
   }
 
   private void apply(int index, Mend mend, WritingNode node) {

@@ -85,12 +85,20 @@ public final class RepairCommand extends KeyspaceCommand {
     Plan plan = new Planner(reads, found, stopped || restored, restored, consent).plan();
     Report left = found.with(plan.left());
     try (ChangeRecord changes = new ChangeRecord(keyspace.keyspace(), apply ? record : null)) {
-      Repair repair = new Repair(reads, plan.mends(), changes, restored);
-      if (!apply || plan.mends().isEmpty()) {
+      Repair repair = new Repair(reads, plan.mends(), changes);
+      boolean mends = apply && !plan.mends().isEmpty();
+      if (mends) {
+        confirm(repair);
+      }
+      if (apply) {
+        requireStopped(reads);
+      }
+      if (apply && restored) {
+        DerivedTables.empty(reads, this::tell);
+      }
+      if (!mends) {
         return print(new RepairReport(repair.results(), left));
       }
-      confirm(repair);
-      requireStopped(reads);
       return GracefulEnd.run(reads::stop, () -> run(repair, left));
     }
   }

@@ -244,8 +244,7 @@ class RepairTest {
           new Repair(
               reads,
               List.of(new DeleteChunks(List.of(finding))),
-              new ChangeRecord(tool.keyspace(), null),
-              false);
+              new ChangeRecord(tool.keyspace(), null));
       reads.stop();
       assertThatThrownBy(() -> repair.run(1, line -> {})).isInstanceOf(CancellationException.class);
       assertThat(repair.results())

@@ -157,6 +157,27 @@ class RestoredBackupTest {
     assertThat(run("verify").out()).contains("nothing found");
   }
 
+  /** After the loss of a data centre, a snapshot may have arrived without its events. */
+  @Test
+  void dropsSavedStatesEvenIfNothingIsDamaged() throws Exception {
+    try (Application node = start()) {
+      node.append("Behind", 1);
+    }
+    execute(
+        "INSERT INTO %s.stream_snapshots (stream_id, first_version, name, schema_version, version)"
+            + " VALUES ('Behind', 1, 'sum', 1, 5)");
+    execute(
+        "UPDATE %s.writers SET heartbeat = null, started_at = 0 WHERE bucket = 0 AND number = 1");
+
+    assertThat(run("repair", "--restored").code()).isEqualTo(ExitCode.FINE);
+    assertThat(execute("SELECT * FROM %s.stream_snapshots")).hasSize(1);
+
+    Tool.Result repaired = run("repair", "--restored", "--apply", "--yes");
+    assertThat(repaired.code()).as(repaired.out()).isEqualTo(ExitCode.FINE);
+    assertThat(execute("SELECT * FROM %s.stream_snapshots")).isEmpty();
+    assertThat(execute("SELECT * FROM %s.event_copies")).isEmpty();
+  }
+
   @Test
   void leavesStreamsThatGoOnAfterMissingEvents() throws Exception {
     try (Application node = start()) {

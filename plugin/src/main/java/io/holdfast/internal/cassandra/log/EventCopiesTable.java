@@ -21,7 +21,6 @@ import io.holdfast.internal.writerlog.BatchCopy;
 import io.holdfast.internal.writerlog.CopyPlace;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -286,11 +285,7 @@ public final class EventCopiesTable {
   /** Empties the table. No node may run, and all Cassandra nodes must be up. */
   public CompletionStage<Void> truncate() {
     return requests
-        .send(
-            new TableStatement("TRUNCATE %s.event_copies")
-                .with(settings)
-                .setTimeout(Duration.ofMinutes(1)),
-            "empty the table 'event_copies'")
+        .send(DEFINITION.truncation(settings), "empty the table 'event_copies'")
         .thenApply(done -> null);
   }
 

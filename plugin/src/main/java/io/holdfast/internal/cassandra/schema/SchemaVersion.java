@@ -97,6 +97,9 @@ public record SchemaVersion(int number) {
     if (!closesLogs()) {
       limits.add("readers follow the log of a crashed node for three days");
     }
+    if (!hasEarlyEntries()) {
+      limits.add("a durable append waits for two syncs");
+    }
     limits.add("nodes of earlier builds can still start");
     return String.join(", and ", limits);
   }

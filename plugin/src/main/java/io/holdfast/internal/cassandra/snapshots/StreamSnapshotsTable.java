@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.ReadBudget;
 import io.holdfast.internal.cassandra.session.ReadBudget.Need;
 import io.holdfast.internal.cassandra.session.ReadBudget.Use;
@@ -108,12 +109,22 @@ public final class StreamSnapshotsTable {
   private final Requests requests;
   private final Statements statements;
   private final ReadBudget budget;
+  private final CassandraSettings settings;
   private final LargestLately largest = new LargestLately();
 
-  public StreamSnapshotsTable(Requests requests, Statements statements, ReadBudget budget) {
+  public StreamSnapshotsTable(
+      Requests requests, Statements statements, ReadBudget budget, CassandraSettings settings) {
+    this.settings = settings;
     this.requests = requests;
     this.statements = statements;
     this.budget = budget;
+  }
+
+  /** Empties the table. No node may run, and all Cassandra nodes must be up. */
+  public CompletionStage<Void> truncate() {
+    return requests
+        .send(DEFINITION.truncation(settings), "empty the table 'stream_snapshots'")
+        .thenApply(done -> null);
   }
 
   /** A stored snapshot. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.table;
 
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,5 +87,12 @@ public final class TableDefinition {
 
   public List<TableStatement> scans() {
     return List.copyOf(scans);
+  }
+
+  /** The statement that empties the table. */
+  public SimpleStatement truncation(CassandraSettings settings) {
+    return new TableStatement("TRUNCATE %s." + name())
+        .with(settings)
+        .setTimeout(Duration.ofMinutes(1));
   }
 }
