@@ -3,6 +3,7 @@ package io.holdfast.it.fence;
 
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +17,7 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.StreamActors;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestCluster.Node;
@@ -24,6 +26,7 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorNotFound;
@@ -207,6 +210,40 @@ class StandInsTest {
 
       appendToAll(cluster.addNode(), 2);
     }
+  }
+
+  /** No fence stops a handler, so the node that is cut off must get time to shut itself down. */
+  @Test
+  @Tag("exhaustive")
+  void subscriptionsWaitForTheMarginAfterARemoval() {
+    String settings = "pekko.cluster.down-removal-margin = 12 s";
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 2, SETTINGS + settings)) {
+      Node a = cluster.node(0);
+      Node b = cluster.node(1);
+      for (Node node : List.of(a, b)) {
+        get(
+            DurableSubscription.named("halves")
+                .instances(2)
+                .start(node.system(), node.store(), CompletableFuture::completedFuture)
+                .started());
+      }
+      await().until(() -> instances(a) == 1 && instances(b) == 1);
+
+      link(a, List.of(b), false);
+      await().until(() -> !Cluster.get(a.system()).state().unreachable().isEmpty());
+      long downed = System.nanoTime();
+      Cluster.get(a.system()).down(address(b));
+      Cluster.get(b.system()).down(address(b));
+
+      await().until(() -> instances(a) == 2);
+      assertThat(NANOSECONDS.toSeconds(System.nanoTime() - downed)).isGreaterThanOrEqualTo(12);
+    }
+  }
+
+  private static long instances(Node node) {
+    return IntStream.range(0, 2)
+        .filter(number -> exists(node, "/system/*halves*instances/" + number))
+        .count();
   }
 
   private static AppendBatchInput batch(String stream) {

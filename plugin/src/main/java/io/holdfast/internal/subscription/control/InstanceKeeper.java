@@ -29,6 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,11 @@ final class InstanceKeeper extends LoopActor {
 
   private record Found(Receptionist.Listing listing) implements Message {}
 
+  private record Changed(ClusterDomainEvent event) implements Message {}
+
   private final LocalSubscription local;
   private final Members members;
+  private final LostNodes lost;
   private final Succession succession;
   private final ActorRef<Message> caller;
   private final ServiceKey<Message> key;
@@ -77,6 +81,7 @@ final class InstanceKeeper extends LoopActor {
     super(context, timers);
     this.local = local;
     this.members = members;
+    this.lost = new LostNodes(this, members.downRemovalMargin());
     this.succession = succession;
     this.caller = caller;
     this.key = keyOf(local);
@@ -87,6 +92,7 @@ final class InstanceKeeper extends LoopActor {
         .tell(
             Receptionist.subscribe(
                 key, context.messageAdapter(Receptionist.Listing.class, Found::new)));
+    members.subscribe(context.messageAdapter(ClusterDomainEvent.class, Changed::new));
     caller.tell(new CallerActor.Rescaled(definition.instances()));
     keepAlive();
     pollLater();
@@ -188,7 +194,9 @@ final class InstanceKeeper extends LoopActor {
         Placement.of(
             local.name(),
             definition.instances(),
-            Stream.concat(Stream.of(self), members.othersUp().filter(peers::contains))
+            Stream.concat(
+                    Stream.concat(Stream.of(self), members.othersUp().filter(peers::contains)),
+                    lost.addresses())
                 .collect(Collectors.toSet()));
     return IntStream.range(0, nodes.size())
         .filter(number -> nodes.get(number).equals(self))
@@ -232,6 +240,7 @@ final class InstanceKeeper extends LoopActor {
   public Receive<Message> createReceive() {
     return receiveCallbacks()
         .onMessage(Found.class, found -> run(() -> found(found.listing())))
+        .onMessage(Changed.class, changed -> run(() -> lost.follow(changed.event(), peers)))
         .onSignal(
             Terminated.class,
             ended -> run(() -> children.remove(Integer.valueOf(ended.getRef().path().name()))))

@@ -13,8 +13,11 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.pattern.Patterns;
@@ -47,7 +50,7 @@ final class Members {
     return cluster.map(all -> isUp(all.selfMember())).orElse(true);
   }
 
-  private static boolean isUp(Member member) {
+  static boolean isUp(Member member) {
     return member.status().equals(MemberStatus.up());
   }
 
@@ -68,6 +71,23 @@ final class Members {
   Optional<Duration> keepAlive() {
     return cluster.map(
         all -> system.settings().config().getDuration(SETTINGS + "keep-alive-interval"));
+  }
+
+  /** Reports the members that become unreachable, come back, or are removed. */
+  void subscribe(ActorRef<ClusterEvent.ClusterDomainEvent> listener) {
+    cluster.ifPresent(
+        all ->
+            all.subscribe(
+                Adapter.toClassic(listener),
+                ClusterEvent.initialStateAsEvents(),
+                ClusterEvent.ReachabilityEvent.class,
+                ClusterEvent.MemberRemoved.class));
+  }
+
+  Duration downRemovalMargin() {
+    return cluster
+        .map(all -> Duration.ofNanos(all.downingProvider().downRemovalMargin().toNanos()))
+        .orElse(Duration.ZERO);
   }
 
   /** The addresses of the other members that are up, also of unreachable ones. */
