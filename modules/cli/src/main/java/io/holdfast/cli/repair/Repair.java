@@ -16,11 +16,16 @@ import java.util.function.Consumer;
 final class Repair {
   private final Reads reads;
   private final ChangeRecord record;
+  private final List<DerivedTable> derived;
 
   /** One for each change. Guarded by this object. */
   private final List<Result> results = new ArrayList<>();
 
-  Repair(Reads reads, List<Mend> mends, ChangeRecord record) {
+  /**
+   * @param derived the tables to empty first
+   */
+  Repair(Reads reads, List<Mend> mends, ChangeRecord record, List<DerivedTable> derived) {
+    this.derived = derived;
     this.reads = reads;
     this.record = record;
     mends.forEach(mend -> results.add(new Result(mend, State.PLANNED, "")));
@@ -40,6 +45,10 @@ final class Repair {
   void run(int threads, Consumer<String> progress) {
     List<Result> planned = results();
     try (WritingNode node = WritingNode.start(reads)) {
+      for (DerivedTable table : derived) {
+        progress.accept("Emptying the table " + table.name());
+        table.empty(node);
+      }
 
       new PassRunner(reads, threads, progress)
           .run(

@@ -85,25 +85,21 @@ public final class RepairCommand extends KeyspaceCommand {
     Plan plan = new Planner(reads, found, stopped || restored, restored, consent).plan();
     Report left = found.with(plan.left());
     try (ChangeRecord changes = new ChangeRecord(keyspace.keyspace(), apply ? record : null)) {
-      Repair repair = new Repair(reads, plan.mends(), changes);
-      boolean mends = apply && !plan.mends().isEmpty();
-      if (mends) {
-        confirm(repair);
-      }
-      if (apply) {
-        requireStopped(reads);
-      }
-      if (apply && restored) {
-        DerivedTables.empty(reads, this::tell);
-      }
-      if (!mends) {
+      List<DerivedTable> derived = restored ? DerivedTable.withRows(reads) : List.of();
+      derived.forEach(
+          table -> tell("With --apply, the table %s is emptied.".formatted(table.name())));
+      Repair repair = new Repair(reads, plan.mends(), changes, derived);
+      int places = plan.mends().size() + derived.size();
+      if (!apply || places == 0) {
         return print(new RepairReport(repair.results(), left));
       }
+      confirm(repair, places);
+      requireStopped(reads);
       return GracefulEnd.run(reads::stop, () -> run(repair, left));
     }
   }
 
-  private void confirm(Repair repair) {
+  private void confirm(Repair repair, int places) {
     repair
         .results()
         .forEach(
@@ -111,8 +107,7 @@ public final class RepairCommand extends KeyspaceCommand {
                 tell(
                     "%s: %s".formatted(planned.mend().findings().get(0), planned.mend().change())));
     confirmation.require(
-        "The keyspace is changed in %s.".formatted(Plural.of(repair.results().size(), "place")),
-        this::tell);
+        "The keyspace is changed in %s.".formatted(Plural.of(places, "place")), this::tell);
   }
 
   /** Prints the result even if the repair has ended early. */

@@ -244,7 +244,8 @@ class RepairTest {
           new Repair(
               reads,
               List.of(new DeleteChunks(List.of(finding))),
-              new ChangeRecord(tool.keyspace(), null));
+              new ChangeRecord(tool.keyspace(), null),
+              List.of());
       reads.stop();
       assertThatThrownBy(() -> repair.run(1, line -> {})).isInstanceOf(CancellationException.class);
       assertThat(repair.results())

@@ -170,6 +170,7 @@ class RestoredBackupTest {
         "UPDATE %s.writers SET heartbeat = null, started_at = 0 WHERE bucket = 0 AND number = 1");
 
     assertThat(run("repair", "--restored").code()).isEqualTo(ExitCode.FINE);
+    assertThat(tool.answering("n", "repair", "--restored", "--apply").err()).contains("--yes");
     assertThat(execute("SELECT * FROM %s.stream_snapshots")).hasSize(1);
 
     Tool.Result repaired = run("repair", "--restored", "--apply", "--yes");
