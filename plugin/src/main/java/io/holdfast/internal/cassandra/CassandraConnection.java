@@ -149,7 +149,7 @@ final class CassandraConnection {
     return makesCopies;
   }
 
-  boolean waitsForDisk() {
+  private boolean waitsForDisk() {
     return commitLogSync.waitsForDisk();
   }
 

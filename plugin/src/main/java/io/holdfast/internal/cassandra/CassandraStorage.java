@@ -332,13 +332,8 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public boolean waitsForDisk() {
-    return connection.waitsForDisk();
-  }
-
-  @Override
   public boolean logsEarly(long rows) {
-    return rows == 1 && connection.hasEarlyEntries() && waitsForDisk();
+    return rows == 1 && connection.hasEarlyEntries();
   }
 
   @Override

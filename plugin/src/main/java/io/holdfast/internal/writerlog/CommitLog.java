@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * flight.
  *
  * <p>When a row is settled, the {@linkplain BatchCopy copies} of its acknowledged batches are sent
- * together. If writes wait for the disk, they go with the next row, and share its sync.
+ * together with the next row, and share its sync.
  *
  * <p>A claim leaves its results here. The next row, whichever stream it is for, says how far
  * readers must have come in other logs before they read on in this one. Batches that may be in no
@@ -569,9 +569,6 @@ public final class CommitLog {
         next.settle(row);
       }
     }
-    if (!storage.waitsForDisk()) {
-      sendCopies();
-    }
     send();
     awaitMarker();
     endIfQuiet();
@@ -594,7 +591,7 @@ public final class CommitLog {
     synchronized (this) {
       yields = !more.isZero() && next.position() == markerPosition && issued.isAnyInFlight();
     }
-    return yields && storage.waitsForDisk() ? clocks.pause(more) : completedFuture(null);
+    return yields ? clocks.pause(more) : completedFuture(null);
   }
 
   private void mark() {

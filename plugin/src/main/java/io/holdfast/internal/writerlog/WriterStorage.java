@@ -19,11 +19,6 @@ public interface WriterStorage extends WriterListStorage {
   /** Writes a row. Writing the same row again is harmless. */
   CompletionStage<Void> insertLogRow(UUID writer, LogRow row);
 
-  /** Whether each write waits for a sync of the disk. Only costs depend on it. */
-  default boolean waitsForDisk() {
-    return false;
-  }
-
   /** Begins to store copies of acknowledged batches. Nobody waits for that, and it may fail. */
   default void insertCopies(List<BatchCopy> copies) {}
 

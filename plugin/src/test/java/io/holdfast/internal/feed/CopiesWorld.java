@@ -335,7 +335,7 @@ final class CopiesWorld {
       return switch (method) {
         case "copyOf" -> ByteBuffer.allocate(0);
         // Copies arrive at any later time here, so delaying them would add no case.
-        case "logsEarly", "waitsForDisk" -> false;
+        case "logsEarly" -> false;
         case "insertCopies" -> copiesInFlight.add((List<BatchCopy>) a[0]);
         case "insert" -> insert((long) a[1], (long) a[2], (long) a[4]);
         case "readRevocations" -> later("fence read", () -> List.copyOf(inbox));

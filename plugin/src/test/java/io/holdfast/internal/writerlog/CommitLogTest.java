@@ -45,11 +45,6 @@ class CommitLogTest {
     final List<BatchCopy> copies = new ArrayList<>();
 
     @Override
-    public boolean waitsForDisk() {
-      return true;
-    }
-
-    @Override
     public void insertCopies(List<BatchCopy> more) {
       copies.addAll(more);
     }
