@@ -14,6 +14,8 @@ import io.holdfast.test.Released;
 import java.io.File;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every released setting still exists. {@code ReferenceConfigTest} shows that each is read. */
 class ReleasedSettingsTest {
@@ -45,9 +47,10 @@ class ReleasedSettingsTest {
     assertThat(Schema.script(root, "holdfast")).contains("'replication_factor': '1'");
   }
 
-  @Test
-  void aWholeCopyOfTheReferenceOf1908ca47IsAccepted() {
-    Config copy = ConfigFactory.parseFile(new File("src/test/released/1908ca47.conf"));
+  @ParameterizedTest
+  @ValueSource(strings = {"1908ca47", "00a1a07d"})
+  void aWholeCopyOfALaterReferenceIsAccepted(String release) {
+    Config copy = ConfigFactory.parseFile(new File("src/test/released", release + ".conf"));
     assertThat(RELEASED.lines()).containsAll(names("holdfast", copy.getValue("holdfast")).toList());
 
     Config root = copy.withFallback(ConfigFactory.load());

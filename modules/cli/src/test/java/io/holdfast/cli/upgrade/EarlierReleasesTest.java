@@ -19,11 +19,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The schema version, with real nodes of earlier releases. Cassandra has no other clients. */
+/**
+ * The schema version, with real nodes of the releases that do not register theirs. Cassandra has no
+ * other clients.
+ */
 @Tag("exhaustive")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EarlierReleasesTest {
   private static final String OWN_CLUSTER = "pekko.cluster.seed-nodes = [${self}]";
+  private static final Release LAST_UNREGISTERED = new Release("1908ca47");
 
   private final EmbeddedCassandra cassandra =
       EmbeddedCassandra.builder().heap("768m").disposable().start();
@@ -34,7 +38,7 @@ class EarlierReleasesTest {
   }
 
   static List<Release> releases() {
-    return Release.RECENT;
+    return List.of(new Release("7cf624b5"), LAST_UNREGISTERED);
   }
 
   @ParameterizedTest
@@ -61,7 +65,7 @@ class EarlierReleasesTest {
   void anIdleNodeInAnotherClusterKeepsTheVersionButAnotherClientDoesNot(@TempDir Path folder)
       throws Exception {
     try (Deployment nodes = new Deployment(cassandra.contactPoint(), folder)) {
-      Node old = nodes.start(Release.latest()).run("ready");
+      Node old = nodes.start(LAST_UNREGISTERED).run("ready");
       nodes.startCurrent(OWN_CLUSTER).run("ready");
       assertThat(nodes.migrate()).contains("an idle node of an earlier build");
       assertThat(nodes.hasLatestVersion()).isFalse();
@@ -78,7 +82,7 @@ class EarlierReleasesTest {
   @Test
   void aWriterInAnotherClusterKeepsTheVersion(@TempDir Path folder) throws Exception {
     try (Deployment nodes = new Deployment(cassandra.contactPoint(), folder)) {
-      Node old = nodes.start(Release.latest()).run("ready", "append Order|1 Placed");
+      Node old = nodes.start(LAST_UNREGISTERED).run("ready", "append Order|1 Placed");
       Node current = nodes.startCurrent(OWN_CLUSTER).run("ready", "append Order|2 Placed");
       String held = nodes.migrate();
       assertThat(nodes.hasLatestVersion()).isFalse();
