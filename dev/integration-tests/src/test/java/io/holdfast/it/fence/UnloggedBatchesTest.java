@@ -61,7 +61,9 @@ class UnloggedBatchesTest {
       gate.kill();
     }
 
+    /** The entry leaves beside the event, and never arrives. */
     void dieAfterStoring(String id, long sequenceNr) throws InterruptedException {
+      gate.holdRequests(CqlRequest.LOG_WRITE.of(id));
       dieAfter(
           CqlRequest.EVENT_WRITE,
           id,

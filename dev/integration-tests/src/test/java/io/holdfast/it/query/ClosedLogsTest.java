@@ -161,6 +161,7 @@ class ClosedLogsTest {
       dying.store("a", 1, "x");
       WriterLogs.awaitSettled(storage, entry(1).id());
       closeLog(1);
+      gate.holdRequests(CqlRequest.LOG_WRITE.of("a"));
       gate.freezeAt(CqlRequest.EVENT_WRITE.of("a"), 1, CqlGate.Side.AFTER);
       dying.send(JournalSystem.atomic("a", 2, "x"));
       gate.awaitFrozen();
