@@ -105,11 +105,13 @@
 
     <!-- Where the Cassandra of the tests comes from: auto, testcontainers or embedded. -->
     <holdfast.test.cassandra>auto</holdfast.test.cassandra>
+    <!-- Patience.LIMIT. -->
+    <holdfast.test.patience-seconds>120</holdfast.test.patience-seconds>
     <!-- JaCoCo puts its agent here; empty without the profile "coverage". -->
     <jacoco.agent />
     <!-- The tiers of tests: a test with one of these tags runs only in the profile of that name. -->
     <test.groups />
-    <test.excluded-groups>slow,exhaustive</test.excluded-groups>
+    <test.excluded-groups>slow,released,exhaustive</test.excluded-groups>
     <!-- Every forked test JVM; the two cores of a small machine are shared with Cassandra. -->
     <test.jvm.options>-Xmx1g -XX:+UseSerialGC</test.jvm.options>
     <!-- Most of them run little code often: the second compiler would take a fifth of their time. Without it, the JVM has
@@ -593,10 +595,11 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
               <holdfast.test.cassandra>${holdfast.test.cassandra}</holdfast.test.cassandra>
+              <holdfast.test.patience-seconds>${holdfast.test.patience-seconds}</holdfast.test.patience-seconds>
               <!-- By default, an actor system does not start if a busy machine stalls for some seconds. -->
-              <pekko.actor.creation-timeout>5m</pekko.actor.creation-timeout>
-              <pekko.logger-startup-timeout>5m</pekko.logger-startup-timeout>
-              <pekko.remote.artery.bind.bind-timeout>5m</pekko.remote.artery.bind.bind-timeout>
+              <pekko.actor.creation-timeout>${holdfast.test.patience-seconds}s</pekko.actor.creation-timeout>
+              <pekko.logger-startup-timeout>${holdfast.test.patience-seconds}s</pekko.logger-startup-timeout>
+              <pekko.remote.artery.bind.bind-timeout>${holdfast.test.patience-seconds}s</pekko.remote.artery.bind.bind-timeout>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -749,8 +752,19 @@
     </profile>
 
     <profile>
+      <!-- Only the tests with the tag "released". They build the latest release from the history. -->
+      <id>released</id>
+      <properties>
+        <test.groups>released</test.groups>
+        <test.excluded-groups>exhaustive</test.excluded-groups>
+      </properties>
+    </profile>
+
+    <profile>
       <id>exhaustive</id>
       <properties>
+        <!-- Some of these tests wait for large amounts, or for real timeouts of several minutes. -->
+        <holdfast.test.patience-seconds>600</holdfast.test.patience-seconds>
         <test.excluded-groups />
         <search.jvm.compiler>-XX:-StackTraceInThrowable</search.jvm.compiler>
         <test.jvm.options>-Xmx6g -XX:+UseParallelGC</test.jvm.options>

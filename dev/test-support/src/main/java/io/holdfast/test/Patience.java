@@ -9,13 +9,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The one limit of all waiting in tests. Only a failure uses it up, so it is long: a test that
- * passes does not depend on how fast the machine is. Awaitility's conditions have the same limit.
+ * The limit of waiting in tests. Only a failure uses it up, so it is long: a test that passes does
+ * not depend on how fast the machine is. Awaitility's conditions have the same limit.
  */
 public final class Patience {
   /** How long a test waits for what must come. */
   public static final Duration LIMIT =
-      Duration.ofSeconds(Long.getLong("holdfast.test.patience-seconds", 600));
+      Duration.ofSeconds(Long.getLong("holdfast.test.patience-seconds", 120));
+
+  /**
+   * How long a test waits for a job of many steps that it cannot watch, such as a whole program.
+   */
+  public static final Duration WHOLE_JOB = LIMIT.multipliedBy(5);
 
   private Patience() {}
 

@@ -69,6 +69,11 @@ public final class Postgres implements AutoCloseable {
     return programs().isPresent();
   }
 
+  /** The condition for {@code @EnabledIf}; see {@link Programs#canTest}. */
+  public static boolean canTest() {
+    return Programs.canTest("postgresql", isInstalled());
+  }
+
   /** Debian keeps the server's programs off the PATH. */
   private static Optional<Path> programs() {
     return Stream.concat(

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Runs tests of a release against this build. They are compiled against the release's sources, as
@@ -37,14 +38,21 @@ import javax.tools.ToolProvider;
 public record ReleasedSuite(Release release, String module, String classes, Path fixture) {
   private static final String ONLY = System.getProperty("holdfast.released.only", "");
 
-  /** The releases whose tests are asked for. */
+  /** The releases before the latest one whose tests are asked for. */
   public static Stream<Release> releases() {
     return Release.RECENT.stream()
-        .filter(release -> !ONLY.contains("/") || ONLY.contains(release.commit()));
+        .filter(release -> !release.equals(Release.latest()) && isAskedFor(release));
+  }
+
+  private static boolean isAskedFor(Release release) {
+    return !ONLY.contains("/") || ONLY.contains(release.commit());
   }
 
   /** Runs the tests. Returns each failure that is not listed, and each listed one that is gone. */
   public List<String> surprises() throws IOException, InterruptedException {
+    if (!isAskedFor(release)) {
+      throw new TestAbortedException("holdfast.released.only names another release");
+    }
     Path output =
         Files.createTempDirectory(
             Files.createDirectories(Path.of("target/released-suites").toAbsolutePath()),
@@ -140,7 +148,8 @@ public record ReleasedSuite(Release release, String module, String classes, Path
             (name, today) -> folder.resolve("src/test/resources/node.conf").toString());
     Process process = builder.start();
     try {
-      if (!process.waitFor(2, TimeUnit.HOURS) || process.exitValue() != 0) {
+      if (!process.waitFor(Patience.WHOLE_JOB.multipliedBy(2).toSeconds(), TimeUnit.SECONDS)
+          || process.exitValue() != 0) {
         throw new IOException(
             "the tests of %s did not run to their end; see %s".formatted(release, log));
       }

@@ -37,10 +37,10 @@ class CassandraExtensionTest {
         ConfigFactory.parseString(
                 """
                 datastax-java-driver {
-                  basic.request.timeout = 5 minutes
-                  advanced.connection.connect-timeout = 5 minutes
-                  advanced.connection.init-query-timeout = 5 minutes
-                  advanced.control-connection.timeout = 5 minutes
+                  basic.request.timeout = 2 minutes
+                  advanced.connection.connect-timeout = 2 minutes
+                  advanced.connection.init-query-timeout = 2 minutes
+                  advanced.control-connection.timeout = 2 minutes
                 }
                 """)
             .withFallback(config);

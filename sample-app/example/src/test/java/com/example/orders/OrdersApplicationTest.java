@@ -35,7 +35,7 @@ class OrdersApplicationTest {
     assertThat(put("/orders/17/parcel", new Ship("P-1"))).isEqualTo(new Order("book", 2, "P-1"));
 
     await()
-        .atMost(5, TimeUnit.MINUTES)
+        .atMost(2, TimeUnit.MINUTES)
         .ignoreExceptions()
         .untilAsserted(
             () ->
@@ -54,7 +54,7 @@ class OrdersApplicationTest {
   void isHealthyAndMeasured() {
     // Right after the start, Cassandra may answer the check too late.
     await()
-        .atMost(5, TimeUnit.MINUTES)
+        .atMost(2, TimeUnit.MINUTES)
         .ignoreExceptions()
         .untilAsserted(
             () ->

@@ -7,17 +7,24 @@ import io.holdfast.test.Release;
 import io.holdfast.test.ReleasedSuite;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the HTTP tests of the releases against this build; see {@link ReleasedSuite}. */
-@Tag("exhaustive")
 class FormerHttpSuitesTest {
   private static final Path FIXTURE =
       Path.of("src/test/java/io/holdfast/sample/http/InMemoryNode.java");
   private static final String CLASSES = ".*\\.http\\.\\w+Test";
 
-  @ParameterizedTest
+  @Test
+  @Tag("released")
+  void thoseOfTheLatestReleaseDifferOnlyAsListed() throws Exception {
+    differOnlyAsListed(Release.latest());
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @Tag("exhaustive")
   @MethodSource("io.holdfast.test.ReleasedSuite#releases")
   void differOnlyAsListed(Release release) throws Exception {
     assertThat(new ReleasedSuite(release, "sample-app", CLASSES, FIXTURE).surprises()).isEmpty();

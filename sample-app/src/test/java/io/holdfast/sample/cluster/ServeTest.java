@@ -69,7 +69,9 @@ class ServeTest {
     Path output = folder.resolve("output");
     Process serve = serve(output, "--nodes=1");
     try {
-      await().until(() -> !serve.isAlive() || Files.readString(output).contains("Open "));
+      await()
+          .atMost(Patience.WHOLE_JOB)
+          .until(() -> !serve.isAlive() || Files.readString(output).contains("Open "));
       String started = Files.readString(output);
       // The output names the processes of the nodes. Cassandra's is the other one.
       ProcessHandle cassandra =
@@ -108,7 +110,9 @@ class ServeTest {
     Path output = folder.resolve("output");
     Process serve = serveNodes(output, 2);
     try {
-      await().until(() -> !serve.isAlive() || Files.readString(output).contains("Open "));
+      await()
+          .atMost(Patience.WHOLE_JOB)
+          .until(() -> !serve.isAlive() || Files.readString(output).contains("Open "));
       List<ProcessHandle> nodes = serve.descendants().toList();
       assertThat(nodes).as(Files.readString(output)).hasSize(2);
       letTheSecondLeave(nodesWithStreams(output));
@@ -134,7 +138,9 @@ class ServeTest {
     Path output = folder.resolve("output");
     Process serve = serveNodes(output, 3);
     try {
-      await().until(() -> !serve.isAlive() || Files.readString(output).contains("Open "));
+      await()
+          .atMost(Patience.WHOLE_JOB)
+          .until(() -> !serve.isAlive() || Files.readString(output).contains("Open "));
       List<String> nodes = nodesWithStreams(output);
       String killed = cluster(nodes.get(1)).path("self").asText();
 

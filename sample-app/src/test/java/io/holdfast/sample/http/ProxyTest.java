@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.test.FreePort;
 import io.holdfast.test.Patience;
+import io.holdfast.test.Programs;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -56,7 +57,9 @@ class ProxyTest {
   @BeforeAll
   void start() throws Exception {
     Optional<Path> program = program();
-    assumeTrue(program.isPresent(), "no nginx on the PATH; Debian's package is 'nginx-light'");
+    assumeTrue(
+        Programs.canTest("nginx-light", program.isPresent()),
+        "no nginx on the PATH; Debian's package is 'nginx-light'");
     server = new InMemoryNode();
     node =
         server.bind(

@@ -62,16 +62,16 @@ class OrderTableTest {
         ConfigFactory.parseString(
                 """
                 pekko { actor.provider = local, coordinated-shutdown.exit-jvm = off }
-                holdfast.cassandra { keyspace = %s, consistency = %s, connect.timeout = 5 minutes }
+                holdfast.cassandra { keyspace = %s, consistency = %s, connect.timeout = 2 minutes }
                 datastax-java-driver {
                   advanced {
                     request-tracker.classes = ["%s"]
-                    connection.connect-timeout = 5 minutes
-                    connection.init-query-timeout = 5 minutes
-                    control-connection.timeout = 5 minutes
-                    heartbeat.timeout = 5 minutes
+                    connection.connect-timeout = 2 minutes
+                    connection.init-query-timeout = 2 minutes
+                    control-connection.timeout = 2 minutes
+                    heartbeat.timeout = 2 minutes
                   }
-                  profiles.holdfast.basic.request.timeout = 5 minutes
+                  profiles.holdfast.basic.request.timeout = 2 minutes
                   profiles.holdfast.basic.request.page-size = 2
                 }
                 """

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.sample.http.ApiCluster;
+import io.holdfast.test.Programs;
 import io.holdfast.testkit.CassandraExtension;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -46,7 +47,7 @@ abstract class PageFixture {
   private static void findBrowser(ExtensionContext context) {
     Optional<Path> program = Chromium.find();
     assumeTrue(
-        program.isPresent(),
+        Programs.canTest("chromium", program.isPresent()),
         "no Chromium on the PATH: the page is not tested; Debian's package is 'chromium'");
     browser = SharedBrowser.get(context, program.get());
   }

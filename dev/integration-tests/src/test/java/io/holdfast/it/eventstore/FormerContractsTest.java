@@ -7,13 +7,13 @@ import io.holdfast.test.Release;
 import io.holdfast.test.ReleasedSuite;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the contract and guide tests of the releases against this build; see {@link ReleasedSuite}.
  */
-@Tag("exhaustive")
 class FormerContractsTest {
   private static final Path FIXTURE =
       Path.of("src/test/java/io/holdfast/it/fixtures/SingleTries.java");
@@ -21,7 +21,14 @@ class FormerContractsTest {
       ".*\\.(\\w+(Guide|Example)|(EventStore|PersistentActor)TakeOver|(Cluster|InMemory)EventStore|(InMemory)?Erasure"
           + "|(InMemory|Durable)Subscription|MutableStates|FormerApi)Test";
 
-  @ParameterizedTest
+  @Test
+  @Tag("released")
+  void thoseOfTheLatestReleaseDifferOnlyAsListed() throws Exception {
+    differOnlyAsListed(Release.latest());
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @Tag("exhaustive")
   @MethodSource("io.holdfast.test.ReleasedSuite#releases")
   void differOnlyAsListed(Release release) throws Exception {
     assertThat(new ReleasedSuite(release, "integration-tests", CLASSES, FIXTURE).surprises())

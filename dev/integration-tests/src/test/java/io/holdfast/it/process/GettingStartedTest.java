@@ -10,6 +10,7 @@ import io.holdfast.it.fixtures.PageCompiler;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.test.ChildJvm;
 import io.holdfast.test.FreePort;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.File;
 import java.io.IOException;
@@ -90,7 +91,9 @@ class GettingStartedTest {
     program.readErrors(lines::add);
     program.readAnswers(lines::add, () -> ended.set(true));
     try {
-      await().untilAsserted(() -> assertThat(ended).as("ended after %s", lines).isTrue());
+      await()
+          .atMost(Patience.WHOLE_JOB)
+          .untilAsserted(() -> assertThat(ended).as("ended after %s", lines).isTrue());
     } finally {
       program.kill();
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 @Tag("slow")
-@EnabledIf("io.holdfast.test.Postgres#isInstalled")
+@EnabledIf("io.holdfast.test.Postgres#canTest")
 class DeploymentsAndOutagesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -18,7 +18,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The contract on PostgreSQL, with the events and the subscription in Cassandra. */
 @Tag("slow")
-@EnabledIf("io.holdfast.test.Postgres#isInstalled")
+@EnabledIf("io.holdfast.test.Postgres#canTest")
 class PostgresReadModelTest extends ReadModelContract {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

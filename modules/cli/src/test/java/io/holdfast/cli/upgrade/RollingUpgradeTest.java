@@ -22,10 +22,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces the nodes of the latest release by those of this build, and back, one after the other.
- * Each node appends to all streams meanwhile, and takes part in a durable subscription.
+ * Replaces the nodes of a release by those of this build, and back, one after the other. Each node
+ * appends to all streams meanwhile, and takes part in a durable subscription.
  */
-@Tag("exhaustive")
 class RollingUpgradeTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -35,10 +34,21 @@ class RollingUpgradeTest {
   private final Deque<Node> running = new ArrayDeque<>();
 
   @Test
+  @Tag("released")
   void losesAndDoublesNothing(@TempDir Path folder) throws Exception {
+    upgradeAndReturn(Release.latest(), folder);
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void maySkipARelease(@TempDir Path folder) throws Exception {
+    upgradeAndReturn(Release.RECENT.get(Release.RECENT.size() - 2), folder);
+  }
+
+  private void upgradeAndReturn(Release release, Path folder) throws Exception {
     try (Deployment nodes = new Deployment(CASSANDRA.contactPoint(), folder)) {
       for (int i = 0; i < NODES; i++) {
-        add(nodes.start(Release.latest()));
+        add(nodes.start(release));
       }
       nodes.migrate();
       for (int i = 0; i < NODES; i++) {
@@ -46,7 +56,7 @@ class RollingUpgradeTest {
         removeOldest(nodes);
       }
       for (int i = 0; i < NODES; i++) {
-        add(nodes.start(Release.latest()));
+        add(nodes.start(release));
         removeOldest(nodes);
       }
       for (Node node : running) {
