@@ -20,6 +20,23 @@
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
+  <dependencies>
+    <dependency>
+      <!-- Only for the order. Until this module is built, both cores work on what the plugin waits for. -->
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-test-support</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+  </dependencies>
+
   <build>
     <directory>${project.basedir}/target/format</directory>
     <plugins>

@@ -12,9 +12,11 @@ import io.holdfast.test.Patience;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("slow")
 class CassandraExtensionTest {
 
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

@@ -12,6 +12,7 @@ import static org.junit.platform.testkit.engine.TestExecutionResultConditions.me
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.testkit.engine.EngineTestKit;
@@ -33,6 +34,7 @@ class SeveralTestPlansTest {
   }
 
   @Test
+  @Tag("slow")
   void allUseOneNode() {
     for (int plan = 0; plan < 2; plan++) {
       EngineTestKit.engine("junit-jupiter")

@@ -67,6 +67,12 @@ class AttemptSearchTest {
 
   @Test
   void aCallTakesEffectAtMostOnceAndAsItWasAnswered() {
+    assertThat(violations(Bug.NONE, new Bounds(2, 2, 1))).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void alsoWithMoreRecoveriesAndCallers() {
     assertThat(violations(Bug.NONE, SMALL)).isEmpty();
   }
 
@@ -87,6 +93,7 @@ class AttemptSearchTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"NONE", "NOTICES"})
+  @Tag("slow")
   void findsPlantedBug(Bug bug) {
     Bounds bounds = bug == Bug.RETRY_NAMES_ONLY_THE_LAST_TERM ? new Bounds(3, 2, 1) : SMALL;
     assertThat(violations(bug, bounds).findFirst()).isPresent();

@@ -50,6 +50,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A stream whose journal is the test, which answers when it likes; and time is the test's, too. */
@@ -326,6 +327,7 @@ class StreamEntityTest {
   }
 
   @Test
+  @Tag("slow")
   void doesNotTakeWhatWasNeverStoredForStored() throws Exception {
     append("a", ExpectedVersion.any());
     answerWithVersion(request(OwnerRequest.Recover.class), 10);
@@ -448,6 +450,7 @@ class StreamEntityTest {
   }
 
   @Test
+  @Tag("slow")
   void livesOnWhenALateAnswerWasForAQuestion() throws Exception {
     StreamCommand.GetVersion question =
         new StreamCommand.GetVersion(ReadConsistency.LINEARIZABLE, client.unsafeUpcast());

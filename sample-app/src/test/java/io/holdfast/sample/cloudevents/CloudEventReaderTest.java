@@ -17,6 +17,7 @@ import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CloudEventReaderTest {
@@ -214,6 +215,7 @@ class CloudEventReaderTest {
   }
 
   @Test
+  @Tag("slow")
   void remembersMoreIdsThanTheHeapHolds() throws IOException {
     try (SeenIds ids = new SeenIds()) {
       int taken = 0;

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two nodes that remember keys for a short time, and the table with the keys. */
+@Tag("slow")
 class ErasureTest extends ErasureContract {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -225,7 +226,6 @@ class ErasureTest extends ErasureContract {
   }
 
   @Test
-  @Tag("slow")
   void sourcesThatDoNotEndWaitForAKeyThatCannotBeRead() {
     try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
         TestCluster own =
@@ -304,7 +304,6 @@ class ErasureTest extends ErasureContract {
 
   /** Keys are replaced in a keyspace of their own, since all its nodes must know the new one. */
   @Test
-  @Tag("slow")
   void replacesTheMasterKey() {
     try (TestCluster own =
         TestCluster.start(
@@ -332,7 +331,6 @@ class ErasureTest extends ErasureContract {
   }
 
   @Test
-  @Tag("slow")
   void makesNoKeyWithAMasterKeyThatWasReplaced() throws IOException {
     try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
         TestCluster own =

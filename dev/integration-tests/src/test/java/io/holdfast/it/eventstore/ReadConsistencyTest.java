@@ -37,6 +37,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -232,6 +233,7 @@ class ReadConsistencyTest {
   }
 
   @Test
+  @Tag("slow")
   void aQuestionAmongAppendsIsAnsweredInTurn() {
     String stream = "among-appends";
     EventStore store = deposed.store(0);

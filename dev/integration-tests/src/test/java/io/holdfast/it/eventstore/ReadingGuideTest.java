@@ -45,6 +45,7 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -268,6 +269,7 @@ class ReadingGuideTest {
   }
 
   @Test
+  @Tag("slow")
   void subscriptionsSurviveThatTheirStreamMoves() {
     TestCluster.Node third = cluster.addNode();
     List<String> streams =

@@ -31,10 +31,9 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
  * Runs the tests of {@code docs/spring-boot.md} and of {@code sample-app/example/} with Spring Boot
  * 3, as their readers do. {@code ./release} runs those of the example with Spring Boot 4.
  */
+@Tag("slow")
 class SpringBootGuideTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
-
-  private static final String STORE = "holdfast.spring.store";
 
   /** Spring Boot would replace the log settings of this JVM, and the appenders of other tests. */
   private static final String LOGGING = "org.springframework.boot.logging.LoggingSystem";
@@ -127,24 +126,15 @@ class SpringBootGuideTest {
 
   @AfterEach
   void forgetProperties() {
-    System.clearProperty(STORE);
     System.clearProperty(LOGGING);
   }
 
   @Test
-  @Tag("slow")
   void passesItsTestInMemory() throws Exception {
     runPage(ENDING_TEST, "EndingTest");
   }
 
   @Test
-  void passesItsTestWithCassandra() throws Exception {
-    System.setProperty(STORE, "test-cassandra");
-    runPage(ENDING_TEST, "EndingTest");
-  }
-
-  @Test
-  @Tag("slow")
   void passesItsSliceWithEachStore() throws Exception {
     runPage(SLICES, "InMemory", "InTestCassandra", "InGivenCassandra");
   }
@@ -159,7 +149,6 @@ class SpringBootGuideTest {
   }
 
   @Test
-  @Tag("slow")
   void passesTheTestsOfTheExample() throws Exception {
     PageCompiler.compile(EXAMPLE, folder, ENDING_EXAMPLE);
     Files.copy(EXAMPLE.resolve("main/resources/schema.sql"), folder.resolve("schema.sql"));

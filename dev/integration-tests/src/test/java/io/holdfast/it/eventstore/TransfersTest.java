@@ -47,6 +47,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Appends to several streams: clients that meet, and a client that dies. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class TransfersTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -143,7 +144,6 @@ class TransfersTest {
   }
 
   @Test
-  @Tag("slow")
   void areAbortedIfTheirClientDiesBeforeTheDecision() {
     UUID transaction = UUID.randomUUID();
     prepare("undecided", transaction);
@@ -155,7 +155,6 @@ class TransfersTest {
   }
 
   @Test
-  @Tag("slow")
   void areKeptIfTheirClientDiesAfterTheDecision() {
     UUID transaction = UUID.randomUUID();
     prepare("committed", transaction);

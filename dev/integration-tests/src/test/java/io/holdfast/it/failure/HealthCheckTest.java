@@ -92,6 +92,7 @@ class HealthCheckTest {
   }
 
   @Test
+  @Tag("slow")
   void isNotReadyWithoutAQuorum() {
     String keyspace = CASSANDRA.newKeyspaceName();
     String settings =
@@ -125,6 +126,7 @@ class HealthCheckTest {
   }
 
   @Test
+  @Tag("slow")
   void toleratesWhatIsOverSoon() {
     try (TcpProxy proxy = TcpProxy.start(CASSANDRA.contactPoint());
         Node node = Node.start(proxy.port(), "holdfast.health-check.tolerance = 10 minutes")) {

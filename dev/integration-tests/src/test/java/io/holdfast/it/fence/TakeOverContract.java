@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,6 +143,7 @@ abstract class TakeOverContract {
 
   @ParameterizedTest
   @MethodSource("claims")
+  @Tag("slow")
   void goesOnAfterAClaimThatWasHeldUp(ClaimStep step, Side side, boolean rivalOwnsTheStream)
       throws Exception {
     StreamHistory history = new StreamHistory();

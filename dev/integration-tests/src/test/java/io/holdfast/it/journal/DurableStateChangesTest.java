@@ -318,6 +318,7 @@ class DurableStateChangesTest {
 
   /** A reader cannot wait for ever for the write of a node that may have died. */
   @Test
+  @Tag("slow")
   void noWriteTakesEffectThatAReaderHasPassed() throws Exception {
     String tag = "passed-" + id;
     ActorTestKit hasty = start("holdfast.feed.settle-timeout = 10 ms");

@@ -55,6 +55,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -365,6 +366,7 @@ class DurableStateTest {
   }
 
   @Test
+  @Tag("slow")
   void twoWritersLoseNothingThoughWritesTimeOut() {
     String shared = "words-" + id;
     StateWriter writer = new StateWriter(states, shared);

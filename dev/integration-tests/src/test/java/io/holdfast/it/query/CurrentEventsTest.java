@@ -45,6 +45,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -400,6 +401,7 @@ class CurrentEventsTest {
 
   /** It has a revocation for each stream that was used since, and all expire a week later. */
   @Test
+  @Tag("slow")
   void readsAStreamWhoseOwnerHasDiedWithAnInboxThatCassandraDoesNotReadAnyMore() {
     try (JournalSystem dead = JournalSystem.start(CASSANDRA, keyspace, SETTINGS)) {
       dead.store("orphan", 1, "1", "2");

@@ -470,6 +470,7 @@ class FeedTest {
   }
 
   @Test
+  @Tag("slow")
   void readsTheStreamsFirstForEventsThatNoLogHas() {
     store("logged", 1, 1);
     restartWithFeed("off");

@@ -365,6 +365,7 @@ class ProjectionTest {
   }
 
   @Test
+  @Tag("slow")
   void handlesEachEventExactlyOnceWithAnOffsetInTheSameTransaction() throws Exception {
     execute(
         "CREATE TABLE handled (id BIGINT AUTO_INCREMENT PRIMARY KEY, stream VARCHAR(100), version"
@@ -652,6 +653,7 @@ class ProjectionTest {
 
   /** If this fails, Pekko has learned to try again, and the guide can do without its provider. */
   @Test
+  @Tag("slow")
   void pekkoKeepsASessionThatHasFailed() {
     whenTheFirstQueryFails(
         DefaultSessionProvider.class,
@@ -662,6 +664,7 @@ class ProjectionTest {
   }
 
   @Test
+  @Tag("slow")
   void theProviderOfTheGuideOpensTheSessionAfterAFailure() {
     whenTheFirstQueryFails(
         RetryingSessionProvider.class,

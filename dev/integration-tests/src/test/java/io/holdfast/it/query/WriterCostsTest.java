@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -84,6 +85,7 @@ class WriterCostsTest {
   }
 
   @Test
+  @Tag("slow")
   void writersThatStartAndEndTogetherShareConditionalWrites() {
     List<Writer<EventRow>> writers = startWriters(30);
     writers.stream().map(writer -> writer.end()).toList().forEach(ended -> get(ended));
@@ -96,6 +98,7 @@ class WriterCostsTest {
   }
 
   @Test
+  @Tag("slow")
   void crashedWritersShareAScanAndLeaveTheOffsets() {
     journal.stop(); // Its own sweeps would count, too.
 

@@ -38,10 +38,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A handler that stores its offset in Cassandra. {@code docs/feed.md} links to it. */
+@Tag("slow")
 class CassandraCountsTest {
   /** One partition for each instance. {@code handled} suits streams of some thousand events. */
   private static final String TABLE =

@@ -81,6 +81,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Durable subscriptions on two nodes, and the example of {@code docs/feed.md}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, FailureContract {
   interface View {
     CompletionStage<Void> update(StreamDomainEvent<?> event);
@@ -341,7 +342,6 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, 
   }
 
   @Test
-  @Tag("slow")
   void goesOnWhereItWasAfterARestart() {
     String ownKeyspace = KEYSPACES.empty();
     String stream = "count-1";
@@ -373,7 +373,6 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, 
    * rescaling.
    */
   @Test
-  @Tag("slow")
   void finishesItsEventBeforeTheStreamsStop() {
     String ownKeyspace = KEYSPACES.empty();
     CompletableFuture<Void> begun = new CompletableFuture<>();
@@ -491,7 +490,6 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, 
   }
 
   @Test
-  @Tag("slow")
   void saysHowItDoesAfterMoreParkedEventsWereRemovedThanCassandraPasses() {
     String category = unique();
     DurableSubscription subscription = started(of(category), new Handled());
@@ -565,7 +563,6 @@ class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, 
   }
 
   @Test
-  @Tag("slow")
   void replacesAReadModelWhileItIsUsed() {
     String ownKeyspace = KEYSPACES.empty();
     try (TestCluster own = cluster(ownKeyspace, 1, SETTINGS)) {

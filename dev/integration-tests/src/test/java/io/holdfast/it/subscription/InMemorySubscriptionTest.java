@@ -261,6 +261,7 @@ class InMemorySubscriptionTest implements AwaitHandledContract, RescaleContract,
   }
 
   @Test
+  @Tag("slow")
   void limitsTheBytesOfABatch() {
     EventStore own = InMemoryEventStore.create();
     for (int i = 0; i < 100; i++) {

@@ -21,9 +21,11 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subscriptions in the phases of a coordinated shutdown. */
+@Tag("slow")
 class OrderlyStopTest {
   @Test
   void parksNothingAndWaitsForTheHandler() {

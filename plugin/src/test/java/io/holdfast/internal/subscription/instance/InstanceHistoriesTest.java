@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,8 +30,18 @@ class InstanceHistoriesTest {
 
   @Test
   void passOverNoEvent() {
+    runHistories(SEEDS / 10);
+  }
+
+  @Test
+  @Tag("slow")
+  void passOverNoEventWithMoreSeeds() {
+    runHistories(SEEDS);
+  }
+
+  private static void runHistories(int seeds) {
     long first = Long.getLong("holdfast.test.seed", 1);
-    for (long seed = first; seed < first + SEEDS; seed++) {
+    for (long seed = first; seed < first + seeds; seed++) {
       try {
         new History(seed).run();
       } catch (AssertionError | RuntimeException e) {

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Handlers that store the offset with their data. */
@@ -179,8 +180,18 @@ class TransactionalInstanceTest {
    */
   @Test
   void handlesEachEventExactlyOnce() {
+    runHistories(SEEDS / 10);
+  }
+
+  @Test
+  @Tag("slow")
+  void handlesEachEventExactlyOnceWithMoreSeeds() {
+    runHistories(SEEDS);
+  }
+
+  private static void runHistories(int seeds) {
     long first = Long.getLong("holdfast.test.seed", 1);
-    for (long seed = first; seed < first + SEEDS; seed++) {
+    for (long seed = first; seed < first + seeds; seed++) {
       try {
         new TransactionalInstanceTest().runHistory(new Random(seed));
       } catch (AssertionError | RuntimeException e) {
