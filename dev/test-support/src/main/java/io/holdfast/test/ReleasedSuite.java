@@ -19,7 +19,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.opentest4j.TestAbortedException;
 
 /**
  * Runs tests of a release against this build. They are compiled against the release's sources, as
@@ -38,21 +37,24 @@ import org.opentest4j.TestAbortedException;
 public record ReleasedSuite(Release release, String module, String classes, Path fixture) {
   private static final String ONLY = System.getProperty("holdfast.released.only", "");
 
-  /** The releases before the latest one whose tests are asked for. */
+  /** The releases whose tests are asked for. */
   public static Stream<Release> releases() {
     return Release.RECENT.stream()
-        .filter(release -> !release.equals(Release.latest()) && isAskedFor(release));
-  }
-
-  private static boolean isAskedFor(Release release) {
-    return !ONLY.contains("/") || ONLY.contains(release.commit());
+        .filter(release -> !ONLY.contains("/") || ONLY.contains(release.commit()));
   }
 
   /** Runs the tests. Returns each failure that is not listed, and each listed one that is gone. */
   public List<String> surprises() throws IOException, InterruptedException {
-    if (!isAskedFor(release)) {
-      throw new TestAbortedException("holdfast.released.only names another release");
-    }
+    return surprises(true, ONLY);
+  }
+
+  /** The same for all those tests that were in the release's fast tier. */
+  public List<String> surprisesInFastTests() throws IOException, InterruptedException {
+    return surprises(false, "");
+  }
+
+  private List<String> surprises(boolean withSlowTests, String only)
+      throws IOException, InterruptedException {
     Path output =
         Files.createTempDirectory(
             Files.createDirectories(Path.of("target/released-suites").toAbsolutePath()),
@@ -61,7 +63,8 @@ public record ReleasedSuite(Release release, String module, String classes, Path
         requireNonNull(find(release.sources(), 3, module + "/pom.xml").get(0).getParent());
     compile(folder.resolve("src/test/java"), output.resolve("classes"));
     Release.compile(fixture, System.getProperty("java.class.path"), output.resolve("classes"));
-    Properties results = run(folder, output);
+    Properties results =
+        run(folder, output, only, withSlowTests ? "exhaustive" : "exhaustive | slow");
     Map<String, String> listed = listed();
     List<String> surprises = new ArrayList<>();
     for (String test : new TreeSet<>(results.stringPropertyNames())) {
@@ -73,7 +76,7 @@ public record ReleasedSuite(Release release, String module, String classes, Path
         surprises.add(test + ": " + (failure.isEmpty() ? "is listed, but passes" : failure));
       }
     }
-    if (ONLY.isEmpty()) {
+    if (withSlowTests && only.isEmpty()) {
       listed.keySet().forEach(test -> surprises.add(test + ": is listed, but did not run"));
     }
     return surprises;
@@ -108,7 +111,8 @@ public record ReleasedSuite(Release release, String module, String classes, Path
     }
   }
 
-  private Properties run(Path folder, Path output) throws IOException, InterruptedException {
+  private Properties run(Path folder, Path output, String only, String excludedTags)
+      throws IOException, InterruptedException {
     List<String> classPath =
         new ArrayList<>(
             List.of(
@@ -134,7 +138,13 @@ public record ReleasedSuite(Release release, String module, String classes, Path
         .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
     command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
     command.addAll(
-        List.of(SuiteMain.class.getName(), output.toString(), classes, release + "/", ONLY));
+        List.of(
+            SuiteMain.class.getName(),
+            output.toString(),
+            classes,
+            release + "/",
+            only,
+            excludedTags));
     Path log = output.resolve("output.log");
     ProcessBuilder builder =
         new ProcessBuilder(command)

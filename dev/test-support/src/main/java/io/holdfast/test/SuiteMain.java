@@ -38,8 +38,8 @@ final class SuiteMain implements TestExecutionListener {
   private SuiteMain() {}
 
   /**
-   * Takes the output folder, a pattern for classes, a prefix of test names, and a pattern for
-   * these.
+   * Takes the output folder, a pattern for classes, a prefix of test names, a pattern for these,
+   * and an expression for the tags to leave out.
    */
   public static void main(String[] arguments) throws IOException {
     ProcessHandle.current()
@@ -58,7 +58,7 @@ final class SuiteMain implements TestExecutionListener {
     Path classes = output.resolve("classes");
     LauncherDiscoveryRequestBuilder request =
         LauncherDiscoveryRequestBuilder.request()
-            .filters(isAskedFor, TagFilter.excludeTags("exhaustive"));
+            .filters(isAskedFor, TagFilter.excludeTags(arguments[4]));
     try (Stream<Path> files = Files.walk(classes)) {
       files
           .map(

@@ -17,16 +17,20 @@ class FormerHttpSuitesTest {
       Path.of("src/test/java/io/holdfast/sample/http/InMemoryNode.java");
   private static final String CLASSES = ".*\\.http\\.\\w+Test";
 
-  @Test
-  @Tag("released")
-  void thoseOfTheLatestReleaseDifferOnlyAsListed() throws Exception {
-    differOnlyAsListed(Release.latest());
+  private static ReleasedSuite suite(Release release) {
+    return new ReleasedSuite(release, "sample-app", CLASSES, FIXTURE);
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @Test
+  @Tag("released")
+  void theFastOnesOfTheLatestReleaseDifferOnlyAsListed() throws Exception {
+    assertThat(suite(Release.latest()).surprisesInFastTests()).isEmpty();
+  }
+
+  @ParameterizedTest
   @Tag("exhaustive")
   @MethodSource("io.holdfast.test.ReleasedSuite#releases")
   void differOnlyAsListed(Release release) throws Exception {
-    assertThat(new ReleasedSuite(release, "sample-app", CLASSES, FIXTURE).surprises()).isEmpty();
+    assertThat(suite(release).surprises()).isEmpty();
   }
 }

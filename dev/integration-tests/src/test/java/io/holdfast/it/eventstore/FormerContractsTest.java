@@ -21,17 +21,20 @@ class FormerContractsTest {
       ".*\\.(\\w+(Guide|Example)|(EventStore|PersistentActor)TakeOver|(Cluster|InMemory)EventStore|(InMemory)?Erasure"
           + "|(InMemory|Durable)Subscription|MutableStates|FormerApi)Test";
 
-  @Test
-  @Tag("released")
-  void thoseOfTheLatestReleaseDifferOnlyAsListed() throws Exception {
-    differOnlyAsListed(Release.latest());
+  private static ReleasedSuite suite(Release release) {
+    return new ReleasedSuite(release, "integration-tests", CLASSES, FIXTURE);
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @Test
+  @Tag("released")
+  void theFastOnesOfTheLatestReleaseDifferOnlyAsListed() throws Exception {
+    assertThat(suite(Release.latest()).surprisesInFastTests()).isEmpty();
+  }
+
+  @ParameterizedTest
   @Tag("exhaustive")
   @MethodSource("io.holdfast.test.ReleasedSuite#releases")
   void differOnlyAsListed(Release release) throws Exception {
-    assertThat(new ReleasedSuite(release, "integration-tests", CLASSES, FIXTURE).surprises())
-        .isEmpty();
+    assertThat(suite(release).surprises()).isEmpty();
   }
 }

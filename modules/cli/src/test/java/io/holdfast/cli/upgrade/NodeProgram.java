@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -140,6 +141,8 @@ public final class NodeProgram {
   /** Never retries, so each id may be stored only once. */
   private void load(int first) {
     for (int i = first; isLoading; i++) {
+      // At full speed, the clients leave a starting node too little CPU time.
+      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
       String stream = "Load|" + (i % STREAMS);
       UUID id = UUID.randomUUID();
       try {

@@ -29,7 +29,7 @@ class RollingUpgradeTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
   private static final int NODES = 2;
-  private static final int APPENDS_PER_STEP = 200;
+  private static final int APPENDS_PER_STEP = 100;
 
   private final Deque<Node> running = new ArrayDeque<>();
 
