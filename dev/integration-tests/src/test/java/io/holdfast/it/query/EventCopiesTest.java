@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.query;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -245,6 +247,27 @@ class EventCopiesTest {
     assertThat(node.deletionFailure("failing-1", 2)).hasMessageContaining("remove copies");
     node.store("failing-1", 3, "three");
     assertThat(node.replay("failing-1").texts()).containsExactly("one", "two", "three");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rowless, 2, DELETE FROM %s.events",
+    "headless, 2, DELETE header FROM %s.events",
+    "garbled, 2, UPDATE %s.events USING TIMESTAMP WRITTEN SET header = 0xff00",
+    "firstless, 1, DELETE FROM %s.events",
+    "lastless, 3, DELETE FROM %s.events"
+  })
+  void aDeletionRemovesTheCopyOfADamagedEvent(String category, long damaged, String damage) {
+    String id = category + "-1";
+    for (int i = 1; i <= 3; i++) {
+      node.store(id, i, "secret of " + id);
+    }
+    awaitCopies("secret of " + id, 3);
+    long epoch = get(new CassandraStorage(node.system()).readOwnership(id)).orElseThrow().epoch();
+    execute(damage.replace("WRITTEN", Long.toString(epoch)) + " WHERE persistence_id = ? AND partition_nr = 0 AND seq_nr = ?", id, damaged);
+    node.deleteTo(id, 3);
+    assertThat(read(node, category)).isEmpty();
+    assertThat(rowsWith("secret of " + id, "event_copies")).isEmpty();
   }
 
   @Test
