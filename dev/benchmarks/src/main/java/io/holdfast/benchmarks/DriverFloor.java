@@ -3,7 +3,7 @@ package io.holdfast.benchmarks;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import io.holdfast.internal.fence.GroupCommit;
+import io.holdfast.internal.GroupCommit;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.SharedRead;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -21,7 +22,7 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.StreamPlace;
-import io.holdfast.internal.fence.GroupCommit;
+import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
 import java.time.Instant;
@@ -71,8 +72,7 @@ public final class Feed {
   /**
    * Readers that begin together, such as those that count the lags of instances, share a snapshot.
    */
-  private final GroupCommit<AtomicReference<FeedSnapshot>> snapshots =
-      new GroupCommit<>(1, Integer.MAX_VALUE, this::takeSnapshot);
+  private final SharedRead<FeedSnapshot> snapshots;
 
   /** Sources may run in another actor system, where nothing else would end them with this one. */
   private final SharedKillSwitch systemEnd = KillSwitches.shared("holdfast-feed");
@@ -87,6 +87,7 @@ public final class Feed {
     this.settings = FeedSettings.of(sections);
     this.logs = new Logs(system, storage, settings, clocks);
     this.lastRows = new LastRows(storage, clocks, settings.settleDelay());
+    this.snapshots = new SharedRead<>(() -> FeedSnapshot.atPresent(storage, logs));
     this.streams = new StreamReads(system, storage, logs, settings, clocks);
     this.states =
         new StateReads(
@@ -152,7 +153,7 @@ public final class Feed {
                     .orElse(List.of(new SliceOffsets.Range(slices.min(), slices.max(), begin))))
         .thenCompose(
             ranges ->
-                snapshot()
+                snapshots.get()
                     .thenApply(
                         end ->
                             new MergedReads(
@@ -192,7 +193,7 @@ public final class Feed {
   }
 
   private CompletionStage<Optional<FeedSnapshot>> present() {
-    return snapshot().thenApply(Optional::of);
+    return snapshots.get().thenApply(Optional::of);
   }
 
   /**
@@ -272,16 +273,6 @@ public final class Feed {
                     + " with FeedOffset.streamsFirst()"));
   }
 
-  private CompletionStage<FeedSnapshot> snapshot() {
-    AtomicReference<FeedSnapshot> mine = new AtomicReference<>();
-    return snapshots.join(mine).thenApply(taken -> requireNonNull(mine.get()));
-  }
-
-  private CompletionStage<Void> takeSnapshot(List<AtomicReference<FeedSnapshot>> readers) {
-    return FeedSnapshot.atPresent(storage, logs)
-        .thenAccept(now -> readers.forEach(reader -> reader.set(now)));
-  }
-
   /**
    * Resolves an offset: "now", a time and "streams first" become positions in the logs, any other
    * offset stays as it is. Fails with a {@link ForeignOffsetException} if the offset does not
@@ -336,10 +327,10 @@ public final class Feed {
           .thenCompose(all -> new TimestampSearch(system, storage, since.get()).logPositions(all));
     }
     return from.isStreamsFirst()
-        ? snapshot()
+        ? snapshots.get()
             .thenCompose(new FinalRows(storage, clocks, settings.settleDelay())::awaitOrPrecede)
             .thenApply(now -> now.logPositions().withStreams(StreamPlace.BEGINNING))
-        : snapshot()
+        : snapshots.get()
             .thenCompose(
                 now ->
                     new FinalRows(storage, clocks, settings.settleTimeout())

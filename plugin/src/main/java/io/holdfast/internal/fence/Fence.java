@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.StorageException;

@@ -28,15 +28,11 @@ import org.jspecify.annotations.Nullable;
  * answered by then, and streams can still be used.
  */
 public final class LocalSubscription {
-  private record Parsed(String build, Selection selection) {}
-
   private final ActorSystem<?> system;
   private final EventConsumer consumer;
   private final SubscriptionRegistry registry;
   private final Build build;
-  private final SharedRead<Subscription> reads = new SharedRead<>(this::readNow);
-  private volatile Subscription definition;
-  private volatile @Nullable Parsed parsed;
+  private final KnownDefinition definition;
 
   /** For each piece of work, the action that asks it to stop. */
   private final Set<Runnable> running = new HashSet<>();
@@ -52,7 +48,6 @@ public final class LocalSubscription {
     this.system = system;
     this.consumer = consumer;
     this.registry = registry;
-    this.definition = definition;
     String service = registry.settings().service();
     this.build =
         Build.of(
@@ -61,6 +56,7 @@ public final class LocalSubscription {
             consumer.store().knownTypes(),
             consumer.store().typeChanges(),
             consumer.handling().policy().keepsOrder());
+    this.definition = new KnownDefinition(consumer.store(), consumer.filter(), build, definition, () -> registry.store().read(consumer.name()));
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), processName(), this::stop);
   }
@@ -86,11 +82,11 @@ public final class LocalSubscription {
   }
 
   public Subscription definition() {
-    return definition;
+    return definition.latest();
   }
 
   public void follow(Subscription read) {
-    definition = read;
+    definition.follow(read);
   }
 
   public Build build() {
@@ -118,33 +114,12 @@ public final class LocalSubscription {
    * @param used must still be the selection, because a build may have come and gone
    */
   public <T> CompletionStage<T> confirmed(Selection used, T fromFeed) {
-    return read()
-        .thenApply(
-            now -> {
-              if (!build.countsIn(now)) {
-                throw new IllegalStateException(
-                    "nodes of another build take the subscription over");
-              } else if (!used.isSameAs(selection(now))) {
-                throw new IllegalStateException("a rollback has changed which events it reads");
-              }
-              return fromFeed;
-            });
+    return definition.confirmed(used, fromFeed);
   }
 
   /** Reads the definition. */
   public CompletionStage<Subscription> read() {
-    return reads.get();
-  }
-
-  private CompletionStage<Subscription> readNow() {
-    return registry
-        .store()
-        .read(name())
-        .thenApply(
-            read -> {
-              follow(read);
-              return read;
-            });
+    return definition.read();
   }
 
   /** The consumer with the number of instances and the selection of a definition. */
@@ -153,21 +128,7 @@ public final class LocalSubscription {
   }
 
   public Selection selection(Subscription in) {
-    String text = in.build();
-    Parsed last = parsed;
-    if (text == null) {
-      return consumer.selection();
-    } else if (last == null || !last.build().equals(text)) {
-      Build.Stored stored = Build.Stored.parse(text);
-      last =
-          new Parsed(
-              text,
-              stored.lineage().awaited().isEmpty()
-                  ? consumer.selection()
-                  : new Selection(consumer.store(), consumer.filter(), build, stored));
-      parsed = last;
-    }
-    return last.selection();
+    return definition.selection(in);
   }
 
   public ParkedRows parked(Subscription in) {

@@ -4,6 +4,7 @@ package io.holdfast.internal.subscription;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 
+import io.holdfast.internal.SharedRead;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;

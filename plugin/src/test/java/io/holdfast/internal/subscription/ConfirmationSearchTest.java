@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.feed.FeedOffset;
+import java.lang.reflect.Proxy;
+import java.util.Set;
+import java.util.UUID;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,83 +24,88 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Random histories in which instances of an old build read the feed while a new build starts, and
- * leaves again. Reads of the stored build take effect and answer at any later step. The feed is a
- * counter; the streams of real instances are tested live.
+ * leaves again. Reads of the stored build take effect and answer at any later step. {@link KnownDefinition} decides what they may use. The feed is a counter; the streams of real instances are tested live.
  */
 class ConfirmationSearchTest {
   enum Bug {
     NONE,
-    /** An instance uses a read that is in flight already. */
-    JOINS_EARLIER_READ,
+    /** A read answers with the row that the previous read has found. */
+    STALE_READ,
     /** An instance reads the build first, and then the feed. */
     CONFIRMS_FIRST,
-    /** An instance checks its build, but not which builds that awaits. */
+    /** A read returns the build, but not which builds that awaits. */
     IGNORES_AWAITED
   }
 
-  private static final Build OLD =
-      Build.of("s", FeedFilter.all().tag("t"), Map.of(), List.of(), true);
+  private static final FeedFilter FILTER = FeedFilter.all().tag("t");
+
+  /** A selection asks only for the known types. */
+  private static final EventStore STORE = (EventStore) Proxy.newProxyInstance(EventStore.class.getClassLoader(), new Class<?>[] {EventStore.class}, (proxy, method, arguments) -> Map.of());
+
+  private static final Build OLD = Build.of("s", FILTER, Map.of(), List.of(), true);
   private static final Build NEW = Build.of("s", FeedFilter.all(), Map.of(), List.of(), true);
 
-  private record Row(Build build, Lineage lineage) {
-    Row replacedBy(Build next) {
-      return new Row(next, lineage.after(build, next));
-    }
+  private static final Lineage AT_FIRST = Lineage.beginningWith(OLD);
+  private static final Subscription BEFORE = row(OLD, AT_FIRST);
+  private static final Subscription ROLLED_OUT = row(NEW, AT_FIRST.after(OLD, NEW));
+  private static final Subscription ROLLED_BACK = row(OLD, AT_FIRST.after(OLD, NEW).after(NEW, OLD));
+
+  private static Subscription row(Build build, Lineage lineage) {
+    UUID id = new UUID(0, 0);
+    String stored = new Build.Stored(build, "node", Build.Phase.values()[0], id, lineage, false).text();
+    return new Subscription(1, id, FeedOffset.beginning(), false, 1, 0, stored, null);
   }
 
   private static final class History {
-    Row row = new Row(OLD, Lineage.beginningWith(OLD));
-    Row known = row;
+    final Bug bug;
     final List<Runnable> inFlight = new ArrayList<>();
-    final SharedRead<Row> shared = new SharedRead<>(this::readRow);
-    CompletableFuture<Row> latest = completedFuture(row);
+    final KnownDefinition known = new KnownDefinition(STORE, FILTER, OLD, BEFORE, this::readRow);
+    Subscription row = BEFORE;
+    Subscription lastRead = BEFORE;
     int appended;
     int appendedAtStart = Integer.MAX_VALUE;
     int passed;
     int unanswered;
 
-    CompletionStage<Row> readRow() {
-      CompletableFuture<Row> answer = new CompletableFuture<>();
-      latest = answer;
+    History(Bug bug) {
+      this.bug = bug;
+    }
+
+    CompletionStage<Subscription> readRow() {
+      CompletableFuture<Subscription> answer = new CompletableFuture<>();
       inFlight.add(
           () -> {
-            Row read = row;
+            Subscription read = bug == Bug.STALE_READ ? lastRead : row;
+            lastRead = row;
             inFlight.add(() -> answer.complete(read));
           });
       return answer;
     }
 
-    void readFeed(Bug bug) {
-      int read = appended;
-      List<Build> used = known.lineage().awaited();
+    void readFeed() {
+      Selection used = known.selection(known.latest());
       unanswered++;
-      CompletionStage<Row> confirmation =
-          bug == Bug.JOINS_EARLIER_READ && !latest.isDone() ? latest : shared.get();
-      confirmation.thenAccept(
-          now -> {
-            known = now;
+      known.confirmed(used, appended).whenComplete(
+          (read, failure) -> {
             unanswered--;
-            boolean isConfirmed =
-                now.build().equals(OLD)
-                    && (bug == Bug.IGNORES_AWAITED || now.lineage().awaited().equals(used));
-            if (isConfirmed && !used.contains(NEW)) {
+            if (failure == null && !used.widest().includes("stream", "Untagged", Set.of())) {
               passed = Math.max(passed, bug == Bug.CONFIRMS_FIRST ? appended : read);
             }
           });
     }
 
-    boolean skipsEvents(Random random, Bug bug) {
+    boolean skipsEvents(Random random) {
       for (int step = 0; step < 60 || !inFlight.isEmpty(); step++) {
         int choice = step < 60 ? random.nextInt(3) : 2;
         if (step == 30) {
           appendedAtStart = appended;
-          row = row.replacedBy(NEW);
+          row = ROLLED_OUT;
         } else if (step == 40) {
-          row = row.replacedBy(OLD);
+          row = bug == Bug.IGNORES_AWAITED ? BEFORE : ROLLED_BACK;
         } else if (choice == 0) {
           appended++;
         } else if (choice == 1) {
-          readFeed(bug);
+          readFeed();
         } else if (!inFlight.isEmpty()) {
           inFlight.remove(random.nextInt(inFlight.size())).run();
         }
@@ -109,7 +120,7 @@ class ConfirmationSearchTest {
   void skipsEventsOnlyWithAPlantedBug(Bug bug) {
     OptionalInt failing =
         IntStream.range(0, 1_000)
-            .filter(seed -> new History().skipsEvents(new Random(seed), bug))
+            .filter(seed -> new History(bug).skipsEvents(new Random(seed)))
             .findFirst();
     assertThat(failing.isPresent()).as("seed %s", failing).isEqualTo(bug != Bug.NONE);
   }

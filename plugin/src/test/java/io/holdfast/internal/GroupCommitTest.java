@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.internal.fence;
+package io.holdfast.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.holdfast.internal.DeferredActions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.internal.fence;
+package io.holdfast.internal;
 
-import io.holdfast.internal.DeferredActions;
-import io.holdfast.internal.Stages;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -94,7 +92,7 @@ public final class GroupCommit<E> {
     Stages.complete(round.done, null, failure);
   }
 
-  synchronized boolean isIdle() {
+  public synchronized boolean isIdle() {
     return underWay == 0 && waiting.isEmpty();
   }
 }
