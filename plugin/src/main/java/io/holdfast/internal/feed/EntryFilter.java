@@ -14,6 +14,9 @@ interface EntryFilter {
    */
   boolean wants(LogEntry entry, long from);
 
+  /** Whether the reader may want an entry. Changes nothing. */
+  boolean selects(LogEntry entry);
+
   /** The slices of all entries that it may want. */
   FeedFilter.SliceRange slices();
 }

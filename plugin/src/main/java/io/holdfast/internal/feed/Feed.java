@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.notifications.HintReceiver;
 import io.holdfast.internal.SharedRead;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -58,12 +59,16 @@ import org.apache.pekko.stream.javadsl.Source;
  * the offset belongs to another store, or rows that it needs are deleted.
  */
 public final class Feed {
+  /** The most memory for shared pages of the logs, and again for those of copies. */
+  private static final long MAX_SHARED_BYTES = 32 << 20;
+
   private final ExtendedActorSystem system;
   private final CassandraStorage storage;
   private final FeedSettings settings;
   private final Clocks clocks = Clocks.system();
   private final Logs logs;
-  private final LastRows lastRows;
+  private final EntryVerdicts verdicts;
+  private final CopyReads copies;
   private final StreamReads streams;
   private final StateReads states;
   private final EntryReads reads;
@@ -85,8 +90,13 @@ public final class Feed {
     this.system = system;
     this.storage = CassandraStorage.of(system, store);
     this.settings = FeedSettings.of(sections);
-    this.logs = new Logs(system, storage, settings, clocks);
-    this.lastRows = new LastRows(storage, clocks, settings.settleDelay());
+    // These pages are kept in addition to the bytes that reads hold.
+    long sharedBytes = Math.min(MAX_SHARED_BYTES, storage.maxReadBytes() / 8);
+    this.logs = new Logs(storage, LogPages.of(storage), settings, clocks, sharedBytes, this::forgetCopies);
+    this.copies = new CopyReads(storage, clocks, Measurements.get(system), logs::readers, logs::lanes, sharedBytes);
+    storage.onLogRow(logs::written);
+    logs.firstReader().thenRun(() -> HintReceiver.start(system, storage.keyspace(), logs::hinted));
+    this.verdicts = new EntryVerdicts(storage, clocks, settings.settleDelay());
     this.snapshots = new SharedRead<>(() -> FeedSnapshot.atPresent(storage, logs));
     this.streams = new StreamReads(system, storage, logs, settings, clocks);
     this.states =
@@ -106,6 +116,10 @@ public final class Feed {
                             .formatted(system.name()),
                         StorageException.Effect.NONE)),
             SharedThreads.workers());
+  }
+
+  private void forgetCopies() {
+    copies.clear();
   }
 
   /**
@@ -245,7 +259,7 @@ public final class Feed {
 
   private FeedPages pages(FeedFilter filter, Use use) {
     return new FeedPages(
-        () -> new WantedEvents(logs.copies(), reads, filter, clocks.now()),
+        () -> new WantedEvents(copies, reads, filter, clocks.now()),
         storage.readBudget(),
         use,
         settings.maxEventsAhead(),
@@ -258,7 +272,7 @@ public final class Feed {
 
   private Source<List<WantedRow>, NotUsed> logRows(EntryFilter filter, FeedRange range) {
     return Source.fromGraph(
-        new LogReader(logs, lastRows, settings, clocks, measurements, filter, range));
+        new LogReader(new LogCursor.Node(logs, verdicts, settings, clocks, measurements), filter, range));
   }
 
   /** Fails with an {@link IllegalArgumentException} if the store has no feed. */
@@ -326,16 +340,10 @@ public final class Feed {
       return logs.readWriters()
           .thenCompose(all -> new TimestampSearch(system, storage, since.get()).logPositions(all));
     }
-    return from.isStreamsFirst()
-        ? snapshots.get()
-            .thenCompose(new FinalRows(storage, clocks, settings.settleDelay())::awaitOrPrecede)
-            .thenApply(now -> now.logPositions().withStreams(StreamPlace.BEGINNING))
-        : snapshots.get()
-            .thenCompose(
-                now ->
-                    new FinalRows(storage, clocks, settings.settleTimeout())
-                        .awaitOrSettle(now, lastRows))
-            .thenApply(FeedSnapshot::logPositions);
+    // A reader of the streams finds stored events there, and need not wait for their outcome.
+    StartingPoint start = new StartingPoint(storage, LogPages.of(storage), clocks, from.isStreamsFirst() ? settings.settleDelay() : settings.settleTimeout());
+    return snapshots.get().thenCompose(now -> start.find(now, verdicts))
+        .thenApply(now -> from.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now);
   }
 
   /** The feeds of an actor system, by the paths of their stores. */

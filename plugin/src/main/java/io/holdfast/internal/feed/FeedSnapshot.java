@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.writerlog.LogReads;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
@@ -50,12 +51,12 @@ record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> posit
    * those rows are added. If a row may depend on a log that was begun in the meantime, the snapshot
    * is taken again.
    */
-  static CompletionStage<FeedSnapshot> atPresent(CassandraStorage storage, Logs logs) {
+  static CompletionStage<FeedSnapshot> atPresent(LogReads storage, Logs logs) {
     return logs.readWriters().thenCompose(writers -> atPresent(storage, logs, writers));
   }
 
   private static CompletionStage<FeedSnapshot> atPresent(
-      CassandraStorage storage, Logs logs, KnownWriters writers) {
+      LogReads storage, Logs logs, KnownWriters writers) {
     long last = writers.last();
     List<RegisteredWriter> living = writers.living(RegisteredWriter.FIRST_NUMBER, last + 1);
     return ends(logs, living)
@@ -77,7 +78,7 @@ record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> posit
   }
 
   private static CompletionStage<FeedSnapshot> snapshot(
-      CassandraStorage storage, Logs logs, EndsWithDependencies complete) {
+      LogReads storage, Logs logs, EndsWithDependencies complete) {
     UUID later = complete.again;
     return later == null
         ? completedFuture(new FeedSnapshot(complete.writers, complete.last, complete.ends))
@@ -150,7 +151,7 @@ record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> posit
   }
 
   private static CompletionStage<EndsWithDependencies> addDependencies(
-      CassandraStorage storage, EndsWithDependencies ends) {
+      LogReads storage, EndsWithDependencies ends) {
     Unread next = ends.unread.poll();
     if (next == null) {
       return completedFuture(ends);
@@ -175,7 +176,7 @@ record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> posit
 
   /** Rows are missing because they were deleted meanwhile, or because the log is damaged. */
   private static CompletionStage<EndsWithDependencies> passMissing(
-      CassandraStorage storage, EndsWithDependencies ends, Unread missing) {
+      LogReads storage, EndsWithDependencies ends, Unread missing) {
     return storage
         .readLogBegin(missing.writer())
         .thenCompose(

@@ -42,22 +42,20 @@ final class LogPolls {
     DELETIONS
   }
 
-  private final ActorSystem system;
   private final Logs logs;
   private final FeedSettings settings;
   private final Clocks clocks;
   private final Map<Task, Moment> lastRuns = new EnumMap<>(Task.class);
   private int samples;
 
-  LogPolls(ActorSystem system, Logs logs, FeedSettings settings, Clocks clocks) {
-    this.system = system;
+  LogPolls(Logs logs, FeedSettings settings, Clocks clocks) {
     this.logs = logs;
     this.settings = settings;
     this.clocks = clocks;
   }
 
   void pollLater() {
-    system.scheduler().scheduleOnce(settings.pollInterval(), this::poll, system.dispatcher());
+    clocks.pause(settings.pollInterval()).thenRun(this::poll);
   }
 
   private void poll() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.writerlog.LogStorage;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
@@ -53,19 +55,17 @@ final class Logs {
    */
   private static final Duration SILENCE = Duration.ofMinutes(3);
 
-  /** The most memory for shared pages of the logs, and again for those of copies. */
-  private static final long MAX_SHARED_BYTES = 32 << 20;
-
-  private final ActorSystem system;
-  private final CassandraStorage storage;
+  private final LogStorage storage;
+  private final LogPages table;
   private final FeedSettings settings;
   private final Clocks clocks;
 
   private final WriterListReader writers;
   private final SharedLogPages pages;
-  private final CopyReads copies;
+  private final Runnable onUnused;
+  private final CompletableFuture<Void> firstReader = new CompletableFuture<>();
 
-  private final Map<UUID, LatestRows> latestRows = new HashMap<>();
+  private final Map<UUID, CachedLogTail> tails = new HashMap<>();
 
   /** For each writer that sends notifications, the end of its log according to the last one. */
   private final Map<UUID, Long> hintedEnds = new ConcurrentHashMap<>();
@@ -75,29 +75,30 @@ final class Logs {
 
   private final Listeners listeners;
   private final Map<Runnable, Lanes> wantedLanes = new ConcurrentHashMap<>();
-  private boolean receivesHints;
   private boolean polling;
 
-  Logs(ActorSystem system, CassandraStorage storage, FeedSettings settings, Clocks clocks) {
+  /**
+   * @param sharedBytes the most memory for pages that are kept for other readers
+   * @param onUnused is called when the last reader has gone
+   */
+  Logs(LogStorage storage, LogPages table, FeedSettings settings, Clocks clocks, long sharedBytes, Runnable onUnused) {
     this.clocks = clocks;
     this.listeners = new Listeners(clocks);
-
-    this.system = system;
     this.storage = storage;
+    this.table = table;
     this.writers = new WriterListReader(storage, this::ended, this::replaced, listeners::wake);
     this.settings = settings;
-    // These pages are kept in addition to the bytes that reads hold.
-    long sharedBytes = Math.min(MAX_SHARED_BYTES, storage.maxReadBytes() / 8);
     this.pages = new SharedLogPages(clocks, sharedBytes);
-    this.copies =
-        new CopyReads(
-            storage, clocks, Measurements.get(system), listeners::size, this::lanes, sharedBytes);
-    storage.onLogRow(this::written);
+    this.onUnused = onUnused;
   }
 
-  /** Reads the copies of batches beside the logs. */
-  CopyReads copies() {
-    return copies;
+  /** Completes when the first reader listens. Until then, the node needs no notifications. */
+  CompletionStage<Void> firstReader() {
+    return firstReader;
+  }
+
+  int readers() {
+    return listeners.size();
   }
 
   /** Calls the listener whenever there may be more to read, until {@link #forget} is called. */
@@ -105,18 +106,13 @@ final class Logs {
     wantedLanes.put(listener, lanes);
     listeners.add(listener);
     boolean begin;
-    boolean isFirst;
     synchronized (this) {
       begin = !polling;
       polling = true;
-      isFirst = !receivesHints;
-      receivesHints = true;
-    }
-    if (isFirst) {
-      HintReceiver.start(system, storage.keyspace(), this::hinted);
-    }
+      }
+    firstReader.complete(null);
     if (begin) {
-      new LogPolls(system, this, settings, clocks).pollLater();
+      new LogPolls(this, settings, clocks).pollLater();
     }
   }
 
@@ -128,7 +124,7 @@ final class Logs {
   /**
    * The lanes that any reader wants. Rows that were read before a reader came may lack its lanes.
    */
-  private Lanes lanes() {
+  Lanes lanes() {
     return wantedLanes.values().stream().reduce(Lanes.NONE, Lanes::with);
   }
 
@@ -153,7 +149,7 @@ final class Logs {
   /** Readers read the rest of a log that has ended for themselves. */
   private void ended(UUID writer) {
     synchronized (this) {
-      latestRows.remove(writer);
+      tails.remove(writer);
     }
     hintedEnds.remove(writer);
     storedTo.remove(writer);
@@ -161,17 +157,17 @@ final class Logs {
 
   private synchronized void replaced() {
     LOG.warn("Rows of the table 'writers' were deleted. The list is read anew");
-    latestRows.clear();
+    tails.clear();
   }
 
   /** See {@link PositionChecks#requireReachable}. */
   CompletionStage<KnownWriters> check(LogPositions positions) {
-    return new PositionChecks(this, storage).requireReachable(positions);
+    return new PositionChecks(this, storage, table).requireReachable(positions);
   }
 
   /** See {@link PositionChecks#requireKept(LogPositions)}. */
   CompletionStage<Void> requireKept(LogPositions positions) {
-    return new PositionChecks(this, storage).requireKept(positions);
+    return new PositionChecks(this, storage, table).requireKept(positions);
   }
 
   /**
@@ -203,7 +199,7 @@ final class Logs {
    * @return empty if the rows must be {@linkplain #read read}
    */
   synchronized Optional<List<LogRow>> latest(UUID writer, long from) {
-    LatestRows latest = latestRows.get(writer);
+    CachedLogTail latest = tails.get(writer);
     return latest == null ? Optional.empty() : latest.from(from);
   }
 
@@ -217,7 +213,7 @@ final class Logs {
   CompletionStage<List<LogRow>> read(UUID writer, long from, boolean isThere) {
     CompletableFuture<List<LogRow>> joined;
     synchronized (this) {
-      LatestRows latest = latestRows.get(writer);
+      CachedLogTail latest = tails.get(writer);
       boolean isOther =
           latest != null && latest.reading != null && (isThere || latest.readFrom != from);
       boolean mayBeDeleted = from < storedTo(writer);
@@ -233,6 +229,22 @@ final class Logs {
       latest.readFrom = from;
     }
     return readOn(writer, from, joined);
+  }
+
+  /** Reads a whole row that was stored. Fails if it is deleted or lost. */
+  CompletionStage<LogRow> readRow(UUID writer, long position) {
+    return storage.readLog(writer, position).thenCompose(rows -> rows.isEmpty()
+        ? storage.readLogBegin(writer).<LogRow>thenApply(begin -> {
+              PositionChecks.requireKept(writer, position, begin.position());
+              throw rowLost(writer, position);
+            })
+        : completedFuture(rows.get(0)));
+  }
+
+  static DamageException rowLost(UUID writer, long position) {
+    return new DamageException(null,
+        "row %s of the log of writer %s is not in the table 'commit_log' any more; run 'holdfast verify' for the remedy, or begin with FeedOffset.streamsFirst, which needs no earlier rows, or later, with FeedOffset.since"
+            .formatted(position, writer));
   }
 
   private CompletionStage<List<LogRow>> readAlone(UUID writer, long from) {
@@ -292,8 +304,7 @@ final class Logs {
 
   /** Tells the readers if a row is missing, since they would wait for it for ever. */
   private CompletionStage<LogPage> readPage(UUID writer, long from) {
-    return storage
-        .with(tables -> tables.commitLog().read(writer, from, lanes()))
+    return table.read(writer, from, lanes())
         .thenApply(
             page -> {
               if (page.storedTo() > Math.max(from + page.rows().size(), storedTo(writer))) {
@@ -311,7 +322,7 @@ final class Logs {
             (page, failure) -> {
               boolean isNews = false;
               synchronized (this) {
-                LatestRows latest = latestRows.get(writer);
+                CachedLogTail latest = tails.get(writer);
                 if (latest != null) {
                   latest.reading = null;
                   isNews = failure == null && latest.add(from, page);
@@ -333,25 +344,26 @@ final class Logs {
    * nobody would follow the log from there on, or forget the rows.
    */
   private synchronized boolean update(UUID writer, long from, LogPage page) {
-    LatestRows latest = latestRows.get(writer);
+    CachedLogTail latest = tails.get(writer);
     long end = from + page.rows().size();
     if (!polling || !writers.known().isLiving(writer) || (latest != null && latest.end() >= end)) {
       return false;
     }
-    LatestRows later = new LatestRows(from);
+    CachedLogTail later = new CachedLogTail(from);
     later.add(from, page);
     if (latest != null) {
       later.reading = latest.reading;
       later.readFrom = latest.readFrom;
     }
-    latestRows.put(writer, later);
+    tails.put(writer, later);
     return latest != null;
   }
 
-  private void written(UUID writer, LogRow row) {
+  /** This actor system has stored a row. */
+  void written(UUID writer, LogRow row) {
     boolean isNews;
     synchronized (this) {
-      LatestRows latest = latestRows.get(writer);
+      CachedLogTail latest = tails.get(writer);
       isNews = latest != null && latest.add(List.of(row));
     }
     if (isNews) {
@@ -388,7 +400,7 @@ final class Logs {
     long end;
     CompletionStage<List<LogRow>> earlier;
     synchronized (this) {
-      LatestRows latest = latestRows.get(writer);
+      CachedLogTail latest = tails.get(writer);
       if (latest == null || latest.end() >= hinted || latest.end() < storedTo(writer)) {
         return;
       }
@@ -414,8 +426,8 @@ final class Logs {
     polling = listeners.size() > 0;
     if (!polling) {
       pages.clear();
-      copies.clear();
-      latestRows.clear();
+      onUnused.run();
+      tails.clear();
     }
     return !polling;
   }
@@ -425,7 +437,7 @@ final class Logs {
     long near = Math.max(writer.idleAt(), hintedEnds.getOrDefault(writer.id(), 0L));
     return near == 0
         ? storage.readLogEnd(writer.id())
-        : storage.with(tables -> tables.commitLog().readEnd(writer.id(), near));
+        : table.readEnd(writer.id(), near);
   }
 
   /**
@@ -455,11 +467,11 @@ final class Logs {
             begin -> {
               boolean isForgotten;
               synchronized (this) {
-                LatestRows latest = latestRows.get(writer);
+                CachedLogTail latest = tails.get(writer);
                 isForgotten =
                     latest != null
                         && latest.end() < begin.position()
-                        && latestRows.remove(writer, latest);
+                        && tails.remove(writer, latest);
               }
               if (isForgotten) {
                 listeners.wake();
@@ -469,7 +481,7 @@ final class Logs {
 
   /** The position of the next row of a log; empty if no reader waits for it. */
   synchronized OptionalLong endOf(RegisteredWriter writer) {
-    LatestRows latest = latestRows.get(writer.id());
+    CachedLogTail latest = tails.get(writer.id());
     return latest == null || latest.hasMore()
         ? OptionalLong.empty()
         : OptionalLong.of(latest.end());

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.writerlog.LogStorage;
+import java.util.stream.LongStream;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
@@ -23,9 +26,11 @@ final class PositionChecks {
   private static final int CHECKED_UNREAD_LOGS = 10;
 
   private final Logs logs;
-  private final CassandraStorage storage;
+  private final LogStorage storage;
+  private final LogPages table;
 
-  PositionChecks(Logs logs, CassandraStorage storage) {
+  PositionChecks(Logs logs, LogStorage storage, LogPages table) {
+    this.table = table;
     this.logs = logs;
     this.storage = storage;
   }
@@ -59,11 +64,11 @@ final class PositionChecks {
             });
   }
 
-  /** A stream's last batch may lead a reader of the streams to any log. */
+  /** A reader of all durable states looks for uncertain writes in every log. */
   private CompletionStage<KnownWriters> withNeeded(KnownWriters known, LogPositions positions) {
     EarlierWriters earlier = new EarlierWriters(storage, known);
     return positions.streams() == null
-        ? earlier.read(positions.unfinished(known.last()))
+        ? earlier.read(LongStream.concat(positions.unfinished(known.last()), positions.awaited().stream().mapToLong(EntryPlace::writer)))
         : earlier.readAll();
   }
 
@@ -75,7 +80,7 @@ final class PositionChecks {
       CompletionStage<Boolean> isThere =
           logs.latest(writer, last + 1).isPresent()
               ? completedFuture(true)
-              : storage.with(tables -> tables.commitLog().contains(writer, last));
+              : table.contains(writer, last);
       checked =
           checked
               .thenCombine(isThere, (before, found) -> found)
@@ -108,8 +113,7 @@ final class PositionChecks {
               // A row before the beginning is kept while a subscription needs it.
               return next == begin.position()
                   ? completedFuture(null)
-                  : storage
-                      .with(tables -> tables.commitLog().contains(writer, next))
+                  : table.contains(writer, next)
                       .thenAccept(
                           found -> requireKept(writer, next, found ? next : begin.position()));
             });

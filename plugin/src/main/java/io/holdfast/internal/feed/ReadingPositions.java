@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.feed.offset.EntryPlace;
+import java.util.Collection;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.NumberRanges;
 import io.holdfast.internal.feed.offset.UsedPart;
@@ -16,6 +18,7 @@ final class ReadingPositions {
   private NumberRanges unread;
   private final SortedMap<Long, Long> positions;
   private @Nullable UsedPart usedPart;
+  private List<EntryPlace> awaited;
 
   /** These positions as they are now; {@code null} after a change, until somebody asks. */
   private @Nullable LogPositions current;
@@ -25,13 +28,14 @@ final class ReadingPositions {
     this.unread = begin.unread();
     this.positions = new TreeMap<>(begin.positions());
     this.usedPart = begin.usedPart();
+    this.awaited = begin.awaited();
   }
 
   /** The positions between two rows. */
   LogPositions current() {
     LogPositions now = current;
     if (now == null) {
-      now = new LogPositions(nextWriter, unread, new TreeMap<>(positions), null);
+      now = new LogPositions(nextWriter, unread, new TreeMap<>(positions), null, null, awaited);
       current = now;
     }
     return now;
@@ -78,6 +82,12 @@ final class ReadingPositions {
     usedPart = null;
     unread = unread.without(writer);
     positions.put(writer, position + 1);
+    current = null;
+  }
+
+  /** Replaces the {@linkplain LogPositions#awaited awaited} entries. */
+  void await(Collection<EntryPlace> entries) {
+    awaited = List.copyOf(entries);
     current = null;
   }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
+import io.holdfast.internal.feed.AwaitedEntries.Awaited;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
@@ -21,12 +25,51 @@ record RowSelection(
     String storeId,
     EntryFilter filter,
     ReadingPositions positions,
+    AwaitedEntries awaited,
     Clocks clocks,
     Measurements measurements) {
-  /** Moves on behind a row. Empty if the reader wants nothing of it. */
-  Optional<WantedRow> pass(Taken taken, OpenLogs logs) {
+  /**
+   * Moves on behind a row.
+   *
+   * @param missing the row's entries that are to be awaited
+   * @param wanted gets the events to deliver
+   */
+  void pass(Taken taken, List<Awaited> missing, OpenLogs logs, List<WantedRow> wanted) {
+    if (!awaited.isEmpty() || !missing.isEmpty()) {
+      deliver(awaited.overtakenBy(taken), wanted);
+      awaited.addAll(missing, Verdict.UNREVOKED);
+    }
+    select(taken, logs).ifPresent(wanted::add);
+  }
+
+  /** Moves on behind awaited entries whose events have arrived. */
+  void deliver(List<Awaited> arrived, List<WantedRow> wanted) {
+    for (Awaited one : arrived) {
+      LogPositions before = positions.current();
+      awaited.remove(one);
+      LogEntry entry = one.entry();
+      if (filter.wants(entry, entry.firstSequenceNr())) {
+        FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before);
+        wanted.add(new WantedRow((part, sequenceNr) -> after, after, List.of(new EntryPart(entry, 0, entry.firstSequenceNr()))));
+      }
+    }
+  }
+
+  /** Whether the reader needs to know the outcome of an entry of the next row. */
+  boolean needs(long writer, LogRow row, int index) {
+    UsedPart used = positions.usedPart();
+    return filter.selects(row.entries().get(index)) && (used == null || index >= used.entry()) && !isAwaited(writer, row, index);
+  }
+
+  private boolean isAwaited(long writer, LogRow row, int index) {
+    return !awaited.isEmpty() && awaited.contains(new EntryPlace(writer, row.position(), index));
+  }
+
+  /** Empty if the reader wants nothing of the row. */
+  private Optional<WantedRow> select(Taken taken, OpenLogs logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
-    List<EntryPart> wanted = wanted(taken);
+    long writer = logs.numberOf(taken.writer());
+    List<EntryPart> wanted = wanted(taken, writer);
     if (wanted.isEmpty()) {
       logs.pass(taken);
       return Optional.empty();
@@ -36,7 +79,6 @@ record RowSelection(
           Quantity.FEED_DELAY,
           Math.max(0, clocks.wall().millis() - taken.row().loggedAt().toEpochMilli()));
     }
-    long writer = logs.numberOf(taken.writer());
     LogPositions before = positions.current();
     logs.pass(taken);
     EntryPart last = wanted.get(wanted.size() - 1);
@@ -51,7 +93,7 @@ record RowSelection(
             copies(taken, wanted)));
   }
 
-  private List<EntryPart> wanted(Taken taken) {
+  private List<EntryPart> wanted(Taken taken, long writer) {
     UsedPart used = positions.usedPart();
     List<EntryPart> wanted = new ArrayList<>();
     taken.forEach(
@@ -60,7 +102,7 @@ record RowSelection(
           if (used != null && index <= used.entry()) {
             from = index < used.entry() ? Long.MAX_VALUE : used.sequenceNr() + 1;
           }
-          if (filter.wants(entry, from)) {
+          if (!isAwaited(writer, taken.row(), index) && filter.wants(entry, from)) {
             wanted.add(new EntryPart(entry, index, from));
           }
         });

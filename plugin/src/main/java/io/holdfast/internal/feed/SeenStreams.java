@@ -43,9 +43,14 @@ final class SeenStreams {
     }
 
     @Override
+    public boolean selects(LogEntry batch) {
+      return batch.firstSequenceNr() <= batch.lastSequenceNr() && filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags());
+    }
+
+    @Override
     public boolean wants(LogEntry batch, long from) {
       if (from > batch.lastSequenceNr()
-          || !filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags())) {
+          || !selects(batch)) {
         return false;
       }
       if (seen.isSeen(batch)) {

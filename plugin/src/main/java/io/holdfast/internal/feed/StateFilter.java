@@ -36,6 +36,11 @@ public record StateFilter(FeedFilter ids, @Nullable String tag) implements Entry
   }
 
   @Override
+  public boolean selects(LogEntry write) {
+    return wants(write, write.firstSequenceNr());
+  }
+
+  @Override
   public FeedFilter.SliceRange slices() {
     return ids.sliceRange();
   }

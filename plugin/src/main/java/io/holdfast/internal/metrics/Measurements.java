@@ -37,7 +37,8 @@ public final class Measurements implements Extension {
   private final RecentProblems problems = new RecentProblems(System::nanoTime);
   private volatile List<Recorder> recorders = List.of();
 
-  private Measurements() {}
+  /** Measurements that belong to no actor system; see {@link #get}. */
+  public Measurements() {}
 
   /** The measurements of an actor system. */
   public static Measurements get(ClassicActorSystemProvider system) {

@@ -22,6 +22,9 @@ public enum Problem {
   WRITER_EXPIRED,
   /** A row of the writer log cannot be stored, so no append is acknowledged. */
   LOG_STUCK,
+
+  /** A reader of the feed is behind, and does not advance. */
+  FEED_STUCK,
   /** An instance of a durable subscription does not get on. */
   SUBSCRIPTION_STUCK,
   /** An instance of a durable subscription has failed several times in a row. */

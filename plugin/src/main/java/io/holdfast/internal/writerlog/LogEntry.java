@@ -63,6 +63,11 @@ public record LogEntry(
     return new LogEntry(persistenceId, revision, 0, writeNumber, Set.of(), tags);
   }
 
+  /** Whether the entry may have been logged before its batch was stored: it has a single event. */
+  public boolean mayBeEarly() {
+    return firstSequenceNr == lastSequenceNr;
+  }
+
   /** Whether this is an entry {@link #ofState}. */
   public boolean isState() {
     return lastSequenceNr == 0;

@@ -275,12 +275,16 @@ final class ModelFeedReader {
     }
 
     private Optional<Set<Integer>> settle(UUID writer, LogRow row) {
-      return fault == Fault.DELIVERY_BEFORE_FINAL
-          ? Optional.of(Set.of())
-          : new LastRowResolver(view, true)
-              .settle(writer, row)
-              .toCompletableFuture()
-              .getNow(Optional.empty());
+      Set<Integer> voided = new TreeSet<>();
+      for (int i = 0; i < row.entries().size() && fault != Fault.DELIVERY_BEFORE_FINAL; i++) {
+        EntryResolver.Verdict verdict = new EntryResolver(view, true).decide(writer, row.entries().get(i)).toCompletableFuture().getNow(EntryResolver.Verdict.MISSING);
+        if (!verdict.isFinal()) {
+          return Optional.empty();
+        } else if (verdict == EntryResolver.Verdict.VOID) {
+          voided.add(i);
+        }
+      }
+      return Optional.of(voided);
     }
 
     void deliver(Progress reader, MergedLogs.Taken taken) {

@@ -52,7 +52,7 @@ class ConfirmationSearchTest {
 
   private static Subscription row(Build build, Lineage lineage) {
     UUID id = new UUID(0, 0);
-    String stored = new Build.Stored(build, "node", Build.Phase.values()[0], id, lineage, false).text();
+    String stored = new Build.Stored(build, "node", Build.Phase.UP, id, lineage, false).text();
     return new Subscription(1, id, FeedOffset.beginning(), false, 1, 0, stored, null);
   }
 

@@ -29,11 +29,8 @@ class EndedLogsTest {
     String keyspace = KEYSPACES.empty();
     try (JournalSystem reading = JournalSystem.start(CASSANDRA, keyspace, "")) {
       Logs logs =
-          new Logs(
-              reading.system(),
-              new CassandraStorage(reading.system()),
-              FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast")),
-              Clocks.system());
+          new Logs(new CassandraStorage(reading.system()), LogPages.of(new CassandraStorage(reading.system())),
+              FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast")), Clocks.system(), 1 << 20, () -> {});
       logs.listen(() -> {}, Lanes.ALL);
       UUID writer;
       try (JournalSystem ended = JournalSystem.start(CASSANDRA, keyspace, "")) {

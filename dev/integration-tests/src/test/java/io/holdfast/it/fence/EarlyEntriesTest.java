@@ -14,7 +14,7 @@ import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.FeedRow;
 import io.holdfast.internal.feed.offset.FeedPosition;
-import io.holdfast.internal.fence.LastRowResolver;
+import io.holdfast.internal.fence.EntryResolver;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.it.fixtures.CqlGate;
@@ -224,8 +224,8 @@ class EarlyEntriesTest {
     LogRow row = get(storage.readLog(writer, position)).get(0);
 
     open.timeOut(CqlRequest.REVOCATION.of(id), CqlGate.Side.BEFORE);
-    assertThat(get(new LastRowResolver(storage, true).settle(writer, row))).isEmpty();
-    assertThat(get(new LastRowResolver(storage, false).settle(writer, row))).isEmpty();
+    assertThat(get(new EntryResolver(storage, true).decide(writer, row.entries().get(0)))).isEqualTo(EntryResolver.Verdict.UNREVOKED);
+    assertThat(get(new EntryResolver(storage, false).decide(writer, row.entries().get(0)))).isEqualTo(EntryResolver.Verdict.MISSING);
 
     gate.releaseAnswers();
     assertThat(slow.get().stored()).containsExactly(2L);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.offset;
 
+import java.util.List;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedOffset;
@@ -124,7 +125,8 @@ public final class FeedPosition extends FeedOffset {
   /**
    * The position after a row.
    *
-   * @param lastEvent names the last event of the row that the reader gets
+   * @param lastEvent names the last event of the row that the reader gets. No positions can name
+   *     the event of an awaited entry, so these are the positions before it
    */
   public static FeedPosition afterRow(String storeId, LogPositions after, LogPositions lastEvent) {
     return new FeedPosition(storeId, after, null, false, 0, lastEvent, null);
@@ -154,7 +156,29 @@ public final class FeedPosition extends FeedOffset {
       return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part));
     }
     LogPositions event = event();
-    return event == null ? this : new FeedPosition(store, event, null, false, part + 1, null, null);
+    return event == null ? this : new FeedPosition(store, event, null, false, event.namesEvent() ? part + 1 : 0, null, null);
+  }
+
+  /**
+   * This position if it {@linkplain LogPositions#awaited awaits} no entries, or else one before
+   * them, from which events come again.
+   */
+  public FeedPosition beforeAwaited() {
+    if (merged != null) {
+      return merged.map(FeedPosition::beforeAwaited);
+    } else if (logPositions == null || logPositions.awaited().isEmpty()) {
+      return this;
+    }
+    LogPositions before = logPositions.beforeAwaited();
+    return new FeedPosition(store, before, null, false, before.namesEvent() ? usedParts : 0, null, null);
+  }
+
+  /** Names the same event, but awaits no entries. A reader from here on would miss their events. */
+  public FeedPosition withoutAwaited() {
+    if (merged != null) {
+      return merged.map(FeedPosition::withoutAwaited);
+    }
+    return logPositions == null ? this : new FeedPosition(store, logPositions.awaiting(List.of()), null, false, usedParts, null, null);
   }
 
   /** Whether this position names a part of an event. A merged one never does. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.offset;
 
+import java.util.Collection;
+import java.util.List;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.internal.writerlog.LogRow;
@@ -25,13 +27,16 @@ import org.jspecify.annotations.Nullable;
  *     not completely used
  * @param streams how far the streams have been read, if they are to be read before the logs; {@code
  *     null} if there are only logs to read
+ * @param awaited early entries that the reader has passed while their events were missing. It still
+ *     needs these events if they arrive
  */
 public record LogPositions(
     long nextWriter,
     NumberRanges unread,
     SortedMap<Long, Long> positions,
     @Nullable UsedPart usedPart,
-    @Nullable StreamPlace streams) {
+    @Nullable StreamPlace streams,
+ List<EntryPlace> awaited) {
   public static final long FIRST_WRITER = 1;
 
   public LogPositions(
@@ -39,7 +44,7 @@ public record LogPositions(
       NumberRanges unread,
       SortedMap<Long, Long> positions,
       @Nullable UsedPart usedPart) {
-    this(nextWriter, unread, positions, usedPart, null);
+    this(nextWriter, unread, positions, usedPart, null, List.of());
   }
 
   /**
@@ -86,7 +91,7 @@ public record LogPositions(
   }
 
   public LogPositions at(UsedPart event) {
-    return new LogPositions(nextWriter, unread, positions, event);
+    return new LogPositions(nextWriter, unread, positions, event, null, awaited);
   }
 
   /** Whether these positions say which event was used last. */
@@ -111,12 +116,26 @@ public record LogPositions(
 
   /** The same positions, with the streams to read before the logs. */
   public LogPositions withStreams(StreamPlace place) {
-    return new LogPositions(nextWriter, unread, positions, null, place);
+    return new LogPositions(nextWriter, unread, positions, null, place, awaited);
   }
 
   /** The same positions, with only the logs to read. */
   public LogPositions withoutStreams() {
-    return new LogPositions(nextWriter, unread, positions, null);
+    return new LogPositions(nextWriter, unread, positions, null, null, awaited);
+  }
+
+  /** The same positions, with other awaited entries. */
+  public LogPositions awaiting(Collection<EntryPlace> entries) {
+    return new LogPositions(nextWriter, unread, positions, usedPart, streams, List.copyOf(entries));
+  }
+
+  /** The positions between two rows from which the rows of all awaited entries are read again. */
+  LogPositions beforeAwaited() {
+    LogPositions before = new LogPositions(nextWriter, unread, positions, null, streams, List.of());
+    for (EntryPlace entry : awaited) {
+      before = before.withLogFrom(entry.writer(), entry.position(), Long.MAX_VALUE);
+    }
+    return before;
   }
 
   /**
@@ -138,6 +157,6 @@ public record LogPositions(
       earlier.put(writer, position);
     }
     return new LogPositions(
-        nextWriter, isWhole ? unread.with(writer, writer) : unread, earlier, usedPart, streams);
+        nextWriter, isWhole ? unread.with(writer, writer) : unread, earlier, usedPart, streams, awaited);
   }
 }

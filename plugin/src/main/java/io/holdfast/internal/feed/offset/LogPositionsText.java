@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.offset;
 
+import java.util.Arrays;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The string of {@link LogPositions} within an offset; see {@code docs/storage-format.md}. */
 final class LogPositionsText {
+
+  private static final String AWAITED = "@w";
 
   private LogPositionsText() {}
 
@@ -34,10 +37,30 @@ final class LogPositionsText {
     if (streams != null) {
       text.append('@').append(streams);
     }
+    for (EntryPlace entry : logPositions.awaited()) {
+      text.append(AWAITED).append(entry.writer()).append('.').append(entry.position());
+      text.append('.').append(entry.index());
+    }
     return text.toString();
   }
 
   static LogPositions parse(String text) {
+    String[] parts = text.split(AWAITED, -1);
+    LogPositions positions = positions(parts[0]);
+    return positions.awaiting(Arrays.stream(parts).skip(1).map(entry -> awaited(entry, positions)).toList());
+  }
+
+  private static EntryPlace awaited(String text, LogPositions positions) {
+    String[] parts = text.split("\\.", -1);
+    EntryPlace entry = new EntryPlace(number(parts[0]), number(parts[1]), Integer.parseInt(parts[2]));
+    if (parts.length != 3 || entry.index() < 0 || entry.writer() >= positions.nextWriter()
+        || entry.position() > positions.firstNeeded(entry.writer())) {
+      throw new IllegalArgumentException(text);
+    }
+    return entry;
+  }
+
+  private static LogPositions positions(String text) {
     int at = text.indexOf('@');
     String logs = at < 0 ? text : text.substring(0, at);
     int colon = logs.indexOf(':');

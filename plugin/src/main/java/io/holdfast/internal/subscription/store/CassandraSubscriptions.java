@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.store;
 
+import io.holdfast.internal.feed.offset.FeedPosition;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
@@ -286,7 +287,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
         event.streamId(),
         event.version(),
         event.generation(),
-        event.offset().toString(),
+        FeedPosition.of(event.offset()).withoutAwaited().toString(),
         event.attempts(),
         event.error(),
         event.parkedAt());

@@ -30,13 +30,13 @@ final class WayBack {
     return require(SchemaVersion::rescales, "rescaling");
   }
 
-  /** Completes with the offset if a subscription may begin there. */
-  CompletionStage<FeedOffset> allowBeginning(FeedOffset offset) {
-    FeedPosition position = FeedPosition.of(offset);
-    if (position.merged().isPresent()) {
+  /** Completes with the offset to store, if a subscription may begin there. */
+  CompletionStage<FeedOffset> allowBeginning(FeedOffset wanted) {
+    FeedPosition offset = FeedPosition.of(wanted).beforeAwaited();
+    if (offset.merged().isPresent()) {
       return require(SchemaVersion::rescales, "a merged offset").thenApply(done -> offset);
     }
-    return position.isWithinEvent()
+    return offset.isWithinEvent()
         ? require(SchemaVersion::storesParts, "an offset within an event").thenApply(done -> offset)
         : completedFuture(offset);
   }
@@ -47,7 +47,8 @@ final class WayBack {
    * @param stored reads the offset that counts so far
    */
   CompletionStage<FeedOffset> ofProgress(
-      FeedOffset offset, Supplier<CompletionStage<FeedOffset>> stored) {
+      FeedOffset reached, Supplier<CompletionStage<FeedOffset>> stored) {
+    FeedOffset offset = FeedPosition.of(reached).beforeAwaited();
     return mayStore(offset)
         .thenCompose(
             may ->
@@ -60,7 +61,8 @@ final class WayBack {
   }
 
   /** The offset of a parked event that all nodes can parse. */
-  CompletionStage<FeedOffset> ofParked(FeedOffset offset) {
+  CompletionStage<FeedOffset> ofParked(FeedOffset after) {
+    FeedOffset offset = FeedPosition.of(after).withoutAwaited();
     return mayStore(offset).thenApply(may -> may ? offset : FeedPosition.of(offset).afterEvent());
   }
 

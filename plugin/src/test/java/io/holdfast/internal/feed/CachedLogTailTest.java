@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class LatestRowsTest {
-  private final LatestRows latest = new LatestRows(1);
+class CachedLogTailTest {
+  private final CachedLogTail latest = new CachedLogTail(1);
 
   private static LogPage page(long from, long to, boolean isLast) {
     return new LogPage(
-        LongStream.rangeClosed(from, to).mapToObj(LatestRowsTest::row).toList(), isLast, 0);
+        LongStream.rangeClosed(from, to).mapToObj(CachedLogTailTest::row).toList(), isLast, 0);
   }
 
   private static LogRow row(long position) {

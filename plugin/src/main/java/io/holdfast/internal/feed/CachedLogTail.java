@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The latest rows of a log that has not ended, as far as they have been read. Not thread-safe. */
-final class LatestRows {
+final class CachedLogTail {
   private static final int MAX_ROWS = 1_000;
   private static final int MAX_ENTRIES = 20_000;
 
@@ -27,7 +27,7 @@ final class LatestRows {
 
   long readFrom;
 
-  LatestRows(long end) {
+  CachedLogTail(long end) {
     this.end = end;
   }
 

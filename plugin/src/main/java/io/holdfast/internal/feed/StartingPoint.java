@@ -1,8 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.fence.FenceStorage;
+import io.holdfast.internal.writerlog.LogEntry;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
@@ -25,13 +36,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /**
- * Waits until the rows before a place in the feed are final. Before that, their events may still be
- * acknowledged, and a reader that begins at that place would miss them.
+ * Turns the present ends of the logs into the positions of a new reader. The events of rows that are
+ * not final may still be acknowledged, and the reader would miss them. So it waits for these rows.
  *
  * @param limit how long to wait for a row, from when it was logged. After that, its writer has
- *     probably died, and acknowledges nothing more
+ *     probably died
  */
-record FinalRows(CassandraStorage storage, Clocks clocks, Duration limit) {
+record StartingPoint(FenceStorage<?> storage, LogPages pages, Clocks clocks, Duration limit) {
   /** A writer makes its last row final after some 10 ms. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
 
@@ -53,7 +64,7 @@ record FinalRows(CassandraStorage storage, Clocks clocks, Duration limit) {
                     polling()
                         .until(
                             began,
-                            () -> readOpen(log.getKey(), log.getValue() - 1, log.getValue()),
+                            () -> readOpen(log.getKey(), log.getValue() - 1, log.getValue(), LogRow.FIRST_POSITION),
                             open -> open.stream().allMatch(this::isOld))
                         .thenCompose(
                             open -> Parallel.forEach(open, row -> ifOpen.apply(log.getKey(), row)))
@@ -67,80 +78,51 @@ record FinalRows(CassandraStorage storage, Clocks clocks, Duration limit) {
   }
 
   /**
-   * Waits likewise, and then settles the rows whose early entries still lack their events. So each
-   * event is in its stream by now, or is logged after the place. Fails if such a row stays
-   * undecided.
+   * Waits, and then decides the early entries that still lack their events. So the event of each
+   * entry before the positions is in its stream, or is logged again after them, or is {@linkplain
+   * LogPositions#awaited awaited}.
    */
-  CompletionStage<FeedSnapshot> awaitOrSettle(FeedSnapshot place, LastRows lastRows) {
-    return await(
-        place,
-        (writer, row) ->
-            lacksEvent(row)
-                .thenCompose(
-                    lacks -> lacks ? settle(writer, row, lastRows) : completedFuture(null)));
+  CompletionStage<LogPositions> find(FeedSnapshot place, EntryVerdicts verdicts) {
+    Queue<EntryPlace> awaited = new ConcurrentLinkedQueue<>();
+    return await(place, (writer, row) -> {
+          long number = place.writers().numberOf(writer).orElseThrow();
+          return Parallel.forEach(
+              IntStream.range(0, row.entries().size()).boxed().toList(),
+              index -> mayArrive(writer, row, index, verdicts)
+                  .thenApply(may -> may && awaited.add(new EntryPlace(number, row.position(), index))));
+        })
+        .thenApply(waited -> place.logPositions().awaiting(awaited));
   }
 
-  private CompletionStage<Boolean> lacksEvent(LogRow row) {
-    AtomicBoolean lacks = new AtomicBoolean();
-    return Parallel.forEach(
-            row.entries().stream().filter(entry -> !entry.isState()).toList(),
-            entry ->
-                storage
-                    .readBatch(entry.persistenceId(), entry.lastSequenceNr())
-                    .thenAccept(
-                        batch -> {
-                          if (batch.isEmpty()) {
-                            lacks.set(true);
-                          }
-                        }))
-        .thenApply(read -> lacks.get());
-  }
-
-  private CompletionStage<Void> settle(UUID writer, LogRow row, LastRows lastRows) {
-    return polling()
-        .until(clocks.now(), () -> lastRows.settle(writer, row), Optional::isPresent)
-        .thenAccept(
-            voided -> {
-              if (voided.isEmpty()) {
-                throw new StorageException(
-                    "the end of the feed is not known after %s ms (feed.settle-timeout): writer %s is silent, and may still store an event of its log row %s; try again later"
-                        .formatted(limit.toMillis(), writer, row.position()),
-                    StorageException.Effect.NONE);
-              }
-            });
-  }
-
-  /** Waits likewise, and then moves the place back before the rows that are still not final. */
-  CompletionStage<FeedSnapshot> awaitOrPrecede(FeedSnapshot place) {
-    Map<UUID, Long> positions = new ConcurrentHashMap<>();
-    LogSearch search = new LogSearch(storage);
-    return await(place)
-        .thenCompose(
-            waited ->
-                CompletableFuture.allOf(
-                    place.positions().entrySet().stream()
-                        .map(
-                            log ->
-                                search
-                                    .firstOpen(log.getKey(), log.getValue())
-                                    .thenAccept(open -> positions.put(log.getKey(), open))
-                                    .toCompletableFuture())
-                        .toArray(CompletableFuture<?>[]::new)))
-        .thenApply(done -> new FeedSnapshot(place.writers(), place.lastWriter(), positions));
+  private CompletionStage<Boolean> mayArrive(UUID writer, LogRow row, int index, EntryVerdicts verdicts) {
+    LogEntry entry = row.entries().get(index);
+    if (!entry.mayBeEarly()) {
+      return completedFuture(false);
+    }
+    return storage
+        .readBatch(entry.persistenceId(), entry.lastSequenceNr())
+        .thenCompose(batch -> batch.isPresent() ? completedFuture(Verdict.VALID) : verdicts.decide(writer, row, index))
+        .thenCompose(verdict -> verdict == Verdict.MISSING ? mayArrive(writer, row, index, verdicts) : completedFuture(!verdict.isFinal()))
+        // Damage stops only the readers of that stream.
+        .exceptionallyCompose(failure -> DamageException.in(failure).isPresent() ? completedFuture(false) : failedFuture(failure));
   }
 
   /**
    * The rows before an end that are not final.
    *
    * @param from a row before the end. It moves back to the first row that may not be final
+   * @param first the rows before this position are final
    */
-  private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end) {
+  private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end, long first) {
     return readFrom(writer, from, new ArrayList<>())
         .thenCompose(
             rows -> {
-              long settledTo = rows.stream().mapToLong(LogRow::settledTo).max().orElse(end);
+              if (rows.isEmpty() && from + 1 < end) {
+                return readOpen(writer, from + 1, end, from + 1); // retention has deleted the row
+              }
+              long settledTo = Math.max(first, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
               return settledTo < from
-                  ? readOpen(writer, settledTo, end)
+                  ? readOpen(writer, settledTo, end, first)
                   : completedFuture(
                       rows.stream()
                           .filter(row -> row.position() >= settledTo && row.position() < end)
@@ -155,8 +137,7 @@ record FinalRows(CassandraStorage storage, Clocks clocks, Duration limit) {
 
   /** Adds all rows from a position on. */
   private CompletionStage<List<LogRow>> readFrom(UUID writer, long from, List<LogRow> rows) {
-    return storage
-        .readLogPage(writer, from)
+    return pages.read(writer, from, Lanes.ALL)
         .thenCompose(
             page -> {
               rows.addAll(page.rows());

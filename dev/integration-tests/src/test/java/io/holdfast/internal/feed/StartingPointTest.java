@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Where readers begin that want only events from now on. */
 @Tag("slow")
-class FinalRowsTest {
+class StartingPointTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
@@ -64,7 +64,7 @@ class FinalRowsTest {
       FeedSnapshot place =
           new FeedSnapshot(new KnownWriters(), 1, Map.of(writer, get(storage.readLogEnd(writer))));
       CompletionStage<FeedSnapshot> waiting =
-          new FinalRows(storage, clocks, Duration.ofDays(1)).await(place);
+          new StartingPoint(storage, LogPages.of(storage), clocks, Duration.ofDays(1)).await(place);
       await().until(() -> pauses.get() > 1);
       assertThat(waiting.toCompletableFuture()).isNotDone();
       gate.releaseAnswers();
@@ -72,7 +72,7 @@ class FinalRowsTest {
       assertThat(get(waiting)).isEqualTo(place);
 
       pauses.set(0);
-      get(new FinalRows(storage, clocks, Duration.ofDays(1)).await(place));
+      get(new StartingPoint(storage, LogPages.of(storage), clocks, Duration.ofDays(1)).await(place));
       assertThat(pauses).hasValue(0);
     }
   }
@@ -88,7 +88,7 @@ class FinalRowsTest {
       get(storage.insertLogRow(writer, row(2, List.of(), 1)));
       FeedSnapshot place = new FeedSnapshot(new KnownWriters(), 1, Map.of(writer, 3L));
       CompletionStage<FeedSnapshot> waiting =
-          new FinalRows(storage, clocks, Duration.ofDays(1)).await(place);
+          new StartingPoint(storage, LogPages.of(storage), clocks, Duration.ofDays(1)).await(place);
       await().until(() -> pauses.get() > 1);
       assertThat(waiting.toCompletableFuture()).isNotDone();
       get(storage.insertLogRow(writer, row(3, List.of(), 2)));
@@ -116,7 +116,7 @@ class FinalRowsTest {
                 return CompletableFuture.completedFuture(null);
               });
       get(
-          new FinalRows(storage, quick, limit)
+          new StartingPoint(storage, LogPages.of(storage), quick, limit)
               .await(new FeedSnapshot(new KnownWriters(), 1, Map.of(writer, 2L))));
       assertThat(nanos).hasValue(limit.toNanos());
       assertThat(pauses).hasValueLessThan(30);

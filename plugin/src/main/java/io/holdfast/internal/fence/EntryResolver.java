@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.writerlog.StoredBatch;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.writerlog.LogEntry;
@@ -13,14 +14,32 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Settles the last row of a log when no row follows, because its writer has died or is cut off. It
- * decides each entry by how far the entry's stream {@linkplain SettledReads is settled}.
+ * Decides a log entry that no later row settles, because its writer has died or is cut off. It goes
+ * by how far the entry's stream {@linkplain SettledReads is settled}.
  *
  * <p>The batch of an early entry may be missing only because its writer is slow. So an entry is
  * void only if its batch is missing <em>after</em> its epoch was revoked. The fence read follows
  * the batch, so the writer cannot acknowledge it then. Thread-safe.
  */
-public final class LastRowResolver {
+public final class EntryResolver {
+  /** The state of an entry's batch. */
+  public enum Verdict {
+    /** It is history. */
+    VALID,
+    /** It is not acknowledged by this entry, and never will be. */
+    VOID,
+    /** Its stream is being claimed. It may have been acknowledged. */
+    IN_DOUBT,
+    /** It is not stored, and so not acknowledged, but may still come. */
+    MISSING,
+    /** It is missing, and storage has refused to revoke its epoch. */
+    UNREVOKED;
+
+    public boolean isFinal() {
+      return this == VALID || this == VOID;
+    }
+  }
+
   private final FenceStorage<?> storage;
   private final SettledReads reads;
   private final boolean revokes;
@@ -28,76 +47,34 @@ public final class LastRowResolver {
   /**
    * @param revokes whether to revoke the epoch of a missing batch, instead of waiting for it
    */
-  public LastRowResolver(FenceStorage<?> storage, boolean revokes) {
+  public EntryResolver(FenceStorage<?> storage, boolean revokes) {
     this.revokes = revokes;
     this.storage = storage;
     this.reads = new SettledReads(storage);
   }
 
-  /**
-   * The indexes of the row's entries that are not history and never will be.
-   *
-   * @return empty if this is undecided for some entries, because their stream is being claimed or
-   *     their batch may still come: ask again
-   */
-  public CompletionStage<Optional<Set<Integer>>> settle(UUID writer, LogRow row) {
-    return settle(writer, row, 0, new TreeSet<>());
+  /** The entry of a durable state is valid whether or not its write was made. */
+  public CompletionStage<Verdict> decide(UUID writer, LogEntry entry) {
+    return entry.isState()
+        ? completedFuture(Verdict.VALID)
+        : look(entry).thenCompose(first -> first == Verdict.MISSING ? endEpoch(writer, entry) : completedFuture(first));
   }
 
-  private CompletionStage<Optional<Set<Integer>>> settle(
-      UUID writer, LogRow row, int index, Set<Integer> voided) {
-    if (index == row.entries().size()) {
-      return completedFuture(Optional.of(voided));
-    }
-    LogEntry entry = row.entries().get(index);
-    if (entry.isState()) {
-      // It is valid whether or not the write was made.
-      return settle(writer, row, index + 1, voided);
-    }
-    return decide(writer, entry, false)
-        .thenCompose(
-            stands -> {
-              if (stands.isEmpty()) {
-                return completedFuture(Optional.<Set<Integer>>empty());
-              }
-              if (!stands.get()) {
-                voided.add(index);
-              }
-              return settle(writer, row, index + 1, voided);
-            });
-  }
-
-  /**
-   * Whether the entry's batch is history; empty if that is undecided.
-   *
-   * @param isEnded whether the entry's epoch is known to have ended
-   */
-  private CompletionStage<Optional<Boolean>> decide(UUID writer, LogEntry entry, boolean isEnded) {
+  private CompletionStage<Verdict> look(LogEntry entry) {
     return reads
         .read(entry.persistenceId())
         .thenCompose(
             settled -> {
               if (settled.sequenceNr() >= entry.lastSequenceNr()) {
-                return stands(entry).thenApply(Optional::of);
+                return stands(entry).thenApply(stands -> stands ? Verdict.VALID : Verdict.VOID);
               }
-              if (!settled.complete()) {
-                return completedFuture(Optional.empty());
-              }
-              return isEnded
-                  ? completedFuture(Optional.of(false))
-                  : endEpoch(writer, entry)
-                      .thenCompose(
-                          ended ->
-                              ended
-                                  ? decide(writer, entry, true)
-                                  : completedFuture(Optional.empty()));
+              StoredBatch last = settled.inDoubt();
+              boolean endsBefore = settled.complete() || (last != null && last.entry().lastSequenceNr() < entry.firstSequenceNr());
+              return completedFuture(endsBefore ? Verdict.MISSING : Verdict.IN_DOUBT);
             });
   }
 
-  /**
-   * Returns whether the epoch has ended. A reader that must not write waits for others to end it.
-   */
-  private CompletionStage<Boolean> endEpoch(UUID writer, LogEntry entry) {
+  private CompletionStage<Verdict> endEpoch(UUID writer, LogEntry entry) {
     return hasEnded(writer, entry.persistenceId(), entry.epoch())
         .thenCompose(
             ended ->
@@ -105,7 +82,10 @@ public final class LastRowResolver {
                     ? completedFuture(ended)
                     : storage
                         .revoke(writer, Map.of(entry.persistenceId(), entry.epoch()))
-                        .handle((revoked, failure) -> failure == null));
+                        .handle((revoked, failure) -> failure == null))
+        .thenCompose(ended -> ended
+            ? look(entry).thenApply(again -> again == Verdict.MISSING ? Verdict.VOID : again)
+            : completedFuture(revokes ? Verdict.UNREVOKED : Verdict.MISSING));
   }
 
   /** Whether a claim, a revocation or a {@link LogClosing} has ended the epoch. */

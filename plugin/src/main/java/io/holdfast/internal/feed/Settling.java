@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed;
+
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.fence.Parallel;
+import io.holdfast.internal.writerlog.LogRow;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import static java.util.Objects.requireNonNull;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
+import io.holdfast.internal.feed.AwaitedEntries.Awaited;
+
+/**
+ * Gets one reader past the rows that their writers do not settle, by asking the streams. It asks
+ * only for the entries that the reader wants, so no other stream can hold the reader up. Not
+ * thread-safe.
+ */
+final class Settling {
+  /** Uses an answer in a later step of the reader. */
+  interface Steps {
+    <T> void then(CompletionStage<T> answer, Consumer<T> next);
+  }
+
+  /** The wait for the next row of a log. */
+  private static final class Wait {
+    final LogRow row;
+    final Moment since;
+    boolean isAsked;
+
+    /** By index; null until the reader can pass the row with them. */
+    @Nullable List<Verdict> verdicts;
+
+    Wait(LogRow row, Moment since) {
+      this.row = row;
+      this.since = since;
+    }
+  }
+
+  private final LogCursor.Node node;
+  private final FeedRange range;
+  private final RowSelection selection;
+  private final AwaitedEntries awaited;
+  private final Stalls stalls;
+  private final Steps steps;
+  private final Map<UUID, Wait> waits = new HashMap<>();
+  private boolean asksForAwaited;
+
+  Settling(LogCursor.Node node, FeedRange range, RowSelection selection, Stalls stalls, Steps steps) {
+    this.node = node;
+    this.range = range;
+    this.selection = selection;
+    this.awaited = selection.awaited();
+    this.stalls = stalls;
+    this.steps = steps;
+  }
+
+  /**
+   * Asks for the rows whose writers have had their time.
+   *
+   * @return when to call again; empty if no log waits at an unsettled row
+   */
+  Optional<Duration> askForRows(OpenLogs open) {
+    forgetSettled(open);
+    Duration delay = node.settings().settleDelay();
+    Duration soonest = delay;
+    for (UUID id : open.ids()) {
+      Optional<LogRow> row = open.unsettled(id);
+      if (row.isPresent()) {
+        Wait wait = waits.computeIfAbsent(id, first -> new Wait(row.get(), node.clocks().now()));
+        Duration left = node.clocks().remaining(delay, wait.since);
+        if (left.isZero() || open.isReadWhole(id)) {
+          ask(open, id, wait);
+        } else if (left.compareTo(soonest) < 0) {
+          soonest = left;
+        }
+      }
+    }
+    return waits.isEmpty() ? Optional.empty() : Optional.of(soonest);
+  }
+
+  private void forgetSettled(OpenLogs open) {
+    waits.entrySet().removeIf(one -> !isNext(open, one.getKey(), one.getValue()));
+  }
+
+  private static boolean isNext(OpenLogs open, UUID id, Wait wait) {
+    return open.unsettled(id).filter(row -> row.position() == wait.row.position()).isPresent();
+  }
+
+  private void ask(OpenLogs open, UUID id, Wait wait) {
+    if (wait.isAsked) {
+      return;
+    }
+    wait.isAsked = true;
+    steps.then(
+        node.verdicts().decideRow(id, wait.row, index -> selection.needs(open.numberOf(id), wait.row, index)),
+        verdicts -> {
+          wait.isAsked = false;
+          if (isNext(open, id, wait)) {
+            verdicts.ifPresentOrElse(found -> answered(id, wait, found), () -> stalls.notFound(id, wait.row.position()));
+          }
+        });
+  }
+
+  private void answered(UUID id, Wait wait, List<Verdict> verdicts) {
+    for (int index = 0; index < verdicts.size(); index++) {
+      Verdict verdict = verdicts.get(index);
+      if (!verdict.isFinal() && !(verdict == Verdict.UNREVOKED && wait.row.entries().get(index).mayBeEarly())) {
+        stalled(id, wait.row, index, verdict);
+        return;
+      }
+    }
+    wait.verdicts = verdicts;
+  }
+
+  /** A missing batch is no stall: within seconds, the reader tries to revoke it. */
+  private void stalled(UUID id, LogRow row, int index, Verdict verdict) {
+    if (verdict == Verdict.IN_DOUBT) {
+      stalls.inDoubt(id, row, index);
+    } else if (verdict == Verdict.UNREVOKED) {
+      stalls.unrevoked(id, row, index);
+    }
+  }
+
+  /** Asks whether the events of awaited entries have arrived. */
+  void askForAwaited() {
+    List<Awaited> open = asksForAwaited ? List.of() : awaited.with(verdict -> !verdict.isFinal());
+    if (open.isEmpty()) {
+      return;
+    }
+    asksForAwaited = true;
+    Map<EntryPlace, Verdict> found = new ConcurrentHashMap<>();
+    steps.then(
+        Parallel.forEach(open, one -> node.verdicts().decide(one.writer(), one.row(), one.place().index()).thenAccept(verdict -> found.put(one.place(), verdict))),
+        done -> {
+          asksForAwaited = false;
+          for (Awaited one : open) {
+            Verdict verdict = requireNonNull(found.get(one.place()));
+            awaited.update(one, verdict);
+            if (awaited.contains(one.place()) && holdsUp(verdict)) {
+              stalled(one.writer(), one.row(), one.place().index(), verdict);
+            }
+          }
+        });
+  }
+
+  /** An event that was missing after the reader's start was not acknowledged before it. */
+  private boolean holdsUp(Verdict verdict) {
+    return range.isContinued() || verdict == Verdict.VALID || verdict == Verdict.IN_DOUBT;
+  }
+
+  /** Whether a reader that has taken all rows of its range has all of its events. */
+  boolean mayEnd() {
+    return awaited.with(this::holdsUp).isEmpty();
+  }
+
+  /**
+   * Moves on behind the awaited entries and the rows that are decided.
+   *
+   * @param wanted gets their events
+   * @return whether it has passed a row
+   */
+  boolean passDecided(OpenLogs open, List<WantedRow> wanted) {
+    if (selection.positions().usedPart() == null) {
+      selection.deliver(awaited.with(Verdict.VALID::equals), wanted);
+    }
+    boolean hasPassed = false;
+    for (Map.Entry<UUID, Wait> one : waits.entrySet()) {
+      List<Verdict> verdicts = one.getValue().verdicts;
+      if (verdicts != null && isNext(open, one.getKey(), one.getValue())) {
+        pass(open, one.getKey(), one.getValue().row, verdicts, wanted);
+        hasPassed = true;
+      }
+    }
+    return hasPassed;
+  }
+
+  private void pass(OpenLogs open, UUID id, LogRow row, List<Verdict> verdicts, List<WantedRow> wanted) {
+    Set<Integer> leftOut = new HashSet<>();
+    List<Awaited> missing = new ArrayList<>();
+    for (int index = 0; index < verdicts.size(); index++) {
+      if (verdicts.get(index) != Verdict.VALID) {
+        leftOut.add(index);
+      }
+      if (verdicts.get(index) == Verdict.UNREVOKED) {
+        missing.add(new Awaited(new EntryPlace(open.numberOf(id), row.position(), index), id, row));
+      }
+    }
+    selection.pass(open.settle(id, leftOut), missing, open, wanted);
+  }
+}

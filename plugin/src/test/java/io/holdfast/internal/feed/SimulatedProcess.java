@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.fence.FenceStorage;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import io.holdfast.internal.StorageException.Effect;
+import java.lang.reflect.Method;
+
+/** A process of a {@link FeedWorld}: its clocks, and its faulty connection to the keyspace. */
+final class SimulatedProcess {
+  /** All that a process can ask of the keyspace. */
+  interface Connection extends FenceStorage<String>, LogPages {}
+
+  final Clocks clocks;
+  final Connection storage;
+  boolean mayWrite = true;
+  private final FeedWorld world;
+  private long frozenUntil;
+  private boolean isDead;
+
+  SimulatedProcess(FeedWorld world) {
+    this.world = world;
+    long skew = world.random.nextInt(2_000);
+    this.clocks = new Clocks(() -> Instant.ofEpochMilli(world.millis() + skew + 1), world::nanos, this::pause);
+    this.storage = (Connection) Proxy.newProxyInstance(Connection.class.getClassLoader(), new Class<?>[] {Connection.class},
+        (proxy, method, arguments) -> method.getReturnType() == CompletionStage.class ? request(method, arguments) : call(method, arguments));
+  }
+
+  /** Runs a step later, when the process is awake. */
+  void after(long millis, Runnable step) {
+    world.after(millis, () -> {
+          if (world.millis() < frozenUntil) {
+            after(frozenUntil - world.millis(), step);
+          } else if (!isDead) {
+            step.run();
+          }
+        });
+  }
+
+  void freeze(long millis) {
+    frozenUntil = world.millis() + millis;
+  }
+
+  /** Requests in flight may still take effect. */
+  void kill() {
+    isDead = true;
+  }
+
+  private CompletionStage<Void> pause(Duration time) {
+    CompletableFuture<Void> passed = new CompletableFuture<>();
+    after(time.toMillis() + 1, () -> passed.complete(null));
+    return passed;
+  }
+
+  private CompletionStage<Object> request(Method method, Object[] arguments) {
+    CompletableFuture<Object> answer = new CompletableFuture<>();
+    String name = method.getName();
+    boolean writes = !name.startsWith("read") && !Set.of("contains", "epochAfter", "isUnlogged", "firstUndeleted").contains(name);
+    boolean isSlow = world.fails(writes ? 8 : 0.5);
+    Runnable timeOut = () -> answer.completeExceptionally(new StorageException("no answer to " + name, writes ? Effect.UNKNOWN : Effect.NONE));
+    if (world.fails(writes ? 2 : 0.3)) {
+      after(world.random.nextInt(100), timeOut);
+    }
+    if (isSlow) {
+      world.delays(this, name, arguments);
+    }
+    world.after(world.random.nextInt(isSlow ? 8_000 : 8), () -> {
+          if (writes && !mayWrite && world.bug == FeedWorld.Bug.A_REFUSED_REVOCATION_COUNTS) {
+            after(0, () -> answer.complete(null));
+          } else if (writes && (!mayWrite || world.isDiskFull)) {
+            after(200, timeOut);
+          } else {
+            Object result = ((CompletionStage<?>) call(method, arguments)).toCompletableFuture().join();
+            if (writes) {
+              world.trace(() -> name + Arrays.toString(arguments) + " = " + result);
+            }
+            after(world.random.nextInt(world.fails(0.5) ? 3_000 : 8), () -> answer.complete(result));
+          }
+        });
+    return answer;
+  }
+
+  private Object call(Method method, Object[] arguments) {
+    try {
+      return method.invoke(world.keyspace, arguments);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("the model cannot answer " + method, e);
+    }
+  }
+}
