@@ -137,8 +137,17 @@ final class OpenLogs {
     }
   }
 
+  /**
+   * A closed log may have rows after its end, and readers take them until they learn of the end. A
+   * row that is used in part is always completed.
+   */
   private OptionalLong endOf(UUID id) {
-    return writers.get(numberOf(id)).end();
+    long number = numberOf(id);
+    OptionalLong end = writers.get(number).end();
+    UsedPart used = positions.usedPart();
+    return end.isPresent() && used != null && used.writer() == number
+        ? OptionalLong.of(Math.max(end.getAsLong(), positions.of(number) + 1))
+        : end;
   }
 
   /** Whether all rows of the range have been taken. */

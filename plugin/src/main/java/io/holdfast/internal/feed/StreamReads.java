@@ -50,9 +50,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * positions on. Thread-safe.
  *
  * <p>No event is missed. If the entry of a batch is after the positions, the reader gets the batch
- * from the logs. If it is before them, its row was final before any stream was read. So the batch
- * is in its stream, where it is settled or in doubt. {@link SettledStream#isContinuedByLogs} says
- * how a batch in doubt is read.
+ * from the logs. If it is before them, the batch was in its stream before any stream was read
+ * ({@link StartingPoint}), and {@link SettledReads#readBeforeLogs} decides it. The positions never
+ * move back.
  *
  * <p>{@link StreamGroups} reads most streams. If it does not find all events of a stream, or cannot
  * show that they are settled, the rest of that stream is read by itself.
@@ -160,10 +160,10 @@ final class StreamReads {
         .until(
             clocks.now(),
             () -> settledReads.readBeforeLogs(persistenceId),
-            SettledStream::isContinuedByLogs)
+            SettledStream::complete)
         .thenCompose(
             settled ->
-                settled.isContinuedByLogs()
+                settled.complete()
                     ? completedFuture(settled)
                     : failedFuture(unsettled(persistenceId)));
   }
@@ -186,16 +186,12 @@ final class StreamReads {
     private final Reader reader;
     private final KnownWriters writers;
 
-    /** Where to begin in the logs. */
-    private LogPositions positions;
-
     Run(StreamPlace begin, FeedRange range, Reader reader, KnownWriters writers) {
       this.begin = begin;
       this.range = range;
       this.reader = reader;
       this.writers = writers;
-      this.positions = range.begin();
-    }
+      }
 
     Source<FeedRow, NotUsed> rows(TableScan<StoredStream> scan, FirstRows firstRows) {
       return new StreamGroups(storage, firstRows, reader.filter(), settings.maxParallelReads())
@@ -231,10 +227,6 @@ final class StreamReads {
 
     private void add(FoundStream stream, List<FeedRow> read, List<WantedRow> unread) {
       SettledStream settled = stream.settled();
-      StoredBatch inDoubt = settled.inDoubt();
-      if (inDoubt != null) {
-        readFromLog(inDoubt);
-      }
       String id = stream.scanned().persistenceId();
       long used = id.equals(begin.persistenceId()) ? begin.sequenceNr() : 0;
       long first = 1 + Math.max(used, settled.deletedTo());
@@ -246,10 +238,9 @@ final class StreamReads {
       // These events stand for a batch. Nobody asks for its epoch, types and tags.
       LogEntry events = new LogEntry(id, first, last, 0, Set.of(), Set.of());
       reader.seen().add(events);
-      LogPositions after = positions;
       LongFunction<FeedOffset> offsets =
           sequenceNr ->
-              FeedPosition.of(after.withStreams(new StreamPlace(id, sequenceNr)))
+              FeedPosition.of(range.begin().withStreams(new StreamPlace(id, sequenceNr)))
                   .in(range.storeId());
       for (EventRow event : stream.scanned().events()) {
         if (event.sequenceNr() >= first
@@ -267,24 +258,14 @@ final class StreamReads {
       }
     }
 
-    private void readFromLog(StoredBatch batch) {
-      // The logs of writers that are not known yet are read from their first rows on.
-      OptionalLong writer = writers.numberOf(batch.writer());
-      if (writer.isPresent()) {
-        long end = writers.get(writer.getAsLong()).end().orElse(Long.MAX_VALUE);
-        positions = positions.withLogFrom(writer.getAsLong(), batch.logPosition(), end);
-      }
-    }
-
     private CompletionStage<Source<FeedRow, NotUsed>> continueInLogs() {
-      FeedRange next = new FeedRange(range.storeId(), positions.withoutStreams(), range.end());
       return logs.readWriters()
           .thenApply(
               now -> {
                 if (now != writers) {
                   throw Logs.listReplaced();
                 }
-                return reader.logged().apply(next);
+                return reader.logged().apply(range.withoutStreams());
               });
     }
   }

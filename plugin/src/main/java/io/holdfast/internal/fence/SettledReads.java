@@ -4,6 +4,7 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.writerlog.LogSearch;
+import io.holdfast.internal.writerlog.LogSearch.Outcome;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Optional;
 import java.util.UUID;
@@ -45,13 +46,19 @@ public final class SettledReads {
 
   /** How far the stream is settled; nothing is settled in a stream that nobody has written to. */
   public CompletionStage<SettledStream> read(String persistenceId) {
-    return read(persistenceId, true);
+    return read(persistenceId, false);
   }
 
   /**
-   * @param asksLog whether to look up a last batch in doubt in its writer's log
+   * The same for a reader that has taken its positions in the logs, and will read the logs from
+   * there. The result is also complete if the last batch is in doubt, but has no entry that may be
+   * valid. If that batch becomes history, it is logged after the reader's positions.
    */
-  private CompletionStage<SettledStream> read(String persistenceId, boolean asksLog) {
+  public CompletionStage<SettledStream> readBeforeLogs(String persistenceId) {
+    return read(persistenceId, true);
+  }
+
+  private CompletionStage<SettledStream> read(String persistenceId, boolean continuesInLogs) {
     return storage
         .readOwnership(persistenceId)
         .thenCompose(
@@ -59,7 +66,7 @@ public final class SettledReads {
                 row.isEmpty()
                     ? completedFuture(SettledStream.NOTHING)
                     : readAfterHead(persistenceId, row.get())
-                        .thenCompose(settled -> resolve(row.get(), settled, asksLog)));
+                        .thenCompose(settled -> resolve(row.get(), settled, continuesInLogs)));
   }
 
   /**
@@ -67,63 +74,31 @@ public final class SettledReads {
    * Otherwise another claim must decide.
    */
   private CompletionStage<SettledStream> resolve(
-      StreamOwnership owner, SettledStream settled, boolean asksLog) {
+      StreamOwnership owner, SettledStream settled, boolean continuesInLogs) {
     StoredBatch batch = settled.inDoubt();
-    if (batch == null
-        || !owner.hasEpoch(batch.entry().epoch())
-        || (!asksLog && settled.isContinuedByLogs())) {
+    if (batch == null || !owner.hasEpoch(batch.entry().epoch())) {
       return completedFuture(settled);
     }
-    return logs.find(batch)
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? completedFuture(found.get().isAcknowledged())
-                    : logs.wasInDeletedRows(batch))
+    return outcome(batch)
         .thenApply(
-            acknowledged -> {
-              if (acknowledged) {
+            outcome -> {
+              if (outcome == Outcome.ACKNOWLEDGED) {
                 return settled(owner, batch.entry().lastSequenceNr(), true);
               }
               storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
-              return settled;
+              return continuesInLogs && outcome == Outcome.VOID ? settled(owner, settled.sequenceNr(), true) : settled;
             });
   }
 
-  /**
-   * The same for a reader that continues in the logs. A last batch in doubt is decided if the log
-   * of its writer {@linkplain io.holdfast.internal.writerlog.LogDeletion has no rows} any more from
-   * the batch's position on: it is settled, unless it is recorded as unlogged. In that case the
-   * next owner of the stream logs it.
-   */
-  public CompletionStage<SettledStream> readBeforeLogs(String persistenceId) {
-    return read(persistenceId, false)
-        .thenCompose(
-            settled -> {
-              StoredBatch batch = settled.inDoubt();
-              return batch == null || !settled.isContinuedByLogs()
-                  ? completedFuture(settled)
-                  : storage
-                      .readLogBegin(batch.writer())
-                      .thenCompose(
-                          begin ->
-                              batch.logPosition() < begin.position()
-                                  ? decideDeleted(settled, batch)
-                                  : completedFuture(settled));
-            });
-  }
-
-  private CompletionStage<SettledStream> decideDeleted(SettledStream settled, StoredBatch batch) {
-    return storage
-        .isUnlogged(batch.entry())
-        .thenApply(
-            unlogged ->
-                new SettledStream(
-                    settled.deletedTo(),
-                    unlogged ? settled.sequenceNr() : batch.entry().lastSequenceNr(),
-                    true,
-                    settled.properties(),
-                    null));
+  /** A batch without an entry counts as void, unless its writer keeps no log. */
+  private CompletionStage<Outcome> outcome(StoredBatch batch) {
+    if (batch.logPosition() == StoredBatch.UNLOGGED) {
+      return completedFuture(Outcome.OPEN);
+    }
+    return logs.find(batch)
+        .thenApply(found -> found.map(LogSearch.Found::outcome).orElse(Outcome.VOID))
+        .thenCompose(found -> found != Outcome.VOID ? completedFuture(found)
+            : logs.wasInDeletedRows(batch).thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
   }
 
   private CompletionStage<SettledStream> readAfterHead(

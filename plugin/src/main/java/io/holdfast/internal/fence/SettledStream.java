@@ -23,16 +23,4 @@ public record SettledStream(
     @Nullable StoredBatch inDoubt) {
   static final SettledStream NOTHING = new SettledStream(0, 0, true, null, null);
 
-  /**
-   * Whether a reader of the writer logs needs nothing more from the stream. It must have taken its
-   * positions in the logs before the stream was read, and must read the logs from there on.
-   *
-   * <p>A batch {@linkplain #inDoubt in doubt} may have been logged before the reader's positions.
-   * So the reader must read the log of the batch's writer from {@link StoredBatch#logPosition} on,
-   * if that is lower. There it learns whether the batch is history. If the batch was not logged, or
-   * its entry is void, the next owner of the stream logs it.
-   */
-  public boolean isContinuedByLogs() {
-    return complete || (inDoubt != null && inDoubt.logPosition() != StoredBatch.UNLOGGED);
-  }
 }

@@ -117,40 +117,6 @@ public final class LogSearch {
   }
 
   /**
-   * The position of the first row before an end that is not final; otherwise the end. From that row
-   * on, the batches of early entries may not be stored yet.
-   */
-  public CompletionStage<Long> firstOpen(UUID writer, long end) {
-    return end == LogRow.FIRST_POSITION
-        ? completedFuture(end)
-        : storage
-            .readLog(writer, end - 1)
-            .thenCompose(
-                last -> {
-                  long from =
-                      last.stream()
-                          .mapToLong(row -> Math.max(row.settledTo(), row.deletableTo()))
-                          .max()
-                          .orElse(end);
-                  return firstWithEntries(writer, from, end);
-                });
-  }
-
-  private CompletionStage<Long> firstWithEntries(UUID writer, long from, long end) {
-    return from >= end
-        ? completedFuture(end)
-        : storage
-            .readLog(writer, from)
-            .thenCompose(
-                rows -> {
-                  long empty = rows.stream().takeWhile(row -> row.entries().isEmpty()).count();
-                  return empty < rows.size()
-                      ? completedFuture(Math.min(end, from + empty))
-                      : firstWithEntries(writer, from + Math.max(1, empty), end);
-                });
-  }
-
-  /**
    * Whether the batch was acknowledged in rows that are {@linkplain LogDeletion deleted}. Ask after
    * {@link #find}: a missing row is known to be deleted only after it was missed, and a failed
    * batch is recorded before its row is deleted.

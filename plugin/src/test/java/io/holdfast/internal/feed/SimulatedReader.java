@@ -149,10 +149,10 @@ final class SimulatedReader {
       return readStreams(range, index + 1);
     }
     return new SettledReads(process.storage).readBeforeLogs(id).thenCompose(stream -> {
-          if (!stream.isContinuedByLogs() && world.bug != Bug.A_REBUILD_LEAVES_OUT_A_BATCH_IN_DOUBT) {
+          if (!stream.complete() && world.bug != Bug.A_REBUILD_LEAVES_OUT_A_BATCH_IN_DOUBT) {
             return process.clocks.pause(SECOND).thenCompose(passed -> readStreams(range, index));
           }
-          LogPositions after = Optional.ofNullable(stream.inDoubt()).map(batch -> rewound(range.begin(), batch)).orElse(range.begin());
+          LogPositions after = world.keyspace.revokedTail(id).filter(batch -> world.bug == Bug.A_REBUILD_REWINDS_TO_A_REVOKED_BATCH).map(batch -> rewound(range.begin(), batch)).orElse(range.begin());
           long used = id.equals(place.persistenceId()) ? place.sequenceNr() : 0;
           for (long next = used + 1; next <= stream.sequenceNr(); next++) {
             deliver(id, next, FeedPosition.of(after.withStreams(new StreamPlace(id, next))));

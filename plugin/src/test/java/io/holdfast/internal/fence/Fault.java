@@ -117,8 +117,6 @@ enum Fault {
   DELETED_ROWS_SKIPPED,
   /** A claimer takes a deleted row for one that was never there. */
   DELETED_TAKEN_FOR_MISSING,
-  /** A reader that reads the streams first looks for a batch in doubt in rows that are deleted. */
-  DOUBT_LOOKED_UP_IN_DELETED_ROWS,
   /** A writer is put on the list of writers only with the first row of its log. */
   LISTED_WITH_FIRST_ROW,
   /** A sweep looks only for batches of the stream's present epoch. */

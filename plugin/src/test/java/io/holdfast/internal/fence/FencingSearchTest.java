@@ -364,9 +364,6 @@ class FencingSearchTest {
         Arguments.of(Fault.UNREAD_ROWS_DELETED, deleted),
         Arguments.of(Fault.DELETED_ROWS_SKIPPED, deleted),
         Arguments.of(Fault.DELETED_TAKEN_FOR_MISSING, deleted),
-        Arguments.of(
-            Fault.DOUBT_LOOKED_UP_IN_DELETED_ROWS,
-            once.withFeed(1).withQuietWriter().withNewcomer().withLogDeletions(1)),
         Arguments.of(Fault.LISTED_WITH_FIRST_ROW, Bounds.of(1, 1, 1).withFeed(1).withSweep()),
         Arguments.of(Fault.SWEEP_STOPS_AT_HEAD, once.withFeed(1).withQuietWriter().withSweep()),
         Arguments.of(Fault.CLOSED_WITHOUT_NOTICE, closing(1, 1, 1)),

@@ -27,9 +27,10 @@ final class ModelNewcomer {
   private final ModelStorage storage;
   private final World world;
   private final ModelStorage.View view;
+  private final ModelStorage.View immediate;
   private final SettledReads reads;
   private final boolean slow;
-  private final boolean precedesOpenRows;
+  private final boolean awaitsEarlyEntries;
   private final Fault fault;
 
   /** The answers to the read that is under way. */
@@ -48,13 +49,15 @@ final class ModelNewcomer {
     this.world = world;
     this.slow = bounds.slowNewcomer();
     this.fault = fault;
-    this.precedesOpenRows = bounds.earlyEntries() && fault != Fault.POSITIONS_AFTER_OPEN_ROWS;
+    this.awaitsEarlyEntries = bounds.earlyEntries() && fault != Fault.POSITIONS_AFTER_OPEN_ROWS;
     this.view = storage.new View(bounds.writers() + 2, answers);
+    this.immediate = storage.new View(bounds.writers() + 2, new ArrayList<>());
+    immediate.immediate = true;
     this.reads = new SettledReads(view);
   }
 
   void addChoices(List<World.Choice> choices) {
-    if (state == State.NEW && storage.ownership() != null) {
+    if (state == State.NEW && storage.ownership() != null && !(awaitsEarlyEntries && mayEventArrive())) {
       choices.add(new World.Choice(() -> "N takes its positions", this::begin));
     } else if (state == State.POSITIONED) {
       choices.add(new World.Choice(() -> "N reads the stream", this::read));
@@ -67,30 +70,33 @@ final class ModelNewcomer {
   }
 
   private void takePositions() {
+    storage.loggers().forEach(writer -> positions.put(writer, storage.logEnd(writer)));
+  }
+
+  /** Whether a row that is not final has an undecided entry without its batch. */
+  private boolean mayEventArrive() {
+    EntryResolver resolver = new EntryResolver(immediate, false);
     for (UUID writer : storage.loggers()) {
-      long end = storage.logEnd(writer);
-      positions.put(
-          writer,
-          precedesOpenRows
-              ? new LogSearch(view).firstOpen(writer, end).toCompletableFuture().join()
-              : end);
-      answers.clear();
+      List<LogRow> rows = storage.log(writer, storage.firstRow(writer));
+      long settledTo = rows.stream().mapToLong(LogRow::settledTo).max().orElse(0);
+      if (rows.stream().filter(row -> row.position() >= settledTo).flatMap(row -> row.entries().stream())
+          .anyMatch(entry -> resolver.decide(writer, entry).toCompletableFuture().join() == EntryResolver.Verdict.MISSING)) {
+        return true;
+      }
     }
+    return false;
   }
 
   private void read() {
     state = State.READING;
     view.immediate = !slow;
-    CompletionStage<SettledStream> stream =
-        fault == Fault.DOUBT_LOOKED_UP_IN_DELETED_ROWS
-            ? reads.read(World.STREAM)
-            : reads.readBeforeLogs(World.STREAM);
-    stream.whenComplete(this::found);
+    reads.readBeforeLogs(World.STREAM).whenComplete(this::found);
   }
 
   private void found(@Nullable SettledStream stream, @Nullable Throwable failure) {
     answers.clear();
-    if (stream == null || !stream.isContinuedByLogs()) {
+    boolean passesDoubts = fault == Fault.DOUBT_TAKEN_FOR_HISTORY || fault == Fault.DOUBT_LEFT_OUT;
+    if (stream == null || !(stream.complete() || (passesDoubts && stream.inDoubt() != null))) {
       state = State.POSITIONED;
       return;
     }
@@ -102,9 +108,6 @@ final class ModelNewcomer {
     StoredBatch inDoubt = stream.inDoubt();
     if (inDoubt != null && fault == Fault.DOUBT_TAKEN_FOR_HISTORY) {
       last = inDoubt.entry().lastSequenceNr();
-    } else if (inDoubt != null && fault != Fault.DOUBT_LEFT_OUT) {
-      positions.computeIfPresent(
-          inDoubt.writer(), (writer, position) -> Math.min(position, inDoubt.logPosition()));
     }
     List<Row> history = storage.history();
     if (history.size() < last) {

@@ -131,20 +131,16 @@ class EarlyEntriesTest {
   }
 
   @Test
-  void aReaderOfTheStreamsBeginsBeforeTheEntry() {
+  void aReaderOfTheStreamsGetsAnEventThatArrivesAfterItsScan() throws IOException {
     holdAllButOneLogRow();
-    long position = get(storage.readLogEnd(writer));
-    sendUntilLogged();
-
+    Supplier<JournalSystem.Written> slow = sendUntilLogged();
     FeedOffset begin = get(feed().find(FeedOffset.streamsFirst()));
-    long number =
-        get(storage.readWriters(1)).stream()
-            .filter(one -> one.id().equals(writer))
-            .findFirst()
-            .orElseThrow()
-            .number();
-    assertThat(FeedPosition.of(begin).logPositions().orElseThrow().firstNeeded(number))
-        .isEqualTo(position);
+    assertThat(names(read(begin))).containsExactly("slow 1");
+    gate.releaseAnswers();
+    assertThat(slow.get().stored()).isEmpty();
+    assertThat(writing.replay(id).texts()).containsExactly("1", "2");
+    FeedOffset afterScan = FeedPosition.of(FeedPosition.of(begin).logPositions().orElseThrow().withoutStreams());
+    assertThat(names(read(afterScan))).containsExactly("slow 2");
   }
 
   @Test
@@ -155,12 +151,7 @@ class EarlyEntriesTest {
     try (JournalSystem impatient =
         JournalSystem.start(
             CASSANDRA, KEYSPACE, open.settings() + "holdfast.feed.settle-timeout = 500 ms")) {
-      // It fails until the reader has revoked the silent writer.
-      Feed feed = Feed.get(impatient.system(), "holdfast");
-      now =
-          await()
-              .ignoreExceptions()
-              .until(() -> get(feed.find(FeedOffset.now())), Objects::nonNull);
+      now = get(Feed.get(impatient.system(), "holdfast").find(FeedOffset.now()));
     }
 
     gate.releaseAnswers();

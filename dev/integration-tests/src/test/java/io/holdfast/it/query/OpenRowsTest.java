@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.query;
 
+import io.holdfast.metrics.HoldfastMetrics;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
@@ -113,9 +116,18 @@ class OpenRowsTest {
   @Test
   @Tag("slow")
   void aRebuildDoesNotGoBackForARevokedStream() {
-    int others = 10_200; // more than a reader remembers
-    for (int from = 0; from < others; from += 200) {
-      IntStream.range(from, from + 200)
+    rebuildAfterARevocation(50);
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void aRebuildDoesNotGoBackInMoreStreamsThanItRemembers() {
+    rebuildAfterARevocation(10_200);
+  }
+
+  private void rebuildAfterARevocation(int others) {
+    for (int from = 0; from < others; from += 50) {
+      IntStream.range(from, from + 50)
           .mapToObj(i -> writing.send(JournalSystem.atomic("Order|" + i, 1, "placed " + i)))
           .toList()
           .forEach(written -> assertThat(written.get().stored()).hasSize(1));
@@ -128,9 +140,12 @@ class OpenRowsTest {
     assertThat(current(ALL, FeedOffset.beginning())).hasSize(others + 1);
     assertThat(get(storage.readRevocations(writer, "Order|s"))).isNotEmpty();
 
+    MeterRegistry meters = new SimpleMeterRegistry();
+    HoldfastMetrics.get(reading.system()).bindTo(meters);
     List<String> rebuilt = texts(current(ALL, FeedOffset.streamsFirst()));
 
     assertThat(List.of(rebuilt.size(), Set.copyOf(rebuilt).size())).containsOnly(others + 1);
+    assertThat(meters.get("holdfast.feed.duplicates").counter().count()).as("filtered").isZero();
   }
 
   /** The last row has an entry without its event, and after it an acknowledged one. */
