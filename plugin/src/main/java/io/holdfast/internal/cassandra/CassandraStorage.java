@@ -355,7 +355,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<Void> removeCopies(String persistenceId, long highestSequenceNr) {
-    return with(tables -> tables.copyRemoval().remove(persistenceId, highestSequenceNr));
+    return with(tables -> tables.copyRemoval().remove(persistenceId, highestSequenceNr, this));
   }
 
   @Override

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
+import com.datastax.oss.driver.api.core.cql.Row;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import static org.awaitility.Awaitility.await;
 import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -93,18 +97,22 @@ class RepairTest {
     return new Damages(CASSANDRA.session(), reader);
   }
 
-  /** A deletion finds copies by the rows of their events. */
+  /** Earlier builds left the copy of a damaged event behind when they deleted the event. */
   @Test
   @Order(0)
   void removesTheCopiesOfEventsThatWereLostBeforeTheirDeletion() throws Exception {
     node.append("Stale", 1);
     node.append("Stale", 1);
-    CASSANDRA
-        .session()
-        .execute(
-            "DELETE FROM %s.events WHERE persistence_id = 'Stale' AND partition_nr = 0 AND seq_nr = 1"
-                .formatted(tool.keyspace()));
+    String table = tool.keyspace() + ".event_copies";
+    List<Row> copies = await().until(
+        () -> CASSANDRA.session().execute("SELECT * FROM " + table).all().stream()
+            .filter(row -> row.getMap("lane_copies", Long.class, ByteBuffer.class).values().stream().anyMatch(copy -> StandardCharsets.ISO_8859_1.decode(copy).toString().contains("Stale")))
+            .toList(),
+        found -> !found.isEmpty());
     get(node.store().truncateStream("Stale", 2));
+    CASSANDRA.session().execute(
+        "UPDATE %s USING TIMESTAMP 1 SET lane_copies = lane_copies + ? WHERE writer_id = ? AND bucket = 0 AND position = 0".formatted(table),
+        copies.get(0).getMap("lane_copies", Long.class, ByteBuffer.class), copies.get(0).getUuid("writer_id"));
     assertThat(mended(run("repair", "--apply", "--yes", "--json"))).containsExactly("stale-copies");
     node.assertWhole(List.of("Stale"));
   }

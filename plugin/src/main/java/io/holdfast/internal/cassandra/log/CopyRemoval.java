@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import io.holdfast.internal.writerlog.LogReads;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogSearch;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -15,6 +24,7 @@ import io.holdfast.internal.writerlog.CopyPlace;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,10 +35,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Removes the copies of a stream, which it finds by the headers of the stream's rows. Every node
  * does this, whatever its settings and the schema version were at its start: other nodes may make
- * copies. Like {@code EventOutlines}, it reads parts of settled rows. Thread-safe.
+ * copies. Like {@code EventOutlines}, it reads parts of settled rows.
+ *
+ * <p>If a header is lost, the writer log usually has the place of the copy, soon after the entry of
+ * the batch before. Otherwise all copies are scanned. Thread-safe.
  */
 public final class CopyRemoval {
   private static final Logger LOG = LoggerFactory.getLogger(CopyRemoval.class);
+
+  /** The most rows of a log that are searched for one batch. */
+  private static final int MAX_LOG_ROWS = 100_000;
 
   private final Requests requests;
   private final Statements statements;
@@ -44,74 +60,115 @@ public final class CopyRemoval {
     this.copies = copies;
   }
 
-  public CompletionStage<Void> remove(String persistenceId, long highestSequenceNr) {
-    return new Run(persistenceId, Math.min(highestSequenceNr, CopyFormat.MAX_SEQUENCE_NR)).from(0);
+  public CompletionStage<Void> remove(String persistenceId, long highestSequenceNr, LogReads logs) {
+    Run run = new Run(persistenceId, Math.min(highestSequenceNr, CopyFormat.MAX_SEQUENCE_NR), new LogSearch(logs));
+    return run.byHeaders(0).thenCompose(done -> run.withoutHeaders());
   }
 
   private final class Run {
     private final String persistenceId;
     private final long to;
-    private long intactRows;
+    private final LogSearch logs;
 
-    Run(String persistenceId, long to) {
+    /** The sequence numbers whose batches are known. */
+    private final BitSet known = new BitSet();
+
+    /** By the first sequence numbers of their batches. */
+    private final NavigableMap<Long, CopyPlace> places = new TreeMap<>();
+
+    Run(String persistenceId, long to, LogSearch logs) {
       this.persistenceId = persistenceId;
       this.to = to;
+      this.logs = logs;
     }
 
-    CompletionStage<Void> from(long partitionNr) {
-      if (partitionNr > partitions.highestOf(to)) {
-        // A damaged stream must stay deletable: that is one way to mend it.
-        if (intactRows < to) {
-          LOG.warn(
-              "Stream '{}' has missing or changed rows, so their copies cannot be found, and the feed may deliver"
-                  + " them after their deletion. Run `holdfast repair`, which removes them",
-              persistenceId);
-        }
+    CompletionStage<Void> byHeaders(long partitionNr) {
+      return partitionNr > partitions.highestOf(to)
+          ? completedFuture(null)
+          : removeAll(pages, statements.get(EventsTable.SELECT_OUTLINES).bind(persistenceId, partitionNr, 1L, to), this::batchOf)
+              .thenCompose(removed -> byHeaders(partitionNr + 1));
+    }
+
+    CompletionStage<Void> withoutHeaders() {
+      long lost = known.nextClearBit(1);
+      if (lost > to) {
         return completedFuture(null);
       }
-      TableScan<Optional<LogEntry>> scan =
-          new TableScan<>(
-              requests,
-              pages,
-              statements.get(EventsTable.SELECT_OUTLINES).bind(persistenceId, partitionNr, 1L, to),
-              "find the copies of stream '" + persistenceId + "'",
-              this::batchOf);
-      return removeAll(scan).thenCompose(removed -> from(partitionNr + 1));
+      return findInLog(lost).thenCompose(batch -> {
+            if (batch.isEmpty()) {
+              return byScan(lost);
+            }
+            note(batch.get());
+            return copies.remove(batch.filter(one -> one.copy() != null).stream().toList()).thenCompose(removed -> withoutHeaders());
+          });
     }
 
-    private CompletionStage<Void> removeAll(TableScan<Optional<LogEntry>> scan) {
+    /** Searches after the previous batch, or for a stream's first ones before the next batch. */
+    private CompletionStage<Optional<LogEntry>> findInLog(long lost) {
+      if (places.isEmpty()) {
+        return completedFuture(Optional.empty());
+      }
+      Map.Entry<Long, CopyPlace> before = places.floorEntry(lost);
+      CopyPlace near = requireNonNull(before == null ? places.firstEntry() : before).getValue();
+      long from = Math.max(LogRow.FIRST_POSITION, near.position() - (before == null ? MAX_LOG_ROWS : 0));
+      return logs.find(near.writer(), from, from + MAX_LOG_ROWS,
+              entry -> isOwn(entry) && entry.firstSequenceNr() <= lost && lost <= entry.lastSequenceNr())
+          .thenApply(found -> found.filter(LogSearch.Found::isAcknowledged).map(LogSearch.Found::entry));
+    }
+
+    private CompletionStage<Void> byScan(long lost) {
+      LOG.warn("Event {} of stream '{}' is missing or changed, so its deletion scans the table 'event_copies'", lost, persistenceId);
+      return removeAll(new LargestLately(), statements.get(EventCopiesTable.SCAN).bind(Long.MIN_VALUE, Long.MAX_VALUE),
+          row -> copies.copies(row).batches().stream().filter(this::isOwn).toList());
+    }
+
+    private boolean isOwn(LogEntry batch) {
+      return batch.persistenceId().equals(persistenceId);
+    }
+
+    private CompletionStage<Void> removeAll(LargestLately sizes, BoundStatement select, Function<Row, List<LogEntry>> batches) {
+      return removeAll(new TableScan<>(requests, sizes, select, "find the copies of stream '" + persistenceId + "'", batches));
+    }
+
+    private CompletionStage<Void> removeAll(TableScan<List<LogEntry>> scan) {
       return scan.next()
           .thenCompose(
               page -> {
-                List<LogEntry> batches =
-                    page.stream().flatMap(Optional::stream).distinct().toList();
+                List<LogEntry> batches = page.stream().flatMap(List::stream).distinct().toList();
                 return page.isEmpty()
                     ? completedFuture(null)
                     : copies.remove(batches).thenCompose(removed -> removeAll(scan));
               });
     }
 
-    /** The row's batch, as far as the key of its copy needs it; empty if it can have no copy. */
-    private Optional<LogEntry> batchOf(Row row) {
+    private void note(LogEntry batch) {
+      known.set((int) batch.firstSequenceNr(), (int) Math.min(to, batch.lastSequenceNr()) + 1);
+      if (batch.copy() != null) {
+        places.put(batch.firstSequenceNr(), batch.copy());
+      }
+    }
+
+    /** The row's batch, as far as the key of its copy needs it; empty if it names no copy. */
+    private List<LogEntry> batchOf(Row row) {
+      long sequenceNr = row.getLong("seq_nr");
       ByteBuffer encoded = row.getByteBuffer("header");
+      if (encoded == null) {
+        // Rows of schema version 1 have this column instead, and no copies.
+        if (!row.isNull("batch_first_seq_nr")) {
+          known.set((int) sequenceNr);
+        }
+        return List.of();
+      }
       EventHeader header;
       try {
-        header = encoded == null ? null : EventHeader.decode(encoded);
+        header = EventHeader.decode(encoded);
       } catch (IllegalStateException changed) {
-        return Optional.empty();
+        return List.of();
       }
-      intactRows++;
-      return header == null || header.logPosition() == StoredBatch.UNLOGGED
-          ? Optional.empty()
-          : Optional.of(
-              new LogEntry(
-                  persistenceId,
-                  header.batchFirstSequenceNr(),
-                  header.batchLastSequenceNr(),
-                  0,
-                  Set.of(),
-                  Set.of(),
-                  new CopyPlace(header.writer(), header.logPosition())));
+      LogEntry batch = new LogEntry(persistenceId, header.batchFirstSequenceNr(), Math.max(sequenceNr, header.batchLastSequenceNr()), 0, Set.of(), Set.of(),
+          header.logPosition() == StoredBatch.UNLOGGED ? null : new CopyPlace(header.writer(), header.logPosition()));
+      note(batch);
+      return batch.copy() == null ? List.of() : List.of(batch);
     }
   }
 }

@@ -77,7 +77,7 @@ public final class EventCopiesTable {
       DEFINITION.statement(
           "DELETE FROM %s.event_copies USING TIMESTAMP 3" + PARTITION + " AND position < ?");
   public static final TableStatement SCAN =
-      DEFINITION.scan(
+      DEFINITION.statement(
           SELECT_ROWS + " WHERE token(writer_id, bucket) > ? AND token(writer_id, bucket) <= ?");
 
   private static final long BUCKET_SIZE = 100;
