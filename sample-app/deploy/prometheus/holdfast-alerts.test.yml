@@ -15,6 +15,7 @@ tests:
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="disk-full"}', values: 0x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="commitlog-periodic"}', values: 0x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="log-stuck"}', values: 0x30 }
+      - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="feed-stuck"}', values: 0x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="subscription-stuck"}', values: 0x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="clock-wrong"}', values: 0x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="writer-expired"}', values: 0x30 }
@@ -50,6 +51,7 @@ tests:
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="disk-full"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="commitlog-periodic"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="log-stuck"}', values: 0+3x30 }
+      - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="feed-stuck"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="subscription-stuck"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="clock-wrong"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="writer-expired"}', values: 0+3x30 }
@@ -87,6 +89,7 @@ tests:
           - { labels: '{alertname="HoldfastDiskFull"}', value: 1 }
           - { labels: '{alertname="HoldfastCommitlogPeriodic"}', value: 1 }
           - { labels: '{alertname="HoldfastLogStuck"}', value: 1 }
+          - { labels: '{alertname="HoldfastFeedStuck"}', value: 1 }
           - { labels: '{alertname="HoldfastSubscriptionStuck"}', value: 1 }
           - { labels: '{alertname="HoldfastClockWrong"}', value: 1 }
           - { labels: '{alertname="HoldfastWriterExpired"}', value: 1 }

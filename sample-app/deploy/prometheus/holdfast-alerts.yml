@@ -61,6 +61,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.instance }}: cannot write its writer log, and acknowledges no append"
+      - alert: HoldfastFeedStuck
+        expr: sum by (instance) (increase(holdfast_problems_total{job="holdfast",problem="feed-stuck"}[2m])) > 0
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.instance }}: a reader of the feed is behind, and does not advance"
       - alert: HoldfastSubscriptionStuck
         expr: sum by (instance) (increase(holdfast_problems_total{job="holdfast",problem="subscription-stuck"}[2m])) > 0
         for: 2m

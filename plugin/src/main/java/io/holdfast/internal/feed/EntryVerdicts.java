@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.fence.EntryResolver.Verdict;

@@ -252,9 +252,6 @@ final class LogCursor {
           rows -> {
             reading.remove(id);
             open.add(id, rows);
-            if (rows.isEmpty() && isThere) {
-              fail(Logs.rowLost(id, next));
-            }
-          });
+            });
     }
 }

@@ -241,7 +241,7 @@ final class Logs {
         : completedFuture(rows.get(0)));
   }
 
-  static DamageException rowLost(UUID writer, long position) {
+  private static DamageException rowLost(UUID writer, long position) {
     return new DamageException(null,
         "row %s of the log of writer %s is not in the table 'commit_log' any more; run 'holdfast verify' for the remedy, or begin with FeedOffset.streamsFirst, which needs no earlier rows, or later, with FeedOffset.since"
             .formatted(position, writer));
@@ -271,7 +271,7 @@ final class Logs {
   }
 
   /**
-   * Like {@link #read}, but uses rows that other readers have just read.
+   * Like {@link #read}, but uses rows that other readers have just read. Fails if a row that is known to be there is not.
    *
    * @param since when the reader began
    * @param lanes those with which it listens
@@ -286,6 +286,7 @@ final class Logs {
             : pages.read(writer, from, since, () -> read(writer, from, isThere));
     return shared
         .thenCompose(rows -> lanes.areIn(rows) ? completedFuture(rows) : readAlone(writer, from))
+        .thenCompose(rows -> rows.isEmpty() && isThere ? readRow(writer, from).thenApply(List::of) : completedFuture(rows))
         // The rest of the row has not reached a quorum yet, and the reader asks again immediately.
         .thenCompose(
             rows ->

@@ -63,7 +63,7 @@ final class SimulatedProcess {
   private CompletionStage<Object> request(Method method, Object[] arguments) {
     CompletableFuture<Object> answer = new CompletableFuture<>();
     String name = method.getName();
-    boolean writes = !name.startsWith("read") && !Set.of("contains", "epochAfter", "isUnlogged", "firstUndeleted").contains(name);
+    boolean writes = !name.startsWith("read") && !Set.of("contains", "settleTail", "epochAfter", "isUnlogged", "firstUndeleted").contains(name);
     boolean isSlow = world.fails(writes ? 8 : 0.5);
     Runnable timeOut = () -> answer.completeExceptionally(new StorageException("no answer to " + name, writes ? Effect.UNKNOWN : Effect.NONE));
     if (world.fails(writes ? 2 : 0.3)) {
