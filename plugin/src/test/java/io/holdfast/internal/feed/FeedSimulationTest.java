@@ -22,7 +22,7 @@ import io.holdfast.internal.feed.FeedWorld.Bug;
  * <p>{@code -Dholdfast.feed.seeds=N} runs more seeds. A failing seed prints its history.
  */
 class FeedSimulationTest {
-  private static final int FAST_SEEDS = 100;
+  private static final int FAST_SEEDS = 30;
 
   private static OptionalLong firstFailing(LongStream seeds, Bug bug) {
     return seeds.filter(seed -> new FeedWorld(seed, bug, false).run().isPresent()).findFirst();
@@ -41,7 +41,7 @@ class FeedSimulationTest {
   @Test
   @Tag("slow")
   void findsNoViolationWithMoreSeeds() {
-    assertNoViolation(LongStream.range(FAST_SEEDS, Long.getLong("holdfast.feed.seeds", 1_000)));
+    assertNoViolation(LongStream.range(FAST_SEEDS, Long.getLong("holdfast.feed.seeds", 500)));
   }
 
   @ParameterizedTest

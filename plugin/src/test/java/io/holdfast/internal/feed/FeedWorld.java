@@ -124,7 +124,8 @@ final class FeedWorld {
   }
 
   private void requireProgress() {
-    runUntil(120_000, () -> readers.stream().allMatch(SimulatedReader::isDone));
+    // A node checks only every five minutes whether retention has overtaken it.
+    runUntil(hasRetention ? 400_000 : 120_000, () -> readers.stream().allMatch(SimulatedReader::isDone));
     readers.stream().filter(reader -> !reader.isDone()).forEach(reader -> violate("no progress: " + reader + ", acknowledged " + acknowledged));
   }
 

@@ -81,7 +81,9 @@ abstract class ModelLogs implements LogStorage, LogPages {
   @Override
   public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
 List<LogRow> rows = page(writer, from, PAGE_ROWS);
-return completedFuture(new LogPage(rows, rows.size() < PAGE_ROWS, 0));
+long storedTo = log(writer).rows.subMap(from + rows.size(), from + PAGE_ROWS).values().stream()
+    .filter(row -> row.position() >= log(writer).deletedTo).mapToLong(LogRow::settledTo).max().orElse(0);
+return completedFuture(new LogPage(rows, rows.size() < PAGE_ROWS, storedTo));
   }
 
   @Override

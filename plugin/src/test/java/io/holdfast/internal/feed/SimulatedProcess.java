@@ -19,6 +19,8 @@ final class SimulatedProcess {
   /** All that a process can ask of the keyspace. */
   interface Connection extends FenceStorage<String>, LogPages {}
 
+  private static final Set<String> OTHER_READS = Set.of("contains", "settleTail", "epochAfter", "isUnlogged", "firstUndeleted");
+
   final Clocks clocks;
   final Connection storage;
   boolean mayWrite = true;
@@ -63,7 +65,7 @@ final class SimulatedProcess {
   private CompletionStage<Object> request(Method method, Object[] arguments) {
     CompletableFuture<Object> answer = new CompletableFuture<>();
     String name = method.getName();
-    boolean writes = !name.startsWith("read") && !Set.of("contains", "settleTail", "epochAfter", "isUnlogged", "firstUndeleted").contains(name);
+    boolean writes = !name.startsWith("read") && !OTHER_READS.contains(name);
     boolean isSlow = world.fails(writes ? 8 : 0.5);
     Runnable timeOut = () -> answer.completeExceptionally(new StorageException("no answer to " + name, writes ? Effect.UNKNOWN : Effect.NONE));
     if (world.fails(writes ? 2 : 0.3)) {
@@ -76,7 +78,7 @@ final class SimulatedProcess {
           if (writes && !mayWrite && world.bug == FeedWorld.Bug.A_REFUSED_REVOCATION_COUNTS) {
             after(0, () -> answer.complete(null));
           } else if (writes && (!mayWrite || world.isDiskFull)) {
-            after(200, timeOut);
+            after(1_000, timeOut);
           } else {
             Object result = ((CompletionStage<?>) call(method, arguments)).toCompletableFuture().join();
             if (writes) {
