@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import static java.util.concurrent.CompletableFuture.completedStage;
 
 /**
  * A {@link GroupCommit} of reads. Each caller gets the result of a read that began after its call.
@@ -14,9 +15,14 @@ public final class SharedRead<T> {
   private final GroupCommit<CompletableFuture<T>> rounds;
 
   public SharedRead(Supplier<CompletionStage<T>> read) {
-    this.rounds = new GroupCommit<>(1, Integer.MAX_VALUE,
-        callers -> completedStage(read).thenCompose(Supplier::get)
-            .thenAccept(value -> callers.forEach(caller -> caller.complete(value))));
+    this.rounds =
+        new GroupCommit<>(
+            1,
+            Integer.MAX_VALUE,
+            callers ->
+                completedStage(read)
+                    .thenCompose(Supplier::get)
+                    .thenAccept(value -> callers.forEach(caller -> caller.complete(value))));
   }
 
   public CompletionStage<T> get() {

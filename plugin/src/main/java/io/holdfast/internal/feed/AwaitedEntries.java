@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.MergedLogs.Taken;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,9 +21,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-import io.holdfast.internal.fence.EntryResolver.Verdict;
-import io.holdfast.internal.writerlog.MergedLogs.Taken;
 
 /**
  * The early entries that one reader has passed without their events. A reader that cannot write
@@ -53,14 +54,22 @@ final class AwaitedEntries {
     CompletionStage<?> all = completedFuture(null);
     for (EntryPlace place : offset.awaited()) {
       UUID writer = writers.get(place.writer()).id();
-      CompletionStage<LogRow> read = rows.computeIfAbsent(List.of(place.writer(), place.position()), key -> logs.readRow(writer, place.position()));
-      all = all.thenCombine(read, (before, row) -> {
-            if (place.index() >= row.entries().size()) {
-              throw new ForeignOffsetException(FeedPosition.of(offset),
-                  "awaits entry %s in row %s of writer %s, but this feed has no such entry".formatted(place.index(), place.position(), place.writer()));
-            }
-            return found.add(new Awaited(place, writer, row));
-          });
+      CompletionStage<LogRow> read =
+          rows.computeIfAbsent(
+              List.of(place.writer(), place.position()),
+              key -> logs.readRow(writer, place.position()));
+      all =
+          all.thenCombine(
+              read,
+              (before, row) -> {
+                if (place.index() >= row.entries().size()) {
+                  throw new ForeignOffsetException(
+                      FeedPosition.of(offset),
+                      "awaits entry %s in row %s of writer %s, but this feed has no such entry"
+                          .formatted(place.index(), place.position(), place.writer()));
+                }
+                return found.add(new Awaited(place, writer, row));
+              });
     }
     return all.thenApply(done -> found);
   }
@@ -94,7 +103,12 @@ final class AwaitedEntries {
 
   /** The entries whose last verdict matches. */
   List<Awaited> with(Predicate<Verdict> verdict) {
-    return entries.isEmpty() ? List.of() : entries.values().stream().filter(one -> verdict.test(one.verdict())).map(Known::awaited).toList();
+    return entries.isEmpty()
+        ? List.of()
+        : entries.values().stream()
+            .filter(one -> verdict.test(one.verdict()))
+            .map(Known::awaited)
+            .toList();
   }
 
   /**
@@ -108,10 +122,17 @@ final class AwaitedEntries {
         continue;
       }
       long number = one.entry().lastSequenceNr();
-      Predicate<LogEntry> reaches = other -> other.lastSequenceNr() >= number && other.persistenceId().equals(one.entry().persistenceId());
-      if (taken.entries().values().stream().filter(reaches).anyMatch(other -> other.firstSequenceNr() <= number)) {
+      Predicate<LogEntry> reaches =
+          other ->
+              other.lastSequenceNr() >= number
+                  && other.persistenceId().equals(one.entry().persistenceId());
+      if (taken.entries().values().stream()
+          .filter(reaches)
+          .anyMatch(other -> other.firstSequenceNr() <= number)) {
         remove(one);
-      } else if (Stream.concat(taken.row().entries().stream(), taken.row().adopted().stream()).filter(reaches).anyMatch(other -> other.firstSequenceNr() > number)) {
+      } else if (Stream.concat(taken.row().entries().stream(), taken.row().adopted().stream())
+          .filter(reaches)
+          .anyMatch(other -> other.firstSequenceNr() > number)) {
         due.add(one);
       }
     }

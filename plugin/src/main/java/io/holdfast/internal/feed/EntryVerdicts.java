@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.Clocks.Moment;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.fence.EntryResolver;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.fence.FenceStorage;
 import io.holdfast.internal.fence.Parallel;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -21,8 +24,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-import io.holdfast.internal.fence.EntryResolver.Verdict;
 
 /**
  * Decides log entries that no later row has settled, once for all readers of an actor system.
@@ -39,7 +40,8 @@ final class EntryVerdicts {
   private final FenceStorage<?> storage;
   private final Clocks clocks;
   private final Duration retryDelay;
-  private final Map<Key, Inquiry> inquiries = Collections.synchronizedMap(new RecentEntries<>(MAX_REMEMBERED));
+  private final Map<Key, Inquiry> inquiries =
+      Collections.synchronizedMap(new RecentEntries<>(MAX_REMEMBERED));
 
   EntryVerdicts(FenceStorage<?> storage, Clocks clocks, Duration retryDelay) {
     this.storage = storage;
@@ -53,8 +55,11 @@ final class EntryVerdicts {
    */
   CompletionStage<Verdict> decide(UUID writer, LogRow row, int index) {
     return inquiries
-        .computeIfAbsent(new Key(writer, row.position(), index), key -> new Inquiry(writer, row.entries().get(index)))
-        .looks.get();
+        .computeIfAbsent(
+            new Key(writer, row.position(), index),
+            key -> new Inquiry(writer, row.entries().get(index)))
+        .looks
+        .get();
   }
 
   /**
@@ -62,18 +67,25 @@ final class EntryVerdicts {
    *
    * @return empty if the row has not reached a quorum yet, so that no offset may pass it
    */
-  CompletionStage<Optional<List<Verdict>>> decideRow(UUID writer, LogRow row, IntPredicate isNeeded) {
+  CompletionStage<Optional<List<Verdict>>> decideRow(
+      UUID writer, LogRow row, IntPredicate isNeeded) {
     Verdict[] verdicts = new Verdict[row.entries().size()];
     Arrays.fill(verdicts, Verdict.VOID);
     List<Integer> needed = IntStream.range(0, verdicts.length).filter(isNeeded).boxed().toList();
     // Only a read of the whole row makes it durable.
     CompletionStage<List<LogRow>> whole =
-        Lanes.ALL.areIn(List.of(row)) ? completedFuture(List.of(row)) : storage.readLog(writer, row.position());
+        Lanes.ALL.areIn(List.of(row))
+            ? completedFuture(List.of(row))
+            : storage.readLog(writer, row.position());
     return whole.thenCompose(
         rows ->
             rows.isEmpty()
                 ? clocks.pause(retryDelay).thenApply(passed -> Optional.<List<Verdict>>empty())
-                : Parallel.forEach(needed, index -> decide(writer, rows.get(0), index).thenAccept(found -> verdicts[index] = found))
+                : Parallel.forEach(
+                        needed,
+                        index ->
+                            decide(writer, rows.get(0), index)
+                                .thenAccept(found -> verdicts[index] = found))
                     .thenApply(done -> Optional.of(List.of(verdicts))));
   }
 
@@ -95,7 +107,10 @@ final class EntryVerdicts {
       return last.isFinal()
           ? completedFuture(last)
           : rested
-              .thenCompose(due -> new EntryResolver(storage, clocks.hasPassed(REVOCATION_DELAY, began)).decide(writer, entry))
+              .thenCompose(
+                  due ->
+                      new EntryResolver(storage, clocks.hasPassed(REVOCATION_DELAY, began))
+                          .decide(writer, entry))
               .thenApply(
                   found -> {
                     last = found;

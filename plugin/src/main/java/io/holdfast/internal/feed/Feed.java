@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.notifications.HintReceiver;
-import io.holdfast.internal.SharedRead;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -12,6 +10,7 @@ import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
@@ -23,8 +22,8 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.StreamPlace;
-import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.notifications.HintReceiver;
 import io.holdfast.internal.settings.Section;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -92,8 +90,11 @@ public final class Feed {
     this.settings = FeedSettings.of(sections);
     // These pages are kept in addition to the bytes that reads hold.
     long sharedBytes = Math.min(MAX_SHARED_BYTES, storage.maxReadBytes() / 8);
-    this.logs = new Logs(storage, LogPages.of(storage), settings, clocks, sharedBytes, this::forgetCopies);
-    this.copies = new CopyReads(storage, clocks, Measurements.get(system), logs::readers, logs::lanes, sharedBytes);
+    this.logs =
+        new Logs(storage, LogPages.of(storage), settings, clocks, sharedBytes, this::forgetCopies);
+    this.copies =
+        new CopyReads(
+            storage, clocks, Measurements.get(system), logs::readers, logs::lanes, sharedBytes);
     storage.onLogRow(logs::written);
     logs.firstReader().thenRun(() -> HintReceiver.start(system, storage.keyspace(), logs::hinted));
     this.verdicts = new EntryVerdicts(storage, clocks, settings.settleDelay());
@@ -167,7 +168,8 @@ public final class Feed {
                     .orElse(List.of(new SliceOffsets.Range(slices.min(), slices.max(), begin))))
         .thenCompose(
             ranges ->
-                snapshots.get()
+                snapshots
+                    .get()
                     .thenApply(
                         end ->
                             new MergedReads(
@@ -272,7 +274,8 @@ public final class Feed {
 
   private Source<List<WantedRow>, NotUsed> logRows(EntryFilter filter, FeedRange range) {
     return Source.fromGraph(
-        new LogReader(new LogCursor.Node(logs, verdicts, settings, clocks, measurements), filter, range));
+        new LogReader(
+            new LogCursor.Node(logs, verdicts, settings, clocks, measurements), filter, range));
   }
 
   /** Fails with an {@link IllegalArgumentException} if the store has no feed. */
@@ -341,8 +344,15 @@ public final class Feed {
           .thenCompose(all -> new TimestampSearch(system, storage, since.get()).logPositions(all));
     }
     // A reader of the streams finds stored events there, and need not wait for their outcome.
-    StartingPoint start = new StartingPoint(storage, LogPages.of(storage), clocks, from.isStreamsFirst() ? settings.settleDelay() : settings.settleTimeout());
-    return snapshots.get().thenCompose(now -> start.find(now, verdicts))
+    StartingPoint start =
+        new StartingPoint(
+            storage,
+            LogPages.of(storage),
+            clocks,
+            from.isStreamsFirst() ? settings.settleDelay() : settings.settleTimeout());
+    return snapshots
+        .get()
+        .thenCompose(now -> start.find(now, verdicts))
         .thenApply(now -> from.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now);
   }
 

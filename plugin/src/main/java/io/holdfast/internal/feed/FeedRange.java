@@ -13,7 +13,8 @@ import java.util.UUID;
  * @param isContinued whether the reader goes on from the end, instead of from its last offset. It
  *     then cannot leave awaited entries behind
  */
-record FeedRange(String storeId, LogPositions begin, Optional<FeedSnapshot> end, boolean isContinued) {
+record FeedRange(
+    String storeId, LogPositions begin, Optional<FeedSnapshot> end, boolean isContinued) {
   FeedRange(String storeId, LogPositions begin, Optional<FeedSnapshot> end) {
     this(storeId, begin, end, false);
   }

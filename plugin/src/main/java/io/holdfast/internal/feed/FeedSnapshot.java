@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.writerlog.LogReads;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogReads;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.ArrayDeque;

@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.Clocks.Moment;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.feed.AwaitedEntries.Awaited;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.MergedLogs.Taken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,11 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-import io.holdfast.internal.fence.EntryResolver.Verdict;
-import io.holdfast.internal.writerlog.MergedLogs.Taken;
-import io.holdfast.internal.feed.AwaitedEntries.Awaited;
-import io.holdfast.internal.StorageException.Effect;
 
 /**
  * Reads all logs for one reader. It sends the requests that its {@link OpenLogs} need, and emits
@@ -34,7 +35,12 @@ import io.holdfast.internal.StorageException.Effect;
  */
 final class LogCursor {
   /** The parts that all readers of a node share. */
-  record Node(Logs logs, EntryVerdicts verdicts, FeedSettings settings, Clocks clocks, Measurements measurements) {}
+  record Node(
+      Logs logs,
+      EntryVerdicts verdicts,
+      FeedSettings settings,
+      Clocks clocks,
+      Measurements measurements) {}
 
   /** Runs the cursor's steps one at a time, never within the call, and takes its results. */
   interface Host extends Executor {
@@ -81,7 +87,14 @@ final class LogCursor {
     this.range = range;
     this.host = host;
     this.positions = new ReadingPositions(range.begin());
-    this.selection = new RowSelection(range.storeId(), filter, positions, new AwaitedEntries(positions), node.clocks(), node.measurements());
+    this.selection =
+        new RowSelection(
+            range.storeId(),
+            filter,
+            positions,
+            new AwaitedEntries(positions),
+            node.clocks(),
+            node.measurements());
     this.stalls = new Stalls(node, range.end().isPresent(), this::fail);
     this.settling = new Settling(node, range, selection, stalls, this::then);
     this.lanes = Lanes.ofSlices(filter.slices().min(), filter.slices().max());
@@ -92,14 +105,20 @@ final class LogCursor {
     // Listens before the first read, so that no later row is missed.
     logs.listen(listener, lanes);
     // The end of a range comes with the writers before it.
-    CompletionStage<?> listed = range.end().isPresent() ? completedFuture(null) : logs.readWriters();
+    CompletionStage<?> listed =
+        range.end().isPresent() ? completedFuture(null) : logs.readWriters();
     then(
         listed.thenCompose(known -> logs.check(range.begin())),
-        known -> then(AwaitedEntries.read(range.begin(), known, logs), awaited -> open(known, awaited)));
+        known ->
+            then(AwaitedEntries.read(range.begin(), known, logs), awaited -> open(known, awaited)));
   }
 
   private void open(KnownWriters known, List<Awaited> awaited) {
-    selection.awaited().addAll(awaited.stream().filter(one -> selection.filter().selects(one.entry())).toList(), Verdict.IN_DOUBT);
+    selection
+        .awaited()
+        .addAll(
+            awaited.stream().filter(one -> selection.filter().selects(one.entry())).toList(),
+            Verdict.IN_DOUBT);
     opened = new OpenLogs(range.end().map(FeedSnapshot::writers).orElse(known), range, positions);
   }
 
@@ -138,7 +157,8 @@ final class LogCursor {
 
   private Throwable interrupted(Throwable failure) {
     return failure instanceof StorageException reason && positions.usedPart() == null
-        ? new FeedInterruptedException(FeedPosition.of(positions.current()).in(range.storeId()), reason)
+        ? new FeedInterruptedException(
+            FeedPosition.of(positions.current()).in(range.storeId()), reason)
         : failure;
   }
 
@@ -170,13 +190,17 @@ final class LogCursor {
   private void waitBehind(OpenLogs open) {
     Optional<Duration> unsettled = settling.askForRows(open);
     List<UUID> lacking = open.lacking();
-    lacking.stream().filter(id -> !reading.contains(id)).forEach(id -> stalls.notFound(id, open.nextToRead(id)));
+    lacking.stream()
+        .filter(id -> !reading.contains(id))
+        .forEach(id -> stalls.notFound(id, open.nextToRead(id)));
     if (unsettled.isEmpty() && lacking.isEmpty() && reading.isEmpty() && lookedFor.isEmpty()) {
       stalls.unexplained(positions.current());
     }
     if (!hasTimer) {
       hasTimer = true;
-      then(node.clocks().pause(unsettled.orElse(node.settings().settleDelay())), passed -> hasTimer = false);
+      then(
+          node.clocks().pause(unsettled.orElse(node.settings().settleDelay())),
+          passed -> hasTimer = false);
     }
   }
 
@@ -213,45 +237,45 @@ final class LogCursor {
     return rows.isEmpty() && hasMoved;
   }
 
-    private void readAll(OpenLogs open) {
-      open.update(id -> lookFor(open, id));
-      open.ids().forEach(id -> read(open, id));
-    }
+  private void readAll(OpenLogs open) {
+    open.update(id -> lookFor(open, id));
+    open.ids().forEach(id -> read(open, id));
+  }
 
-    private void lookFor(OpenLogs open, UUID id) {
-      if (lookedFor.add(id)) {
-        then(
-            logs.find(id),
-            found -> {
-              lookedFor.remove(id);
-              if (open.writers().numberOf(id).orElse(0) > range.lastWriter()) {
-                fail(
-                    new StorageException(
-                        "the entry of writer %s in the table 'writers' was deleted and has been made again; read once more"
-                            .formatted(id),
-                        Effect.NONE));
-              }
-            });
-      }
-    }
-
-    private void read(OpenLogs open, UUID id) {
-      if (reading.contains(id) || !open.needsRows(id)) {
-        return;
-      }
-      long next = open.nextToRead(id);
-      Optional<List<LogRow>> latest = logs.latest(id, next).filter(lanes::areIn);
-      boolean isThere = next < Math.max(open.storedTo(id), logs.storedTo(id));
-      if (latest.isPresent() && !(latest.get().isEmpty() && isThere)) {
-        open.add(id, latest.get());
-        return;
-      }
-      reading.add(id);
+  private void lookFor(OpenLogs open, UUID id) {
+    if (lookedFor.add(id)) {
       then(
-          logs.readShared(id, next, isThere, began, lanes),
-          rows -> {
-            reading.remove(id);
-            open.add(id, rows);
-            });
+          logs.find(id),
+          found -> {
+            lookedFor.remove(id);
+            if (open.writers().numberOf(id).orElse(0) > range.lastWriter()) {
+              fail(
+                  new StorageException(
+                      "the entry of writer %s in the table 'writers' was deleted and has been made again; read once more"
+                          .formatted(id),
+                      Effect.NONE));
+            }
+          });
     }
+  }
+
+  private void read(OpenLogs open, UUID id) {
+    if (reading.contains(id) || !open.needsRows(id)) {
+      return;
+    }
+    long next = open.nextToRead(id);
+    Optional<List<LogRow>> latest = logs.latest(id, next).filter(lanes::areIn);
+    boolean isThere = next < Math.max(open.storedTo(id), logs.storedTo(id));
+    if (latest.isPresent() && !(latest.get().isEmpty() && isThere)) {
+      open.add(id, latest.get());
+      return;
+    }
+    reading.add(id);
+    then(
+        logs.readShared(id, next, isThere, began, lanes),
+        rows -> {
+          reading.remove(id);
+          open.add(id, rows);
+        });
+  }
 }

@@ -1,28 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.cassandra.log.Lanes;
-import io.holdfast.internal.feed.offset.FeedPosition;
-import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.writerlog.MergedLogs.Taken;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Outlet;
 import org.apache.pekko.stream.SourceShape;
@@ -30,8 +9,6 @@ import org.apache.pekko.stream.stage.AbstractOutHandler;
 import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
-import org.apache.pekko.stream.stage.TimerGraphStageLogic;
-import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link LogCursor} as the source of a Pekko stream. */
 final class LogReader extends GraphStage<SourceShape<List<WantedRow>>> {

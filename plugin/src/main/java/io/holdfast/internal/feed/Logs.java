@@ -1,25 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.writerlog.LogStorage;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
 import io.holdfast.internal.feed.offset.LogPositions;
-import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.notifications.HintReceiver;
 import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogStorage;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.WriterList;
 import io.holdfast.internal.writerlog.WriterListReader;
@@ -33,7 +30,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +77,13 @@ final class Logs {
    * @param sharedBytes the most memory for pages that are kept for other readers
    * @param onUnused is called when the last reader has gone
    */
-  Logs(LogStorage storage, LogPages table, FeedSettings settings, Clocks clocks, long sharedBytes, Runnable onUnused) {
+  Logs(
+      LogStorage storage,
+      LogPages table,
+      FeedSettings settings,
+      Clocks clocks,
+      long sharedBytes,
+      Runnable onUnused) {
     this.clocks = clocks;
     this.listeners = new Listeners(clocks);
     this.storage = storage;
@@ -109,7 +111,7 @@ final class Logs {
     synchronized (this) {
       begin = !polling;
       polling = true;
-      }
+    }
     firstReader.complete(null);
     if (begin) {
       new LogPolls(this, settings, clocks).pollLater();
@@ -233,16 +235,24 @@ final class Logs {
 
   /** Reads a whole row that was stored. Fails if it is deleted or lost. */
   CompletionStage<LogRow> readRow(UUID writer, long position) {
-    return storage.readLog(writer, position).thenCompose(rows -> rows.isEmpty()
-        ? storage.readLogBegin(writer).<LogRow>thenApply(begin -> {
-              PositionChecks.requireKept(writer, position, begin.position());
-              throw rowLost(writer, position);
-            })
-        : completedFuture(rows.get(0)));
+    return storage
+        .readLog(writer, position)
+        .thenCompose(
+            rows ->
+                rows.isEmpty()
+                    ? storage
+                        .readLogBegin(writer)
+                        .<LogRow>thenApply(
+                            begin -> {
+                              PositionChecks.requireKept(writer, position, begin.position());
+                              throw rowLost(writer, position);
+                            })
+                    : completedFuture(rows.get(0)));
   }
 
   private static DamageException rowLost(UUID writer, long position) {
-    return new DamageException(null,
+    return new DamageException(
+        null,
         "row %s of the log of writer %s is not in the table 'commit_log' any more; run 'holdfast verify' for the remedy, or begin with FeedOffset.streamsFirst, which needs no earlier rows, or later, with FeedOffset.since"
             .formatted(position, writer));
   }
@@ -271,7 +281,8 @@ final class Logs {
   }
 
   /**
-   * Like {@link #read}, but uses rows that other readers have just read. Fails if a row that is known to be there is not.
+   * Like {@link #read}, but uses rows that other readers have just read. Fails if a row that is
+   * known to be there is not.
    *
    * @param since when the reader began
    * @param lanes those with which it listens
@@ -286,7 +297,11 @@ final class Logs {
             : pages.read(writer, from, since, () -> read(writer, from, isThere));
     return shared
         .thenCompose(rows -> lanes.areIn(rows) ? completedFuture(rows) : readAlone(writer, from))
-        .thenCompose(rows -> rows.isEmpty() && isThere ? readRow(writer, from).thenApply(List::of) : completedFuture(rows))
+        .thenCompose(
+            rows ->
+                rows.isEmpty() && isThere
+                    ? readRow(writer, from).thenApply(List::of)
+                    : completedFuture(rows))
         // The rest of the row has not reached a quorum yet, and the reader asks again immediately.
         .thenCompose(
             rows ->
@@ -305,7 +320,8 @@ final class Logs {
 
   /** Tells the readers if a row is missing, since they would wait for it for ever. */
   private CompletionStage<LogPage> readPage(UUID writer, long from) {
-    return table.read(writer, from, lanes())
+    return table
+        .read(writer, from, lanes())
         .thenApply(
             page -> {
               if (page.storedTo() > Math.max(from + page.rows().size(), storedTo(writer))) {
@@ -436,9 +452,7 @@ final class Logs {
   /** Reads the first position of a log that has no row. */
   CompletionStage<Long> readEnd(RegisteredWriter writer) {
     long near = Math.max(writer.idleAt(), hintedEnds.getOrDefault(writer.id(), 0L));
-    return near == 0
-        ? storage.readLogEnd(writer.id())
-        : table.readEnd(writer.id(), near);
+    return near == 0 ? storage.readLogEnd(writer.id()) : table.readEnd(writer.id(), near);
   }
 
   /**

@@ -52,7 +52,8 @@ record MergedReads(
     return events
         .apply(
             filter.slices(range.min(), range.max()),
-            new FeedRange(storeId, range.offset().logPositions().orElseThrow(), Optional.of(end), true))
+            new FeedRange(
+                storeId, range.offset().logPositions().orElseThrow(), Optional.of(end), true))
         .map(
             event ->
                 new FeedRow(

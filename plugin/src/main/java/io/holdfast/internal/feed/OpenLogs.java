@@ -160,12 +160,17 @@ final class OpenLogs {
   /** Whether the reader knows of a row that it has not taken. */
   boolean isBehind() {
     return positions.usedPart() != null
-        || open.keySet().stream().anyMatch(id -> !merged.isAtEnd(id) && (merged.ahead(id) > 0 || nextToRead(id) < storedTo(id)));
+        || open.keySet().stream()
+            .anyMatch(
+                id ->
+                    !merged.isAtEnd(id) && (merged.ahead(id) > 0 || nextToRead(id) < storedTo(id)));
   }
 
   /** The logs whose next row has not been found, although a row of another log waits for it. */
   List<UUID> lacking() {
-    return merged.awaited().stream().filter(id -> open.containsKey(id) && merged.ahead(id) == 0 && !merged.isAtEnd(id)).toList();
+    return merged.awaited().stream()
+        .filter(id -> open.containsKey(id) && merged.ahead(id) == 0 && !merged.isAtEnd(id))
+        .toList();
   }
 
   /** Whether a log has ended, and all of its rows have been read. */

@@ -1,24 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.feed.offset.EntryPlace;
-import io.holdfast.internal.writerlog.LogStorage;
-import java.util.stream.LongStream;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.ForeignOffsetException;
-import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogStorage;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
 
 /** Checks whether readers can begin at given positions. Thread-safe. */
 final class PositionChecks {
@@ -68,7 +67,10 @@ final class PositionChecks {
   private CompletionStage<KnownWriters> withNeeded(KnownWriters known, LogPositions positions) {
     EarlierWriters earlier = new EarlierWriters(storage, known);
     return positions.streams() == null
-        ? earlier.read(LongStream.concat(positions.unfinished(known.last()), positions.awaited().stream().mapToLong(EntryPlace::writer)))
+        ? earlier.read(
+            LongStream.concat(
+                positions.unfinished(known.last()),
+                positions.awaited().stream().mapToLong(EntryPlace::writer)))
         : earlier.readAll();
   }
 
@@ -113,7 +115,8 @@ final class PositionChecks {
               // A row before the beginning is kept while a subscription needs it.
               return next == begin.position()
                   ? completedFuture(null)
-                  : table.contains(writer, next)
+                  : table
+                      .contains(writer, next)
                       .thenAccept(
                           found -> requireKept(writer, next, found ? next : begin.position()));
             });

@@ -2,11 +2,11 @@
 package io.holdfast.internal.feed;
 
 import io.holdfast.internal.feed.offset.EntryPlace;
-import java.util.Collection;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.NumberRanges;
 import io.holdfast.internal.feed.offset.UsedPart;
 import io.holdfast.internal.writerlog.LogRow;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.feed.offset.EntryPlace;
-import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.fence.EntryResolver.Verdict;
-import io.holdfast.internal.feed.AwaitedEntries.Awaited;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.feed.AwaitedEntries.Awaited;
+import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.MergedLogs.Taken;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,11 @@ record RowSelection(
       LogEntry entry = one.entry();
       if (filter.wants(entry, entry.firstSequenceNr())) {
         FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before);
-        wanted.add(new WantedRow((part, sequenceNr) -> after, after, List.of(new EntryPart(entry, 0, entry.firstSequenceNr()))));
+        wanted.add(
+            new WantedRow(
+                (part, sequenceNr) -> after,
+                after,
+                List.of(new EntryPart(entry, 0, entry.firstSequenceNr()))));
       }
     }
   }
@@ -58,7 +62,9 @@ record RowSelection(
   /** Whether the reader needs to know the outcome of an entry of the next row. */
   boolean needs(long writer, LogRow row, int index) {
     UsedPart used = positions.usedPart();
-    return filter.selects(row.entries().get(index)) && (used == null || index >= used.entry()) && !isAwaited(writer, row, index);
+    return filter.selects(row.entries().get(index))
+        && (used == null || index >= used.entry())
+        && !isAwaited(writer, row, index);
   }
 
   private boolean isAwaited(long writer, LogRow row, int index) {

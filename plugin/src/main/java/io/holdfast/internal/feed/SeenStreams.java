@@ -44,13 +44,13 @@ final class SeenStreams {
 
     @Override
     public boolean selects(LogEntry batch) {
-      return batch.firstSequenceNr() <= batch.lastSequenceNr() && filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags());
+      return batch.firstSequenceNr() <= batch.lastSequenceNr()
+          && filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags());
     }
 
     @Override
     public boolean wants(LogEntry batch, long from) {
-      if (from > batch.lastSequenceNr()
-          || !selects(batch)) {
+      if (from > batch.lastSequenceNr() || !selects(batch)) {
         return false;
       }
       if (seen.isSeen(batch)) {

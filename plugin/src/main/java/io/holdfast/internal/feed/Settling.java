@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.feed.AwaitedEntries.Awaited;
 import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.fence.Parallel;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;
@@ -18,9 +22,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
-import io.holdfast.internal.fence.EntryResolver.Verdict;
-import io.holdfast.internal.feed.AwaitedEntries.Awaited;
 
 /**
  * Gets one reader past the rows that their writers do not settle, by asking the streams. It asks
@@ -57,7 +58,8 @@ final class Settling {
   private final Map<UUID, Wait> waits = new HashMap<>();
   private boolean asksForAwaited;
 
-  Settling(LogCursor.Node node, FeedRange range, RowSelection selection, Stalls stalls, Steps steps) {
+  Settling(
+      LogCursor.Node node, FeedRange range, RowSelection selection, Stalls stalls, Steps steps) {
     this.node = node;
     this.range = range;
     this.selection = selection;
@@ -104,11 +106,13 @@ final class Settling {
     }
     wait.isAsked = true;
     steps.then(
-        node.verdicts().decideRow(id, wait.row, index -> selection.needs(open.numberOf(id), wait.row, index)),
+        node.verdicts()
+            .decideRow(id, wait.row, index -> selection.needs(open.numberOf(id), wait.row, index)),
         verdicts -> {
           wait.isAsked = false;
           if (isNext(open, id, wait)) {
-            verdicts.ifPresentOrElse(found -> answered(id, wait, found), () -> stalls.notFound(id, wait.row.position()));
+            verdicts.ifPresentOrElse(
+                found -> answered(id, wait, found), () -> stalls.notFound(id, wait.row.position()));
           }
         });
   }
@@ -116,7 +120,8 @@ final class Settling {
   private void answered(UUID id, Wait wait, List<Verdict> verdicts) {
     for (int index = 0; index < verdicts.size(); index++) {
       Verdict verdict = verdicts.get(index);
-      if (!verdict.isFinal() && !(verdict == Verdict.UNREVOKED && wait.row.entries().get(index).mayBeEarly())) {
+      if (!verdict.isFinal()
+          && !(verdict == Verdict.UNREVOKED && wait.row.entries().get(index).mayBeEarly())) {
         stalled(id, wait.row, index, verdict);
         return;
       }
@@ -142,7 +147,12 @@ final class Settling {
     asksForAwaited = true;
     Map<EntryPlace, Verdict> found = new ConcurrentHashMap<>();
     steps.then(
-        Parallel.forEach(open, one -> node.verdicts().decide(one.writer(), one.row(), one.place().index()).thenAccept(verdict -> found.put(one.place(), verdict))),
+        Parallel.forEach(
+            open,
+            one ->
+                node.verdicts()
+                    .decide(one.writer(), one.row(), one.place().index())
+                    .thenAccept(verdict -> found.put(one.place(), verdict))),
         done -> {
           asksForAwaited = false;
           for (Awaited one : open) {
@@ -186,7 +196,8 @@ final class Settling {
     return hasPassed;
   }
 
-  private void pass(OpenLogs open, UUID id, LogRow row, List<Verdict> verdicts, List<WantedRow> wanted) {
+  private void pass(
+      OpenLogs open, UUID id, LogRow row, List<Verdict> verdicts, List<WantedRow> wanted) {
     Set<Integer> leftOut = new HashSet<>();
     List<Awaited> missing = new ArrayList<>();
     for (int index = 0; index < verdicts.size(); index++) {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.metrics.Problem;
@@ -17,11 +18,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.holdfast.internal.StorageException.Effect;
 
 /**
- * Says why one reader does not advance, if the cause lasts for {@code feed.settle-timeout}. A reader
- * with an end fails. Any other reports a problem, and keeps waiting. Not thread-safe.
+ * Says why one reader does not advance, if the cause lasts for {@code feed.settle-timeout}. A
+ * reader with an end fails. Any other reports a problem, and keeps waiting. Not thread-safe.
  */
 final class Stalls {
   private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
@@ -44,21 +44,27 @@ final class Stalls {
   }
 
   void inDoubt(UUID writer, LogRow row, int index) {
-    note("stream '%s' has been claimed by another writer, and whether its events in %s are part of its history is not decided. A node that reads the stream completes that claim within a minute, if it can write; try again"
-        .formatted(row.entries().get(index).persistenceId(), name(writer, row.position())));
+    note(
+        "stream '%s' has been claimed by another writer, and whether its events in %s are part of its history is not decided. A node that reads the stream completes that claim within a minute, if it can write; try again"
+            .formatted(row.entries().get(index).persistenceId(), name(writer, row.position())));
   }
 
   void unrevoked(UUID writer, LogRow row, int index) {
-    note("%s names events of stream '%s' that are not stored, and Cassandra refuses this node's write that would rule them out; check Cassandra's disks and this role's permissions"
-        .formatted(name(writer, row.position()), row.entries().get(index).persistenceId()));
+    note(
+        "%s names events of stream '%s' that are not stored, and Cassandra refuses this node's write that would rule them out; check Cassandra's disks and this role's permissions"
+            .formatted(name(writer, row.position()), row.entries().get(index).persistenceId()));
   }
 
   void notFound(UUID writer, long position) {
-    note("%s is needed, but cannot be read; check Cassandra's health, and run 'holdfast verify'".formatted(name(writer, position)));
+    note(
+        "%s is needed, but cannot be read; check Cassandra's health, and run 'holdfast verify'"
+            .formatted(name(writer, position)));
   }
 
   void unexplained(LogPositions positions) {
-    note("no row can be taken after the offset %s, although there are more; run 'holdfast verify'".formatted(FeedPosition.of(positions)));
+    note(
+        "no row can be taken after the offset %s, although there are more; run 'holdfast verify'"
+            .formatted(FeedPosition.of(positions)));
   }
 
   private static String name(UUID writer, long position) {
@@ -70,12 +76,21 @@ final class Stalls {
     Duration timeout = node.settings().settleTimeout();
     Stall stall = stalls.computeIfAbsent(cause, first -> new Stall(clocks.now(), null));
     Moment reported = stall.reported();
-    Duration left = reported == null ? clocks.remaining(timeout, stall.since()) : clocks.remaining(REPORT_INTERVAL, reported);
+    Duration left =
+        reported == null
+            ? clocks.remaining(timeout, stall.since())
+            : clocks.remaining(REPORT_INTERVAL, reported);
     if (!left.isZero()) {
       return;
     }
     stalls.put(cause, new Stall(stall.since(), clocks.now()));
-    String problem = String.format(Locale.ROOT, "a reader of the feed has waited for more than %,d ms (%s): %s", timeout.toMillis(), node.settings().settleTimeoutPath(), cause);
+    String problem =
+        String.format(
+            Locale.ROOT,
+            "a reader of the feed has waited for more than %,d ms (%s): %s",
+            timeout.toMillis(),
+            node.settings().settleTimeoutPath(),
+            cause);
     if (hasEnd) {
       fail.accept(new StorageException(problem, Effect.NONE));
       return;

@@ -1,43 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.cassandra.log.Lanes;
-import io.holdfast.internal.feed.offset.EntryPlace;
-import io.holdfast.internal.feed.offset.LogPositions;
-import io.holdfast.internal.fence.FenceStorage;
-import io.holdfast.internal.writerlog.LogEntry;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.IntStream;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Polling;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
+import io.holdfast.internal.fence.FenceStorage;
 import io.holdfast.internal.fence.Parallel;
+import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.writerlog.LogSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 
 /**
- * Turns the present ends of the logs into the positions of a new reader. The events of rows that are
- * not final may still be acknowledged, and the reader would miss them. So it waits for these rows.
+ * Turns the present ends of the logs into the positions of a new reader. The events of rows that
+ * are not final may still be acknowledged, and the reader would miss them. So it waits for these
+ * rows.
  *
  * @param limit how long to wait for a row, from when it was logged. After that, its writer has
  *     probably died
@@ -64,7 +58,12 @@ record StartingPoint(FenceStorage<?> storage, LogPages pages, Clocks clocks, Dur
                     polling()
                         .until(
                             began,
-                            () -> readOpen(log.getKey(), log.getValue() - 1, log.getValue(), LogRow.FIRST_POSITION),
+                            () ->
+                                readOpen(
+                                    log.getKey(),
+                                    log.getValue() - 1,
+                                    log.getValue(),
+                                    LogRow.FIRST_POSITION),
                             open -> open.stream().allMatch(this::isOld))
                         .thenCompose(
                             open -> Parallel.forEach(open, row -> ifOpen.apply(log.getKey(), row)))
@@ -84,27 +83,47 @@ record StartingPoint(FenceStorage<?> storage, LogPages pages, Clocks clocks, Dur
    */
   CompletionStage<LogPositions> find(FeedSnapshot place, EntryVerdicts verdicts) {
     Queue<EntryPlace> awaited = new ConcurrentLinkedQueue<>();
-    return await(place, (writer, row) -> {
-          long number = place.writers().numberOf(writer).orElseThrow();
-          return Parallel.forEach(
-              IntStream.range(0, row.entries().size()).boxed().toList(),
-              index -> mayArrive(writer, row, index, verdicts)
-                  .thenApply(may -> may && awaited.add(new EntryPlace(number, row.position(), index))));
-        })
+    return await(
+            place,
+            (writer, row) -> {
+              long number = place.writers().numberOf(writer).orElseThrow();
+              return Parallel.forEach(
+                  IntStream.range(0, row.entries().size()).boxed().toList(),
+                  index ->
+                      mayArrive(writer, row, index, verdicts)
+                          .thenApply(
+                              may ->
+                                  may
+                                      && awaited.add(
+                                          new EntryPlace(number, row.position(), index))));
+            })
         .thenApply(waited -> place.logPositions().awaiting(awaited));
   }
 
-  private CompletionStage<Boolean> mayArrive(UUID writer, LogRow row, int index, EntryVerdicts verdicts) {
+  private CompletionStage<Boolean> mayArrive(
+      UUID writer, LogRow row, int index, EntryVerdicts verdicts) {
     LogEntry entry = row.entries().get(index);
     if (!entry.mayBeEarly()) {
       return completedFuture(false);
     }
     return storage
         .readBatch(entry.persistenceId(), entry.lastSequenceNr())
-        .thenCompose(batch -> batch.isPresent() ? completedFuture(Verdict.VALID) : verdicts.decide(writer, row, index))
-        .thenCompose(verdict -> verdict == Verdict.MISSING ? mayArrive(writer, row, index, verdicts) : completedFuture(!verdict.isFinal()))
+        .thenCompose(
+            batch ->
+                batch.isPresent()
+                    ? completedFuture(Verdict.VALID)
+                    : verdicts.decide(writer, row, index))
+        .thenCompose(
+            verdict ->
+                verdict == Verdict.MISSING
+                    ? mayArrive(writer, row, index, verdicts)
+                    : completedFuture(!verdict.isFinal()))
         // Damage stops only the readers of that stream.
-        .exceptionallyCompose(failure -> DamageException.in(failure).isPresent() ? completedFuture(false) : failedFuture(failure));
+        .exceptionallyCompose(
+            failure ->
+                DamageException.in(failure).isPresent()
+                    ? completedFuture(false)
+                    : failedFuture(failure));
   }
 
   /**
@@ -120,7 +139,8 @@ record StartingPoint(FenceStorage<?> storage, LogPages pages, Clocks clocks, Dur
               if (rows.isEmpty() && from + 1 < end) {
                 return readOpen(writer, from + 1, end, from + 1); // retention has deleted the row
               }
-              long settledTo = Math.max(first, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
+              long settledTo =
+                  Math.max(first, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
               return settledTo < from
                   ? readOpen(writer, settledTo, end, first)
                   : completedFuture(
@@ -137,7 +157,8 @@ record StartingPoint(FenceStorage<?> storage, LogPages pages, Clocks clocks, Dur
 
   /** Adds all rows from a position on. */
   private CompletionStage<List<LogRow>> readFrom(UUID writer, long from, List<LogRow> rows) {
-    return pages.read(writer, from, Lanes.ALL)
+    return pages
+        .read(writer, from, Lanes.ALL)
         .thenCompose(
             page -> {
               rows.addAll(page.rows());

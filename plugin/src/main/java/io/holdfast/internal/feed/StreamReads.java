@@ -20,7 +20,6 @@ import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.feed.offset.FeedPosition;
-import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
@@ -28,14 +27,12 @@ import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogEntry;
-import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -158,9 +155,7 @@ final class StreamReads {
   private CompletionStage<SettledStream> settle(String persistenceId) {
     return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
         .until(
-            clocks.now(),
-            () -> settledReads.readBeforeLogs(persistenceId),
-            SettledStream::complete)
+            clocks.now(), () -> settledReads.readBeforeLogs(persistenceId), SettledStream::complete)
         .thenCompose(
             settled ->
                 settled.complete()
@@ -191,7 +186,7 @@ final class StreamReads {
       this.range = range;
       this.reader = reader;
       this.writers = writers;
-      }
+    }
 
     Source<FeedRow, NotUsed> rows(TableScan<StoredStream> scan, FirstRows firstRows) {
       return new StreamGroups(storage, firstRows, reader.filter(), settings.maxParallelReads())

@@ -3,9 +3,9 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.LogEntry;

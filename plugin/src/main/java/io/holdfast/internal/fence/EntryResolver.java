@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.writerlog.StoredBatch;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.writerlog.LogEntry;
-import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
@@ -57,7 +53,10 @@ public final class EntryResolver {
   public CompletionStage<Verdict> decide(UUID writer, LogEntry entry) {
     return entry.isState()
         ? completedFuture(Verdict.VALID)
-        : look(entry).thenCompose(first -> first == Verdict.MISSING ? endEpoch(writer, entry) : completedFuture(first));
+        : look(entry)
+            .thenCompose(
+                first ->
+                    first == Verdict.MISSING ? endEpoch(writer, entry) : completedFuture(first));
   }
 
   private CompletionStage<Verdict> look(LogEntry entry) {
@@ -69,7 +68,9 @@ public final class EntryResolver {
                 return stands(entry).thenApply(stands -> stands ? Verdict.VALID : Verdict.VOID);
               }
               StoredBatch last = settled.inDoubt();
-              boolean endsBefore = settled.complete() || (last != null && last.entry().lastSequenceNr() < entry.firstSequenceNr());
+              boolean endsBefore =
+                  settled.complete()
+                      || (last != null && last.entry().lastSequenceNr() < entry.firstSequenceNr());
               return completedFuture(endsBefore ? Verdict.MISSING : Verdict.IN_DOUBT);
             });
   }
@@ -83,9 +84,12 @@ public final class EntryResolver {
                     : storage
                         .revoke(writer, Map.of(entry.persistenceId(), entry.epoch()))
                         .handle((revoked, failure) -> failure == null))
-        .thenCompose(ended -> ended
-            ? look(entry).thenApply(again -> again == Verdict.MISSING ? Verdict.VOID : again)
-            : completedFuture(revokes ? Verdict.UNREVOKED : Verdict.MISSING));
+        .thenCompose(
+            ended ->
+                ended
+                    ? look(entry)
+                        .thenApply(again -> again == Verdict.MISSING ? Verdict.VOID : again)
+                    : completedFuture(revokes ? Verdict.UNREVOKED : Verdict.MISSING));
   }
 
   /** Whether a claim, a revocation or a {@link LogClosing} has ended the epoch. */

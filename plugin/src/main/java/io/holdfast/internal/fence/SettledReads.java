@@ -86,7 +86,9 @@ public final class SettledReads {
                 return settled(owner, batch.entry().lastSequenceNr(), true);
               }
               storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
-              return continuesInLogs && outcome == Outcome.VOID ? settled(owner, settled.sequenceNr(), true) : settled;
+              return continuesInLogs && outcome == Outcome.VOID
+                  ? settled(owner, settled.sequenceNr(), true)
+                  : settled;
             });
   }
 
@@ -97,8 +99,12 @@ public final class SettledReads {
     }
     return logs.find(batch)
         .thenApply(found -> found.map(LogSearch.Found::outcome).orElse(Outcome.VOID))
-        .thenCompose(found -> found != Outcome.VOID ? completedFuture(found)
-            : logs.wasInDeletedRows(batch).thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
+        .thenCompose(
+            found ->
+                found != Outcome.VOID
+                    ? completedFuture(found)
+                    : logs.wasInDeletedRows(batch)
+                        .thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
   }
 
   private CompletionStage<SettledStream> readAfterHead(

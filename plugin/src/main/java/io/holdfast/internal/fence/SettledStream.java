@@ -22,5 +22,4 @@ public record SettledStream(
     @Nullable String properties,
     @Nullable StoredBatch inDoubt) {
   static final SettledStream NOTHING = new SettledStream(0, 0, true, null, null);
-
 }

@@ -11,9 +11,10 @@
  * <em>revocation</em> ({@link Revocation}, {@link Revoker}) in the previous owner's {@link
  * RevocationInbox}. A <em>write</em> ({@link BatchWrite}) stores its rows and then passes the
  * <em>fence</em> ({@link Fence}): one read of the writer's own inbox, which all waiting operations
- * share ({@link io.holdfast.internal.GroupCommit}). Deletions and properties are a {@link StreamChange}. A stream is
- * <em>in doubt</em> ({@link CachedStream}) while a request to it has no certain outcome; only a
- * claim ends the doubt. {@link SettledReads} reads a stream without its owner.
+ * share ({@link io.holdfast.internal.GroupCommit}). Deletions and properties are a {@link
+ * StreamChange}. A stream is <em>in doubt</em> ({@link CachedStream}) while a request to it has no
+ * certain outcome; only a claim ends the doubt. {@link SettledReads} reads a stream without its
+ * owner.
  *
  * <p>The writer also has a {@link CommitLog}, in which it logs every batch before it acknowledges
  * the batch. A claim logs those batches again that may be in no log.

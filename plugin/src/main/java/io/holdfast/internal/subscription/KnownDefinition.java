@@ -4,10 +4,11 @@ package io.holdfast.internal.subscription;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+
 /** A subscription's definition as one node has last read it. Thread-safe. */
 final class KnownDefinition {
   private record Parsed(String build, Selection selection) {}
@@ -24,17 +25,26 @@ final class KnownDefinition {
    * @param build this node's
    * @param read reads the stored definition
    */
-  KnownDefinition(EventStore store, FeedFilter filter, Build build, Subscription first, Supplier<CompletionStage<Subscription>> read) {
+  KnownDefinition(
+      EventStore store,
+      FeedFilter filter,
+      Build build,
+      Subscription first,
+      Supplier<CompletionStage<Subscription>> read) {
     this.store = store;
     this.filter = filter;
     this.build = build;
     this.own = new Selection(store, filter);
     this.latest = first;
-    this.reads = new SharedRead<>(() -> read.get().thenApply(
-                found -> {
-                  follow(found);
-                  return found;
-                }));
+    this.reads =
+        new SharedRead<>(
+            () ->
+                read.get()
+                    .thenApply(
+                        found -> {
+                          follow(found);
+                          return found;
+                        }));
   }
 
   Subscription latest() {

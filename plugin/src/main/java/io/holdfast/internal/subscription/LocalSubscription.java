@@ -18,7 +18,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state that the parts of a subscription share on one node: the definition as last read, and
@@ -56,7 +55,13 @@ public final class LocalSubscription {
             consumer.store().knownTypes(),
             consumer.store().typeChanges(),
             consumer.handling().policy().keepsOrder());
-    this.definition = new KnownDefinition(consumer.store(), consumer.filter(), build, definition, () -> registry.store().read(consumer.name()));
+    this.definition =
+        new KnownDefinition(
+            consumer.store(),
+            consumer.filter(),
+            build,
+            definition,
+            () -> registry.store().read(consumer.name()));
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), processName(), this::stop);
   }

@@ -4,12 +4,12 @@ package io.holdfast.internal.subscription;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 
-import io.holdfast.internal.SharedRead;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.Stages;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.internal.feed.FeedWorld.Bug;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.holdfast.internal.feed.FeedWorld.Bug;
 
 /**
  * Random histories of real writers and real readers of the logs, with several streams, early
@@ -30,7 +31,9 @@ class FeedSimulationTest {
 
   private static void assertNoViolation(LongStream seeds) {
     OptionalLong failing = firstFailing(seeds, Bug.NONE);
-    assertThat(failing).as(() -> "the seed with " + new FeedWorld(failing.orElseThrow(), Bug.NONE, true).run()).isEmpty();
+    assertThat(failing)
+        .as(() -> "the seed with " + new FeedWorld(failing.orElseThrow(), Bug.NONE, true).run())
+        .isEmpty();
   }
 
   @Test
@@ -49,6 +52,7 @@ class FeedSimulationTest {
   @Tag("slow")
   void findsThePlantedBug(Bug bug) {
     long seed = firstFailing(LongStream.range(0, 3_000), bug).orElseThrow();
-    System.out.println(bug + ", seed " + seed + ": " + new FeedWorld(seed, bug, false).run().orElseThrow());
+    System.out.println(
+        bug + ", seed " + seed + ": " + new FeedWorld(seed, bug, false).run().orElseThrow());
   }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
@@ -23,9 +25,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -33,9 +37,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-import java.util.PriorityQueue;
-import java.util.SplittableRandom;
 
 /**
  * One history of {@link FeedSimulationTest}, on one thread and a virtual clock. First there are
@@ -70,7 +71,8 @@ final class FeedWorld {
   final List<SimulatedReader> readers = new ArrayList<>();
   boolean isDiskFull;
 
-  private final Queue<Step> steps = new PriorityQueue<>(Comparator.comparingLong(Step::millis).thenComparingLong(Step::number));
+  private final Queue<Step> steps =
+      new PriorityQueue<>(Comparator.comparingLong(Step::millis).thenComparingLong(Step::number));
   private final List<SimulatedWriter> writers = new ArrayList<>();
   private final List<SimulatedReader.Node> nodes = new ArrayList<>();
   private final Map<Map.Entry<String, Long>, Long> deliveredEpochs = new HashMap<>();
@@ -125,14 +127,19 @@ final class FeedWorld {
 
   private void requireProgress() {
     // A node checks only every five minutes whether retention has overtaken it.
-    runUntil(hasRetention ? 400_000 : 120_000, () -> readers.stream().allMatch(SimulatedReader::isDone));
-    readers.stream().filter(reader -> !reader.isDone()).forEach(reader -> violate("no progress: " + reader + ", acknowledged " + acknowledged));
+    runUntil(
+        hasRetention ? 400_000 : 120_000, () -> readers.stream().allMatch(SimulatedReader::isDone));
+    readers.stream()
+        .filter(reader -> !reader.isDone())
+        .forEach(reader -> violate("no progress: " + reader + ", acknowledged " + acknowledged));
   }
 
   private void runUntil(long most, BooleanSupplier isDone) {
     for (long end = millis + most; millis < end && violation == null && !isDone.getAsBoolean(); ) {
       long next = millis + 1_000;
-      for (int count = 0; violation == null && !steps.isEmpty() && steps.element().millis() <= next; count++) {
+      for (int count = 0;
+          violation == null && !steps.isEmpty() && steps.element().millis() <= next;
+          count++) {
         Step step = steps.remove();
         millis = step.millis();
         step.action().run();
@@ -161,9 +168,13 @@ final class FeedWorld {
   private void disturb() {
     write();
     SimulatedWriter victim = any(writers);
-    List<Runnable> faults = List.of(victim::crash, victim::stopInOrder, () -> victim.process.freeze(random.nextInt(8_000)),
-        () -> any(nodes).process().freeze(random.nextInt(8_000)),
-        () -> closeLog(new UUID(0, 1 + random.nextLong(lastWriter))));
+    List<Runnable> faults =
+        List.of(
+            victim::crash,
+            victim::stopInOrder,
+            () -> victim.process.freeze(random.nextInt(8_000)),
+            () -> any(nodes).process().freeze(random.nextInt(8_000)),
+            () -> closeLog(new UUID(0, 1 + random.nextLong(lastWriter))));
     after(random.nextInt(60), any(faults));
   }
 
@@ -178,17 +189,26 @@ final class FeedWorld {
 
   private void closeLog(UUID writer) {
     Adoption sweep = adoption(janitor, writer::equals);
-    tolerate(new LogClosing(janitor.storage, janitor.clocks).run(
-        keyspace.writers.stream().filter(one -> one.id().equals(writer)).toList(),
-        () -> sweep.inspect(new TreeMap<>(keyspace.streams)).thenCompose(done -> sweep.finish()),
-        adoption(janitor, any -> false)));
+    tolerate(
+        new LogClosing(janitor.storage, janitor.clocks)
+            .run(
+                keyspace.writers.stream().filter(one -> one.id().equals(writer)).toList(),
+                () ->
+                    sweep
+                        .inspect(new TreeMap<>(keyspace.streams))
+                        .thenCompose(done -> sweep.finish()),
+                adoption(janitor, any -> false)));
   }
 
   private void deleteLogs() {
     LogDeletion deletion = new LogDeletion(janitor.storage);
     Instant before = janitor.clocks.wall().instant().minusMillis(random.nextInt(8_000));
     for (RegisteredWriter writer : keyspace.writers) {
-      tolerate(deletion.moveBegin(writer.id(), Long.MAX_VALUE, before).thenCompose(begin -> deletion.delete(writer.id(), begin.position(), Long.MAX_VALUE)));
+      tolerate(
+          deletion
+              .moveBegin(writer.id(), Long.MAX_VALUE, before)
+              .thenCompose(
+                  begin -> deletion.delete(writer.id(), begin.position(), Long.MAX_VALUE)));
     }
   }
 
@@ -197,12 +217,19 @@ final class FeedWorld {
   }
 
   Writer<String> newWriter(SimulatedProcess process) {
-    return new Writer<>(new UUID(0, ++lastWriter), process.storage, process.clocks, new WriterSettings(1, 1 + random.nextInt(2), 10, 10), WriterListener.NONE);
+    return new Writer<>(
+        new UUID(0, ++lastWriter),
+        process.storage,
+        process.clocks,
+        new WriterSettings(1, 1 + random.nextInt(2), 10, 10),
+        WriterListener.NONE);
   }
 
   /** A node with other readers, or one that knows nothing yet. */
   SimulatedReader.Node anyNode() {
-    return random.nextInt(4) == 0 ? SimulatedReader.Node.start(this, random.nextBoolean()) : any(nodes);
+    return random.nextInt(4) == 0
+        ? SimulatedReader.Node.start(this, random.nextBoolean())
+        : any(nodes);
   }
 
   void acknowledge(String id, long sequenceNr) {
@@ -213,15 +240,21 @@ final class FeedWorld {
   /** A delivered event stays in its stream until it is deleted. */
   void delivered(String id, long sequenceNr) {
     long epoch = keyspace.epochOf(id, sequenceNr);
-    if (sequenceNr > keyspace.deletedTo(id) && (epoch == 0 || epoch != deliveredEpochs.computeIfAbsent(Map.entry(id, sequenceNr), first -> epoch))) {
+    if (sequenceNr > keyspace.deletedTo(id)
+        && (epoch == 0
+            || epoch
+                != deliveredEpochs.computeIfAbsent(Map.entry(id, sequenceNr), first -> epoch))) {
       violate("no history: " + id + sequenceNr);
     }
   }
 
   /** Accepts only failures that faults explain. */
   void tolerate(CompletionStage<?> work) {
-    work.whenComplete((done, failure) -> {
-          if (failure != null && (!(Stages.unwrap(failure) instanceof StorageException) || DamageException.in(failure).isPresent())) {
+    work.whenComplete(
+        (done, failure) -> {
+          if (failure != null
+              && (!(Stages.unwrap(failure) instanceof StorageException)
+                  || DamageException.in(failure).isPresent())) {
             violate("unexpected: " + Stages.unwrap(failure));
           }
         });
@@ -233,7 +266,8 @@ final class FeedWorld {
 
   void trace(Supplier<String> line) {
     if (isTraced) {
-      System.out.println(millis + " " + line.get().replace("00000000-0000-0000-0000-0000000000", "W"));
+      System.out.println(
+          millis + " " + line.get().replace("00000000-0000-0000-0000-0000000000", "W"));
     }
   }
 
@@ -265,7 +299,14 @@ final class FeedWorld {
     public void reportUnsettled(String id, long epoch) {
       if (bug != Bug.NOBODY_COMPLETES_A_CLAIM && unsettled.add(id)) {
         Adoption claim = adoption(janitor, any -> true);
-        janitor.after(5_000, () -> tolerate(claim.inspectRevoked(Map.of(id, epoch)).thenCompose(done -> claim.finish()).whenComplete((done, failure) -> unsettled.remove(id))));
+        janitor.after(
+            5_000,
+            () ->
+                tolerate(
+                    claim
+                        .inspectRevoked(Map.of(id, epoch))
+                        .thenCompose(done -> claim.finish())
+                        .whenComplete((done, failure) -> unsettled.remove(id))));
       }
     }
 
@@ -273,15 +314,31 @@ final class FeedWorld {
     public CompletionStage<Void> insertLogRow(UUID writer, LogRow row) {
       SimulatedReader.Node notified = nodes.get(0);
       notified.process().after(1, () -> notified.shared().logs().hinted(writer, end(writer)));
-      return super.insertLogRow(writer, bug != Bug.ROWS_HAVE_NO_DEPENDENCIES ? row
-          : new LogRow(row.position(), row.entries(), row.settledTo(), row.voided(), Map.of(), row.adopted(), row.deletableTo(), row.loggedAt()));
+      return super.insertLogRow(
+          writer,
+          bug != Bug.ROWS_HAVE_NO_DEPENDENCIES
+              ? row
+              : new LogRow(
+                  row.position(),
+                  row.entries(),
+                  row.settledTo(),
+                  row.voided(),
+                  Map.of(),
+                  row.adopted(),
+                  row.deletableTo(),
+                  row.loggedAt()));
     }
 
     @Override
     public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
-      boolean isHidden = bug == Bug.ROWS_AFTER_THE_END_ARE_NOT_READ
-          && this.writers.stream().anyMatch(one -> one.id().equals(writer) && from >= one.end().orElse(Long.MAX_VALUE));
-      return isHidden ? completedFuture(new LogPage(List.of(), true, 0)) : super.read(writer, from, lanes);
+      boolean isHidden =
+          bug == Bug.ROWS_AFTER_THE_END_ARE_NOT_READ
+              && this.writers.stream()
+                  .anyMatch(
+                      one -> one.id().equals(writer) && from >= one.end().orElse(Long.MAX_VALUE));
+      return isHidden
+          ? completedFuture(new LogPage(List.of(), true, 0))
+          : super.read(writer, from, lanes);
     }
   }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.FenceStorage;
@@ -23,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /** Adds streams to the logs. An event is known by its place and its epoch. */
 class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
@@ -54,9 +55,13 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
 
   /** The last batch of a stream, if its epoch is revoked, and no claim has followed. */
   Optional<StoredBatch> revokedTail(String id) {
-    return Optional.ofNullable(rows(id).lastEntry()).map(Map.Entry::getValue)
+    return Optional.ofNullable(rows(id).lastEntry())
+        .map(Map.Entry::getValue)
         .filter(last -> streams.get(id).hasEpoch(last.entry().epoch()))
-        .filter(last -> inbox(last.writer()).stream().anyMatch(one -> one.streams().getOrDefault(id, 0L) >= last.entry().epoch()));
+        .filter(
+            last ->
+                inbox(last.writer()).stream()
+                    .anyMatch(one -> one.streams().getOrDefault(id, 0L) >= last.entry().epoch()));
   }
 
   private List<Revocation> inbox(UUID writer) {
@@ -64,7 +69,10 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   }
 
   private void apply(Tombstone range) {
-    rows(range.id()).subMap(range.after(), false, range.to(), true).values().removeIf(batch -> batch.entry().epoch() <= range.epoch());
+    rows(range.id())
+        .subMap(range.after(), false, range.to(), true)
+        .values()
+        .removeIf(batch -> batch.entry().epoch() <= range.epoch());
   }
 
   @Override
@@ -74,137 +82,172 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
 
   @Override
   public CompletionStage<Optional<StreamOwnership>> readOwnership(String id) {
-return completedFuture(Optional.ofNullable(streams.get(id)));
+    return completedFuture(Optional.ofNullable(streams.get(id)));
   }
 
   @Override
   public CompletionStage<Boolean> announce(String id, Owner birth) {
-streams.merge(id, StreamOwnership.unclaimed(List.of(birth)), (row, alone) -> row.isClaimed() ? row : StreamOwnership.unclaimed(Stream.concat(row.births().stream(), Stream.of(birth)).toList()));
-return completedFuture(false);
+    streams.merge(
+        id,
+        StreamOwnership.unclaimed(List.of(birth)),
+        (row, alone) ->
+            row.isClaimed()
+                ? row
+                : StreamOwnership.unclaimed(
+                    Stream.concat(row.births().stream(), Stream.of(birth)).toList()));
+    return completedFuture(false);
   }
 
   @Override
-  public CompletionStage<Boolean> takeOwnership(String id, StreamOwnership next, StreamOwnership previous) {
-StreamOwnership row = streams.get(id);
-return completedFuture((previous.isClaimed() || !row.isClaimed()) && streams.replace(id, previous.isClaimed() ? previous : row, next));
+  public CompletionStage<Boolean> takeOwnership(
+      String id, StreamOwnership next, StreamOwnership previous) {
+    StreamOwnership row = streams.get(id);
+    return completedFuture(
+        (previous.isClaimed() || !row.isClaimed())
+            && streams.replace(id, previous.isClaimed() ? previous : row, next));
   }
 
   @Override
-  public CompletionStage<Boolean> recordChange(String id, long deletedTo, @Nullable String properties, long epoch) {
-StreamOwnership row = streams.get(id);
-return completedFuture(row.epoch() == epoch && streams.replace(id, row, new StreamOwnership(row.owner(), epoch, row.head(), deletedTo, properties)));
+  public CompletionStage<Boolean> recordChange(
+      String id, long deletedTo, @Nullable String properties, long epoch) {
+    StreamOwnership row = streams.get(id);
+    return completedFuture(
+        row.epoch() == epoch
+            && streams.replace(
+                id,
+                row,
+                new StreamOwnership(row.owner(), epoch, row.head(), deletedTo, properties)));
   }
 
   @Override
-  public CompletionStage<Void> insert(Batch<String> batch, long first, long epoch, UUID writer, long position) {
-String id = batch.persistenceId();
-LogEntry entry = new LogEntry(id, first, batch.lastSequenceNr(), epoch, Set.of(), Set.of());
-for (long number = first; number <= batch.lastSequenceNr(); number++) {
-if (epochOf(id, number) <= epoch) {
-rows(id).put(number, new StoredBatch(entry, writer, position, null));
-}
-}
-tombstones.forEach(this::apply);
-return completedFuture(null);
+  public CompletionStage<Void> insert(
+      Batch<String> batch, long first, long epoch, UUID writer, long position) {
+    String id = batch.persistenceId();
+    LogEntry entry = new LogEntry(id, first, batch.lastSequenceNr(), epoch, Set.of(), Set.of());
+    for (long number = first; number <= batch.lastSequenceNr(); number++) {
+      if (epochOf(id, number) <= epoch) {
+        rows(id).put(number, new StoredBatch(entry, writer, position, null));
+      }
+    }
+    tombstones.forEach(this::apply);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Tail> readTail(String id, long head, long deletedTo) {
-Map.Entry<Long, StoredBatch> last = rows(id).tailMap(Math.max(head, deletedTo), false).lastEntry();
-return completedFuture(last == null ? Tail.NONE : new Tail(last.getValue().entry().firstSequenceNr(), last.getValue().entry().lastSequenceNr()));
+    Map.Entry<Long, StoredBatch> last =
+        rows(id).tailMap(Math.max(head, deletedTo), false).lastEntry();
+    return completedFuture(
+        last == null
+            ? Tail.NONE
+            : new Tail(
+                last.getValue().entry().firstSequenceNr(),
+                last.getValue().entry().lastSequenceNr()));
   }
 
   @Override
   public CompletionStage<Optional<StoredBatch>> settleTail(String id, Tail tail, long deletedTo) {
-return readBatch(id, tail.sequenceNr()).thenApply(found -> found.filter(batch -> batch.entry().firstSequenceNr() == tail.batchFirstSequenceNr()));
+    return readBatch(id, tail.sequenceNr())
+        .thenApply(
+            found ->
+                found.filter(
+                    batch -> batch.entry().firstSequenceNr() == tail.batchFirstSequenceNr()));
   }
 
   @Override
   public CompletionStage<Optional<StoredBatch>> readRemains(String id, Tail tail) {
-return settleTail(id, tail, 0);
+    return settleTail(id, tail, 0);
   }
 
   @Override
   public CompletionStage<Optional<StoredBatch>> readBatch(String id, long last) {
-return completedFuture(Optional.ofNullable(rows(id).get(last)).filter(batch -> batch.entry().lastSequenceNr() == last));
+    return completedFuture(
+        Optional.ofNullable(rows(id).get(last))
+            .filter(batch -> batch.entry().lastSequenceNr() == last));
   }
 
   @Override
   public CompletionStage<Long> epochAfter(String id, long head) {
-return completedFuture(epochOf(id, head + 1));
+    return completedFuture(epochOf(id, head + 1));
   }
 
   @Override
   public CompletionStage<List<StoredBatch>> readLastBatches(Map<String, StreamOwnership> wanted) {
-return completedFuture(List.of());
+    return completedFuture(List.of());
   }
 
   @Override
   public CompletionStage<Void> revoke(UUID owner, Map<String, Long> lost) {
-// One stream in each, because the order of an immutable map differs between runs.
-new TreeMap<>(lost).forEach((id, epoch) -> inbox(owner).add(new Revocation(new UUID(1, ++lastRevocation), Map.of(id, epoch))));
-if (lost.isEmpty()) {
-inbox(owner).add(new Revocation(new UUID(1, ++lastRevocation), lost));
-}
-return completedFuture(null);
+    // One stream in each, because the order of an immutable map differs between runs.
+    new TreeMap<>(lost)
+        .forEach(
+            (id, epoch) ->
+                inbox(owner).add(new Revocation(new UUID(1, ++lastRevocation), Map.of(id, epoch))));
+    if (lost.isEmpty()) {
+      inbox(owner).add(new Revocation(new UUID(1, ++lastRevocation), lost));
+    }
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<List<Revocation>> readRevocations(UUID writer) {
-return completedFuture(inbox(writer).stream().filter(one -> !removedRevocations.contains(one.id())).toList());
+    return completedFuture(
+        inbox(writer).stream().filter(one -> !removedRevocations.contains(one.id())).toList());
   }
 
   @Override
   public CompletionStage<List<Revocation>> readRevocations(UUID writer, String id) {
-return completedFuture(inbox(writer).stream().filter(one -> one.streams().containsKey(id)).toList());
+    return completedFuture(
+        inbox(writer).stream().filter(one -> one.streams().containsKey(id)).toList());
   }
 
   @Override
   public CompletionStage<Void> deleteRevocation(UUID writer, UUID revocation) {
-removedRevocations.add(revocation);
-return completedFuture(null);
+    removedRevocations.add(revocation);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Void> clearAfter(String id, long sequenceNr, long epoch) {
-return deleteEvents(id, sequenceNr, Long.MAX_VALUE, epoch);
+    return deleteEvents(id, sequenceNr, Long.MAX_VALUE, epoch);
   }
 
   @Override
   public CompletionStage<Void> deleteEvents(String id, long after, long to, long epoch) {
-Tombstone range = new Tombstone(id, after, to, epoch);
-tombstones.add(range);
-apply(range);
-return completedFuture(null);
+    Tombstone range = new Tombstone(id, after, to, epoch);
+    tombstones.add(range);
+    apply(range);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Long> firstUndeleted(String id, long deletedTo) {
-return completedFuture(rows(id).floorKey(deletedTo) == null ? 0L : rows(id).firstKey());
+    return completedFuture(rows(id).floorKey(deletedTo) == null ? 0L : rows(id).firstKey());
   }
 
   @Override
   public CompletionStage<Set<String>> withUnloggedBatches(Set<String> ids) {
-throw new UnsupportedOperationException();
+    throw new UnsupportedOperationException();
   }
 
   @Override
-  public CompletionStage<Void> fill(String id, long first, long last, long epoch, UUID writer, long position) {
-throw new UnsupportedOperationException();
+  public CompletionStage<Void> fill(
+      String id, long first, long last, long epoch, UUID writer, long position) {
+    throw new UnsupportedOperationException();
   }
 
   @Override
   public CompletionStage<Boolean> recordCheck(String id, UUID transaction, long epoch) {
-throw new UnsupportedOperationException();
+    throw new UnsupportedOperationException();
   }
 
   @Override
   public CompletionStage<Decision> decide(UUID transaction, Decision wanted) {
-throw new UnsupportedOperationException();
+    throw new UnsupportedOperationException();
   }
 
   @Override
   public CompletionStage<Optional<Decision>> readDecision(UUID transaction) {
-throw new UnsupportedOperationException();
+    throw new UnsupportedOperationException();
   }
 }

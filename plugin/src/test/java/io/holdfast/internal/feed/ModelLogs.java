@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
 import io.holdfast.internal.writerlog.Candidate;
@@ -22,7 +24,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /** The writer logs and the list of writers of a {@link FeedWorld}. Each request is one step. */
 abstract class ModelLogs implements LogStorage, LogPages {
@@ -58,13 +59,16 @@ abstract class ModelLogs implements LogStorage, LogPages {
 
   /** All entries that were ever logged from a position on. */
   Stream<LogEntry> entries(UUID writer, long from) {
-    return log(writer).rows.tailMap(from).values().stream().flatMap(row -> Stream.concat(row.entries().stream(), row.adopted().stream()));
+    return log(writer).rows.tailMap(from).values().stream()
+        .flatMap(row -> Stream.concat(row.entries().stream(), row.adopted().stream()));
   }
 
   private List<LogRow> page(UUID writer, long from, int maxRows) {
     Log log = log(writer);
     List<LogRow> page = new ArrayList<>();
-    for (long at = from; at >= log.deletedTo && log.rows.containsKey(at) && page.size() < maxRows; at++) {
+    for (long at = from;
+        at >= log.deletedTo && log.rows.containsKey(at) && page.size() < maxRows;
+        at++) {
       page.add(log.rows.get(at));
     }
     return page;
@@ -73,139 +77,145 @@ abstract class ModelLogs implements LogStorage, LogPages {
   private boolean change(long number, Instant now, OptionalLong end, long idleAt, Closing closing) {
     RegisteredWriter entry = writers.get((int) number - 1);
     if (entry.end().isEmpty()) {
-      writers.set((int) number - 1, new RegisteredWriter(number, entry.id(), now, end, idleAt, closing, false));
+      writers.set(
+          (int) number - 1,
+          new RegisteredWriter(number, entry.id(), now, end, idleAt, closing, false));
     }
     return true;
   }
 
   @Override
   public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
-List<LogRow> rows = page(writer, from, PAGE_ROWS);
-long storedTo = log(writer).rows.subMap(from + rows.size(), from + PAGE_ROWS).values().stream()
-    .filter(row -> row.position() >= log(writer).deletedTo).mapToLong(LogRow::settledTo).max().orElse(0);
-return completedFuture(new LogPage(rows, rows.size() < PAGE_ROWS, storedTo));
+    List<LogRow> rows = page(writer, from, PAGE_ROWS);
+    long storedTo =
+        log(writer).rows.subMap(from + rows.size(), from + PAGE_ROWS).values().stream()
+            .filter(row -> row.position() >= log(writer).deletedTo)
+            .mapToLong(LogRow::settledTo)
+            .max()
+            .orElse(0);
+    return completedFuture(new LogPage(rows, rows.size() < PAGE_ROWS, storedTo));
   }
 
   @Override
   public CompletionStage<Long> readEnd(UUID writer, long near) {
-return completedFuture(end(writer));
+    return completedFuture(end(writer));
   }
 
   @Override
   public CompletionStage<Boolean> contains(UUID writer, long position) {
-return completedFuture(!page(writer, position, 1).isEmpty());
+    return completedFuture(!page(writer, position, 1).isEmpty());
   }
 
   @Override
   public CompletionStage<List<LogRow>> readLog(UUID writer, long from) {
-return completedFuture(page(writer, from, PAGE_ROWS));
+    return completedFuture(page(writer, from, PAGE_ROWS));
   }
 
   @Override
   public CompletionStage<Long> readLogEnd(UUID writer) {
-return completedFuture(end(writer));
+    return completedFuture(end(writer));
   }
 
   @Override
   public CompletionStage<LogBegin> readLogBegin(UUID writer) {
-return completedFuture(new LogBegin(begin(writer), Instant.MIN));
+    return completedFuture(new LogBegin(begin(writer), Instant.MIN));
   }
 
   @Override
   public CompletionStage<Long> readLogLimit(UUID writer) {
-return completedFuture(log(writer).limit);
+    return completedFuture(log(writer).limit);
   }
 
   @Override
   public CompletionStage<Void> insertLogRow(UUID writer, LogRow row) {
-log(writer).rows.put(row.position(), row);
-return completedFuture(null);
+    log(writer).rows.put(row.position(), row);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Void> beginLogAt(UUID writer, long position) {
-log(writer).begin = Math.max(position, log(writer).begin);
-return completedFuture(null);
+    log(writer).begin = Math.max(position, log(writer).begin);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Void> deleteLog(UUID writer, long to) {
-log(writer).deletedTo = Math.max(to, log(writer).deletedTo);
-return completedFuture(null);
+    log(writer).deletedTo = Math.max(to, log(writer).deletedTo);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Void> limitLog(UUID writer, long position) {
-log(writer).limit = Math.min(position, log(writer).limit);
-return completedFuture(null);
+    log(writer).limit = Math.min(position, log(writer).limit);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Void> recordUnlogged(LogEntry batch) {
-unlogged.add(batch);
-return completedFuture(null);
+    unlogged.add(batch);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Boolean> isUnlogged(LogEntry batch) {
-return completedFuture(unlogged.stream().anyMatch(batch::isSame));
+    return completedFuture(unlogged.stream().anyMatch(batch::isSame));
   }
 
   @Override
   public CompletionStage<Void> propose(UUID writer, long number, Instant now) {
-return completedFuture(null);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Optional<List<Candidate>>> readCandidates(long number) {
-return completedFuture(number <= writers.size() ? Optional.empty() : Optional.of(List.of()));
+    return completedFuture(number <= writers.size() ? Optional.empty() : Optional.of(List.of()));
   }
 
   @Override
   public CompletionStage<UUID> enter(UUID writer, long number, Instant now) {
-if (number > writers.size()) {
-writers.add(new RegisteredWriter(number, writer, now, OptionalLong.empty()));
-}
-return completedFuture(writers.get((int) number - 1).id());
+    if (number > writers.size()) {
+      writers.add(new RegisteredWriter(number, writer, now, OptionalLong.empty()));
+    }
+    return completedFuture(writers.get((int) number - 1).id());
   }
 
   @Override
   public CompletionStage<Boolean> enterAll(List<Candidate> candidates, long first) {
-throw new UnsupportedOperationException();
+    throw new UnsupportedOperationException();
   }
 
   @Override
   public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now, long idleAt) {
-return completedFuture(change(number, now, OptionalLong.empty(), idleAt, Closing.POSSIBLE));
+    return completedFuture(change(number, now, OptionalLong.empty(), idleAt, Closing.POSSIBLE));
   }
 
   @Override
   public CompletionStage<Boolean> retire(UUID writer, long number, long end, Instant now) {
-return completedFuture(change(number, now, OptionalLong.of(end), 0, Closing.POSSIBLE));
+    return completedFuture(change(number, now, OptionalLong.of(end), 0, Closing.POSSIBLE));
   }
 
   @Override
   public CompletionStage<Boolean> closeLog(UUID writer, long number, long end, Instant now) {
-return completedFuture(change(number, now, OptionalLong.of(end), 0, Closing.CLOSED));
+    return completedFuture(change(number, now, OptionalLong.of(end), 0, Closing.CLOSED));
   }
 
   @Override
   public CompletionStage<List<RegisteredWriter>> readWriters(long from) {
-return completedFuture(writers.stream().skip(from - 1).toList());
+    return completedFuture(writers.stream().skip(from - 1).toList());
   }
 
   @Override
   public CompletionStage<List<RegisteredWriter>> readEntries(Set<Long> numbers) {
-return completedFuture(writers.stream().filter(one -> numbers.contains(one.number())).toList());
+    return completedFuture(writers.stream().filter(one -> numbers.contains(one.number())).toList());
   }
 
   @Override
   public CompletionStage<Void> writeSummary(List<RegisteredWriter> entries) {
-throw new UnsupportedOperationException();
+    throw new UnsupportedOperationException();
   }
 
   @Override
   public CompletionStage<List<RegisteredWriter>> readSummary() {
-return completedFuture(List.of());
+    return completedFuture(List.of());
   }
 }

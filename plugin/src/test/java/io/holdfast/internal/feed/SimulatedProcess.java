@@ -3,7 +3,9 @@ package io.holdfast.internal.feed;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.fence.FenceStorage;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,15 +13,14 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import io.holdfast.internal.StorageException.Effect;
-import java.lang.reflect.Method;
 
 /** A process of a {@link FeedWorld}: its clocks, and its faulty connection to the keyspace. */
 final class SimulatedProcess {
   /** All that a process can ask of the keyspace. */
   interface Connection extends FenceStorage<String>, LogPages {}
 
-  private static final Set<String> OTHER_READS = Set.of("contains", "settleTail", "epochAfter", "isUnlogged", "firstUndeleted");
+  private static final Set<String> OTHER_READS =
+      Set.of("contains", "settleTail", "epochAfter", "isUnlogged", "firstUndeleted");
 
   final Clocks clocks;
   final Connection storage;
@@ -31,14 +32,25 @@ final class SimulatedProcess {
   SimulatedProcess(FeedWorld world) {
     this.world = world;
     long skew = world.random.nextInt(2_000);
-    this.clocks = new Clocks(() -> Instant.ofEpochMilli(world.millis() + skew + 1), world::nanos, this::pause);
-    this.storage = (Connection) Proxy.newProxyInstance(Connection.class.getClassLoader(), new Class<?>[] {Connection.class},
-        (proxy, method, arguments) -> method.getReturnType() == CompletionStage.class ? request(method, arguments) : call(method, arguments));
+    this.clocks =
+        new Clocks(
+            () -> Instant.ofEpochMilli(world.millis() + skew + 1), world::nanos, this::pause);
+    this.storage =
+        (Connection)
+            Proxy.newProxyInstance(
+                Connection.class.getClassLoader(),
+                new Class<?>[] {Connection.class},
+                (proxy, method, arguments) ->
+                    method.getReturnType() == CompletionStage.class
+                        ? request(method, arguments)
+                        : call(method, arguments));
   }
 
   /** Runs a step later, when the process is awake. */
   void after(long millis, Runnable step) {
-    world.after(millis, () -> {
+    world.after(
+        millis,
+        () -> {
           if (world.millis() < frozenUntil) {
             after(frozenUntil - world.millis(), step);
           } else if (!isDead) {
@@ -67,24 +79,32 @@ final class SimulatedProcess {
     String name = method.getName();
     boolean writes = !name.startsWith("read") && !OTHER_READS.contains(name);
     boolean isSlow = world.fails(writes ? 8 : 0.5);
-    Runnable timeOut = () -> answer.completeExceptionally(new StorageException("no answer to " + name, writes ? Effect.UNKNOWN : Effect.NONE));
+    Runnable timeOut =
+        () ->
+            answer.completeExceptionally(
+                new StorageException(
+                    "no answer to " + name, writes ? Effect.UNKNOWN : Effect.NONE));
     if (world.fails(writes ? 2 : 0.3)) {
       after(world.random.nextInt(100), timeOut);
     }
     if (isSlow) {
       world.delays(this, name, arguments);
     }
-    world.after(world.random.nextInt(isSlow ? 8_000 : 8), () -> {
+    world.after(
+        world.random.nextInt(isSlow ? 8_000 : 8),
+        () -> {
           if (writes && !mayWrite && world.bug == FeedWorld.Bug.A_REFUSED_REVOCATION_COUNTS) {
             after(0, () -> answer.complete(null));
           } else if (writes && (!mayWrite || world.isDiskFull)) {
             after(1_000, timeOut);
           } else {
-            Object result = ((CompletionStage<?>) call(method, arguments)).toCompletableFuture().join();
+            Object result =
+                ((CompletionStage<?>) call(method, arguments)).toCompletableFuture().join();
             if (writes) {
               world.trace(() -> name + Arrays.toString(arguments) + " = " + result);
             }
-            after(world.random.nextInt(world.fails(0.5) ? 3_000 : 8), () -> answer.complete(result));
+            after(
+                world.random.nextInt(world.fails(0.5) ? 3_000 : 8), () -> answer.complete(result));
           }
         });
     return answer;

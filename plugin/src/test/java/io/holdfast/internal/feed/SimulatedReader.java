@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.FeedWorld.Bug;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.StreamPlace;
@@ -22,9 +26,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
-import io.holdfast.internal.feed.FeedWorld.Bug;
 
 /**
  * A consumer of a real {@link LogCursor} in a {@link FeedWorld}, which checks all that it gets. It
@@ -33,15 +34,31 @@ import io.holdfast.internal.feed.FeedWorld.Bug;
 final class SimulatedReader {
   private static final String STORE = "0123456789abcdef";
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final FeedSettings SETTINGS = new FeedSettings(Optional.empty(), SECOND, SECOND, SECOND, SECOND, Duration.ofSeconds(10), "settle-timeout", 3, 1);
+  private static final FeedSettings SETTINGS =
+      new FeedSettings(
+          Optional.empty(),
+          SECOND,
+          SECOND,
+          SECOND,
+          SECOND,
+          Duration.ofSeconds(10),
+          "settle-timeout",
+          3,
+          1);
 
   record Node(SimulatedProcess process, LogCursor.Node shared) {
     static Node start(FeedWorld world, boolean mayWrite) {
       SimulatedProcess process = new SimulatedProcess(world);
       process.mayWrite = mayWrite;
-      return new Node(process, new LogCursor.Node(
-          new Logs(process.storage, process.storage, SETTINGS, process.clocks, 1 << 20, () -> {}),
-          new EntryVerdicts(process.storage, process.clocks, SECOND), SETTINGS, process.clocks, new Measurements()));
+      return new Node(
+          process,
+          new LogCursor.Node(
+              new Logs(
+                  process.storage, process.storage, SETTINGS, process.clocks, 1 << 20, () -> {}),
+              new EntryVerdicts(process.storage, process.clocks, SECOND),
+              SETTINGS,
+              process.clocks,
+              new Measurements()));
     }
   }
 
@@ -60,7 +77,8 @@ final class SimulatedReader {
   private FeedPosition offset;
   private boolean hasEnded;
 
-  private SimulatedReader(FeedWorld world, FeedPosition from, boolean isLive, Map<String, Long> before) {
+  private SimulatedReader(
+      FeedWorld world, FeedPosition from, boolean isLive, Map<String, Long> before) {
     this.world = world;
     this.node = world.anyNode();
     this.process = node.process();
@@ -82,7 +100,9 @@ final class SimulatedReader {
   }
 
   private static Map<String, Long> someStreams(FeedWorld world) {
-    return FeedWorld.STREAMS.stream().skip(world.random.nextInt(2)).collect(Collectors.toMap(id -> id, id -> 0L));
+    return FeedWorld.STREAMS.stream()
+        .skip(world.random.nextInt(2))
+        .collect(Collectors.toMap(id -> id, id -> 0L));
   }
 
   boolean isDone() {
@@ -98,14 +118,17 @@ final class SimulatedReader {
   }
 
   private void runAfter(long millis) {
-    process.after(millis, () -> {
+    process.after(
+        millis,
+        () -> {
           world.trace(() -> this + " runs");
           Map<String, Long> owed = new TreeMap<>(world.acknowledged);
           resolve()
               .thenCompose(begin -> end().thenApply(end -> new FeedRange(STORE, begin, end)))
               .thenCompose(range -> readStreams(range, 0))
               .thenAccept(range -> new Run(range, owed).cursor.start())
-              .exceptionally(failure -> {
+              .exceptionally(
+                  failure -> {
                     failed(Stages.unwrap(failure));
                     return null;
                   });
@@ -125,15 +148,31 @@ final class SimulatedReader {
       return completedFuture(offset.logPositions().orElseThrow());
     }
     world.keyspace.writers.forEach(one -> skippedTo.put(one.id(), world.keyspace.end(one.id())));
-    StartingPoint start = new StartingPoint(process.storage, process.storage, process.clocks, SECOND);
+    StartingPoint start =
+        new StartingPoint(process.storage, process.storage, process.clocks, SECOND);
     return present()
-        .thenCompose(now -> world.bug == Bug.A_START_PASSES_OPEN_ROWS ? completedFuture(now.logPositions()) : start.find(now, node.shared().verdicts()))
-        .thenApply(now -> {
-              now.awaited().forEach(entry -> skippedTo.merge(world.keyspace.writers.get((int) entry.writer() - 1).id(), entry.position(), Math::min));
+        .thenCompose(
+            now ->
+                world.bug == Bug.A_START_PASSES_OPEN_ROWS
+                    ? completedFuture(now.logPositions())
+                    : start.find(now, node.shared().verdicts()))
+        .thenApply(
+            now -> {
+              now.awaited()
+                  .forEach(
+                      entry ->
+                          skippedTo.merge(
+                              world.keyspace.writers.get((int) entry.writer() - 1).id(),
+                              entry.position(),
+                              Math::min));
               if (!offset.isStreamsFirst()) {
-                delivered.replaceAll((id, none) -> world.keyspace.rows(id).isEmpty() ? 0L : world.keyspace.rows(id).lastKey());
+                delivered.replaceAll(
+                    (id, none) ->
+                        world.keyspace.rows(id).isEmpty() ? 0L : world.keyspace.rows(id).lastKey());
               }
-              handOut(FeedPosition.of(offset.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now));
+              handOut(
+                  FeedPosition.of(
+                      offset.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now));
               return offset.logPositions().orElseThrow();
             });
   }
@@ -148,22 +187,39 @@ final class SimulatedReader {
     if (!delivered.containsKey(id) || id.compareTo(place.persistenceId()) < 0) {
       return readStreams(range, index + 1);
     }
-    return new SettledReads(process.storage).readBeforeLogs(id).thenCompose(stream -> {
-          if (!stream.complete() && world.bug != Bug.A_REBUILD_LEAVES_OUT_A_BATCH_IN_DOUBT) {
-            return process.clocks.pause(SECOND).thenCompose(passed -> readStreams(range, index));
-          }
-          LogPositions after = world.keyspace.revokedTail(id).filter(batch -> world.bug == Bug.A_REBUILD_REWINDS_TO_A_REVOKED_BATCH).map(batch -> rewound(range.begin(), batch)).orElse(range.begin());
-          long used = id.equals(place.persistenceId()) ? place.sequenceNr() : 0;
-          for (long next = used + 1; next <= stream.sequenceNr(); next++) {
-            deliver(id, next, FeedPosition.of(after.withStreams(new StreamPlace(id, next))));
-          }
-          return readStreams(new FeedRange(STORE, after, range.end()), index + 1);
-        });
+    return new SettledReads(process.storage)
+        .readBeforeLogs(id)
+        .thenCompose(
+            stream -> {
+              if (!stream.complete() && world.bug != Bug.A_REBUILD_LEAVES_OUT_A_BATCH_IN_DOUBT) {
+                return process
+                    .clocks
+                    .pause(SECOND)
+                    .thenCompose(passed -> readStreams(range, index));
+              }
+              LogPositions after =
+                  world
+                      .keyspace
+                      .revokedTail(id)
+                      .filter(batch -> world.bug == Bug.A_REBUILD_REWINDS_TO_A_REVOKED_BATCH)
+                      .map(batch -> rewound(range.begin(), batch))
+                      .orElse(range.begin());
+              long used = id.equals(place.persistenceId()) ? place.sequenceNr() : 0;
+              for (long next = used + 1; next <= stream.sequenceNr(); next++) {
+                deliver(id, next, FeedPosition.of(after.withStreams(new StreamPlace(id, next))));
+              }
+              return readStreams(new FeedRange(STORE, after, range.end()), index + 1);
+            });
   }
 
   private LogPositions rewound(LogPositions positions, StoredBatch batch) {
-    RegisteredWriter writer = world.keyspace.writers.stream().filter(one -> one.id().equals(batch.writer())).findAny().orElseThrow();
-    return positions.withLogFrom(writer.number(), batch.logPosition(), writer.end().orElse(Long.MAX_VALUE));
+    RegisteredWriter writer =
+        world.keyspace.writers.stream()
+            .filter(one -> one.id().equals(batch.writer()))
+            .findAny()
+            .orElseThrow();
+    return positions.withLogFrom(
+        writer.number(), batch.logPosition(), writer.end().orElse(Long.MAX_VALUE));
   }
 
   private void deliver(String id, long sequenceNr, FeedOffset after) {
@@ -205,12 +261,14 @@ final class SimulatedReader {
 
   private boolean needsDeletedRows() {
     LogPositions needed = offset.beforeAwaited().logPositions().orElseThrow();
-    return world.keyspace.writers.stream().anyMatch(one -> needed.firstNeeded(one.number()) < world.keyspace.begin(one.id()));
+    return world.keyspace.writers.stream()
+        .anyMatch(one -> needed.firstNeeded(one.number()) < world.keyspace.begin(one.id()));
   }
 
   @Override
   public String toString() {
-    return "R%s (%s) at %s with %s".formatted(number, isLive ? "live" : "finite", offset, delivered);
+    return "R%s (%s) at %s with %s"
+        .formatted(number, isLive ? "live" : "finite", offset, delivered);
   }
 
   /** One run of a cursor. */
@@ -256,7 +314,9 @@ final class SimulatedReader {
       }
       rows.forEach(row -> row.parts().forEach(part -> use(row, part)));
       hasDemand = false;
-      process.after(world.fails(3) ? 2_000 : 1, () -> {
+      process.after(
+          world.fails(3) ? 2_000 : 1,
+          () -> {
             hasDemand = true;
             cursor.goOn();
           });
@@ -264,8 +324,11 @@ final class SimulatedReader {
 
     private void use(WantedRow row, EntryPart part) {
       LogEntry entry = part.entry();
-      if (!skippedTo.isEmpty() && world.keyspace.writers.stream()
-              .flatMap(one -> world.keyspace.entries(one.id(), skippedTo.getOrDefault(one.id(), 0L))).noneMatch(entry::isSame)) {
+      if (!skippedTo.isEmpty()
+          && world.keyspace.writers.stream()
+              .flatMap(
+                  one -> world.keyspace.entries(one.id(), skippedTo.getOrDefault(one.id(), 0L)))
+              .noneMatch(entry::isSame)) {
         world.violate("goes back: " + SimulatedReader.this + " gets " + entry);
       }
       for (long next = part.fromSequenceNr(); next <= entry.lastSequenceNr(); next++) {

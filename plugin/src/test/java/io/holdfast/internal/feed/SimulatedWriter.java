@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Writer;
@@ -9,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /** A node of a {@link FeedWorld} that writes to all streams with a real {@link Writer}. */
 final class SimulatedWriter {
@@ -27,7 +28,9 @@ final class SimulatedWriter {
   }
 
   private void maintainLater() {
-    process.after(5_000, () -> {
+    process.after(
+        5_000,
+        () -> {
           if (!hasStopped) {
             world.tolerate(writer.maintain());
             maintainLater();
@@ -41,11 +44,19 @@ final class SimulatedWriter {
 
   /** Appends one or two events, or rarely deletes all. */
   void use(String id) {
-    process.after(world.random.nextInt(10), () -> {
+    process.after(
+        world.random.nextInt(10),
+        () -> {
           if (busy.add(id)) {
-            world.tolerate(writer.recover(id)
-                .thenCompose(stream -> world.random.nextInt(25) == 0 ? writer.deleteTo(id, Long.MAX_VALUE) : append(id, stream.highestSequenceNr()))
-                .whenComplete((done, failure) -> busy.remove(id)));
+            world.tolerate(
+                writer
+                    .recover(id)
+                    .thenCompose(
+                        stream ->
+                            world.random.nextInt(25) == 0
+                                ? writer.deleteTo(id, Long.MAX_VALUE)
+                                : append(id, stream.highestSequenceNr()))
+                    .whenComplete((done, failure) -> busy.remove(id)));
           }
         });
   }
@@ -53,7 +64,9 @@ final class SimulatedWriter {
   private CompletionStage<Void> append(String id, long after) {
     List<String> rows = Collections.nCopies(world.random.nextInt(3) == 0 ? 2 : 1, "event");
     Batch<String> batch = new Batch<>(id, after + 1, after + rows.size(), rows, Set.of(), Set.of());
-    return writer.write(id, completedFuture(List.of(batch))).thenRun(() -> world.acknowledge(id, batch.lastSequenceNr()));
+    return writer
+        .write(id, completedFuture(List.of(batch)))
+        .thenRun(() -> world.acknowledge(id, batch.lastSequenceNr()));
   }
 
   void crash() {
@@ -64,6 +77,10 @@ final class SimulatedWriter {
   void stopInOrder() {
     hasStopped = true;
     Adoption own = world.adoption(process, writer.id()::equals);
-    process.after(0, () -> world.tolerate(writer.end(doubts -> own.inspectDoubts(doubts).thenCompose(done -> own.finish()))));
+    process.after(
+        0,
+        () ->
+            world.tolerate(
+                writer.end(doubts -> own.inspectDoubts(doubts).thenCompose(done -> own.finish()))));
   }
 }

@@ -277,7 +277,11 @@ final class ModelFeedReader {
     private Optional<Set<Integer>> settle(UUID writer, LogRow row) {
       Set<Integer> voided = new TreeSet<>();
       for (int i = 0; i < row.entries().size() && fault != Fault.DELIVERY_BEFORE_FINAL; i++) {
-        EntryResolver.Verdict verdict = new EntryResolver(view, true).decide(writer, row.entries().get(i)).toCompletableFuture().getNow(EntryResolver.Verdict.MISSING);
+        EntryResolver.Verdict verdict =
+            new EntryResolver(view, true)
+                .decide(writer, row.entries().get(i))
+                .toCompletableFuture()
+                .getNow(EntryResolver.Verdict.MISSING);
         if (!verdict.isFinal()) {
           return Optional.empty();
         } else if (verdict == EntryResolver.Verdict.VOID) {

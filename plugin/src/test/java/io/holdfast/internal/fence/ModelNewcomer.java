@@ -3,13 +3,11 @@ package io.holdfast.internal.fence;
 
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +55,9 @@ final class ModelNewcomer {
   }
 
   void addChoices(List<World.Choice> choices) {
-    if (state == State.NEW && storage.ownership() != null && !(awaitsEarlyEntries && mayEventArrive())) {
+    if (state == State.NEW
+        && storage.ownership() != null
+        && !(awaitsEarlyEntries && mayEventArrive())) {
       choices.add(new World.Choice(() -> "N takes its positions", this::begin));
     } else if (state == State.POSITIONED) {
       choices.add(new World.Choice(() -> "N reads the stream", this::read));
@@ -79,8 +79,13 @@ final class ModelNewcomer {
     for (UUID writer : storage.loggers()) {
       List<LogRow> rows = storage.log(writer, storage.firstRow(writer));
       long settledTo = rows.stream().mapToLong(LogRow::settledTo).max().orElse(0);
-      if (rows.stream().filter(row -> row.position() >= settledTo).flatMap(row -> row.entries().stream())
-          .anyMatch(entry -> resolver.decide(writer, entry).toCompletableFuture().join() == EntryResolver.Verdict.MISSING)) {
+      if (rows.stream()
+          .filter(row -> row.position() >= settledTo)
+          .flatMap(row -> row.entries().stream())
+          .anyMatch(
+              entry ->
+                  resolver.decide(writer, entry).toCompletableFuture().join()
+                      == EntryResolver.Verdict.MISSING)) {
         return true;
       }
     }

@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
-import io.holdfast.eventstore.EventStore;
-import io.holdfast.feed.FeedOffset;
-import java.lang.reflect.Proxy;
-import java.util.Set;
-import java.util.UUID;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -24,7 +23,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Random histories in which instances of an old build read the feed while a new build starts, and
- * leaves again. Reads of the stored build take effect and answer at any later step. {@link KnownDefinition} decides what they may use. The feed is a counter; the streams of real instances are tested live.
+ * leaves again. Reads of the stored build take effect and answer at any later step. {@link
+ * KnownDefinition} decides what they may use. The feed is a counter; the streams of real instances
+ * are tested live.
  */
 class ConfirmationSearchTest {
   enum Bug {
@@ -40,7 +41,12 @@ class ConfirmationSearchTest {
   private static final FeedFilter FILTER = FeedFilter.all().tag("t");
 
   /** A selection asks only for the known types. */
-  private static final EventStore STORE = (EventStore) Proxy.newProxyInstance(EventStore.class.getClassLoader(), new Class<?>[] {EventStore.class}, (proxy, method, arguments) -> Map.of());
+  private static final EventStore STORE =
+      (EventStore)
+          Proxy.newProxyInstance(
+              EventStore.class.getClassLoader(),
+              new Class<?>[] {EventStore.class},
+              (proxy, method, arguments) -> Map.of());
 
   private static final Build OLD = Build.of("s", FILTER, Map.of(), List.of(), true);
   private static final Build NEW = Build.of("s", FeedFilter.all(), Map.of(), List.of(), true);
@@ -48,7 +54,8 @@ class ConfirmationSearchTest {
   private static final Lineage AT_FIRST = Lineage.beginningWith(OLD);
   private static final Subscription BEFORE = row(OLD, AT_FIRST);
   private static final Subscription ROLLED_OUT = row(NEW, AT_FIRST.after(OLD, NEW));
-  private static final Subscription ROLLED_BACK = row(OLD, AT_FIRST.after(OLD, NEW).after(NEW, OLD));
+  private static final Subscription ROLLED_BACK =
+      row(OLD, AT_FIRST.after(OLD, NEW).after(NEW, OLD));
 
   private static Subscription row(Build build, Lineage lineage) {
     UUID id = new UUID(0, 0);
@@ -85,13 +92,15 @@ class ConfirmationSearchTest {
     void readFeed() {
       Selection used = known.selection(known.latest());
       unanswered++;
-      known.confirmed(used, appended).whenComplete(
-          (read, failure) -> {
-            unanswered--;
-            if (failure == null && !used.widest().includes("stream", "Untagged", Set.of())) {
-              passed = Math.max(passed, bug == Bug.CONFIRMS_FIRST ? appended : read);
-            }
-          });
+      known
+          .confirmed(used, appended)
+          .whenComplete(
+              (read, failure) -> {
+                unanswered--;
+                if (failure == null && !used.widest().includes("stream", "Untagged", Set.of())) {
+                  passed = Math.max(passed, bug == Bug.CONFIRMS_FIRST ? appended : read);
+                }
+              });
     }
 
     boolean skipsEvents(Random random) {

@@ -29,8 +29,13 @@ class EndedLogsTest {
     String keyspace = KEYSPACES.empty();
     try (JournalSystem reading = JournalSystem.start(CASSANDRA, keyspace, "")) {
       Logs logs =
-          new Logs(new CassandraStorage(reading.system()), LogPages.of(new CassandraStorage(reading.system())),
-              FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast")), Clocks.system(), 1 << 20, () -> {});
+          new Logs(
+              new CassandraStorage(reading.system()),
+              LogPages.of(new CassandraStorage(reading.system())),
+              FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast")),
+              Clocks.system(),
+              1 << 20,
+              () -> {});
       logs.listen(() -> {}, Lanes.ALL);
       UUID writer;
       try (JournalSystem ended = JournalSystem.start(CASSANDRA, keyspace, "")) {

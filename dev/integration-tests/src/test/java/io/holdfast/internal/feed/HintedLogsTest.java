@@ -33,8 +33,13 @@ class HintedLogsTest {
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
   private static Logs logs(JournalSystem reading) {
-    return new Logs(new CassandraStorage(reading.system()), LogPages.of(new CassandraStorage(reading.system())),
-        FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast")), Clocks.system(), 1 << 20, () -> {});
+    return new Logs(
+        new CassandraStorage(reading.system()),
+        LogPages.of(new CassandraStorage(reading.system())),
+        FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast")),
+        Clocks.system(),
+        1 << 20,
+        () -> {});
   }
 
   /** A read may end after the last reader has gone. */

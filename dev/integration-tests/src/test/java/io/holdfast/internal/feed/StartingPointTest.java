@@ -72,7 +72,9 @@ class StartingPointTest {
       assertThat(get(waiting)).isEqualTo(place);
 
       pauses.set(0);
-      get(new StartingPoint(storage, LogPages.of(storage), clocks, Duration.ofDays(1)).await(place));
+      get(
+          new StartingPoint(storage, LogPages.of(storage), clocks, Duration.ofDays(1))
+              .await(place));
       assertThat(pauses).hasValue(0);
     }
   }

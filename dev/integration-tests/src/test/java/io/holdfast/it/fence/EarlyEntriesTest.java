@@ -25,7 +25,6 @@ import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -139,7 +138,8 @@ class EarlyEntriesTest {
     gate.releaseAnswers();
     assertThat(slow.get().stored()).isEmpty();
     assertThat(writing.replay(id).texts()).containsExactly("1", "2");
-    FeedOffset afterScan = FeedPosition.of(FeedPosition.of(begin).logPositions().orElseThrow().withoutStreams());
+    FeedOffset afterScan =
+        FeedPosition.of(FeedPosition.of(begin).logPositions().orElseThrow().withoutStreams());
     assertThat(names(read(afterScan))).containsExactly("slow 2");
   }
 
@@ -215,8 +215,10 @@ class EarlyEntriesTest {
     LogRow row = get(storage.readLog(writer, position)).get(0);
 
     open.timeOut(CqlRequest.REVOCATION.of(id), CqlGate.Side.BEFORE);
-    assertThat(get(new EntryResolver(storage, true).decide(writer, row.entries().get(0)))).isEqualTo(EntryResolver.Verdict.UNREVOKED);
-    assertThat(get(new EntryResolver(storage, false).decide(writer, row.entries().get(0)))).isEqualTo(EntryResolver.Verdict.MISSING);
+    assertThat(get(new EntryResolver(storage, true).decide(writer, row.entries().get(0))))
+        .isEqualTo(EntryResolver.Verdict.UNREVOKED);
+    assertThat(get(new EntryResolver(storage, false).decide(writer, row.entries().get(0))))
+        .isEqualTo(EntryResolver.Verdict.MISSING);
 
     gate.releaseAnswers();
     assertThat(slow.get().stored()).containsExactly(2L);

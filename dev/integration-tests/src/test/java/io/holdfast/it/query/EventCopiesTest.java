@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.query;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,6 +46,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Copies of batches make the feed faster, and change nothing else. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -264,7 +264,11 @@ class EventCopiesTest {
     }
     awaitCopies("secret of " + id, 3);
     long epoch = get(new CassandraStorage(node.system()).readOwnership(id)).orElseThrow().epoch();
-    execute(damage.replace("WRITTEN", Long.toString(epoch)) + " WHERE persistence_id = ? AND partition_nr = 0 AND seq_nr = ?", id, damaged);
+    execute(
+        damage.replace("WRITTEN", Long.toString(epoch))
+            + " WHERE persistence_id = ? AND partition_nr = 0 AND seq_nr = ?",
+        id,
+        damaged);
     node.deleteTo(id, 3);
     assertThat(read(node, category)).isEmpty();
     assertThat(rowsWith("secret of " + id, "event_copies")).isEmpty();

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.query;
 
-import io.holdfast.metrics.HoldfastMetrics;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
@@ -17,7 +19,10 @@ import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.it.fixtures.WriterLogs;
+import io.holdfast.metrics.HoldfastMetrics;
 import io.holdfast.testkit.CassandraExtension;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,17 +36,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.pekko.persistence.query.typed.EventEnvelope;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.holdfast.it.fixtures.Stages.get;
-import static org.awaitility.Awaitility.await;
-
-import org.apache.pekko.persistence.query.typed.EventEnvelope;
 
 /** The feed gets past the last rows of a writer that cannot settle them. */
 class OpenRowsTest {
@@ -51,7 +51,8 @@ class OpenRowsTest {
   private static final FeedFilter ALL = FeedFilter.all();
   private static final Predicate<CqlGate.Request> LOG_ROW =
       request -> request.cql().matches("INSERT INTO .*commit_log .*");
-  private static final Predicate<CqlGate.Request> MARKER = LOG_ROW.and(request -> !request.mentions("Order|"));
+  private static final Predicate<CqlGate.Request> MARKER =
+      LOG_ROW.and(request -> !request.mentions("Order|"));
 
   private final String keyspace = KEYSPACES.empty();
   private final CqlGate readerGate = CqlGate.start(CASSANDRA.contactPoint());
@@ -65,8 +66,12 @@ class OpenRowsTest {
 
   @BeforeEach
   void storeTheFirstEvent() {
-    reading = JournalSystem.start(CASSANDRA, keyspace,
-        readerGate.settings() + "holdfast { advanced.feed.settle-delay = 100 ms, feed.settle-timeout = 6 s }");
+    reading =
+        JournalSystem.start(
+            CASSANDRA,
+            keyspace,
+            readerGate.settings()
+                + "holdfast { advanced.feed.settle-delay = 100 ms, feed.settle-timeout = 6 s }");
     storage = new CassandraStorage(reading.system());
     get(storage.connect());
     reader = Reader.of(reading);
@@ -89,7 +94,8 @@ class OpenRowsTest {
   void aReaderResumesWithinARowAfterTheEndOfAClosedLog() throws IOException {
     writerGate.holdRequests(LOG_ROW);
     fenceGate.holdAnswers(CqlRequest.FENCE_READ.of("Order|s"));
-    Supplier<JournalSystem.Written> batch = writing.send(JournalSystem.atomic("Order|s", 2, "two", "three"));
+    Supplier<JournalSystem.Written> batch =
+        writing.send(JournalSystem.atomic("Order|s", 2, "two", "three"));
     await().until(() -> writerGate.heldAnswers() > 0 && fenceGate.heldAnswers() > 0);
     CompletableFuture<Long> end = new CompletableFuture<>();
     CassandraStorage slowCloser =
@@ -160,7 +166,8 @@ class OpenRowsTest {
     await().until(() -> fenceGate.heldAnswers() > 0);
     Supplier<JournalSystem.Written> slow = writing.send(JournalSystem.atomic("Order|s", 2, "slow"));
     await().until(() -> writerGate.heldAnswers() > 0);
-    Supplier<JournalSystem.Written> beside = writing.send(JournalSystem.atomic("Order|other", 2, "beside"));
+    Supplier<JournalSystem.Written> beside =
+        writing.send(JournalSystem.atomic("Order|other", 2, "beside"));
     await().until(() -> get(storage.readBatch("Order|other", 2)).isPresent());
     fenceGate.releaseAnswers();
     assertThat(beside.get().stored()).containsExactly(2L);
@@ -172,7 +179,8 @@ class OpenRowsTest {
     assertThat(current(ALL.entityType("Unrelated"), FeedOffset.beginning())).isEmpty();
     List<EventEnvelope<TestEvent>> all = current(ALL, FeedOffset.beginning());
     assertThat(texts(all)).isEqualTo(acknowledged);
-    assertThat(texts(current(ALL, FeedOffset.streamsFirst()))).containsExactlyInAnyOrderElementsOf(acknowledged);
+    assertThat(texts(current(ALL, FeedOffset.streamsFirst())))
+        .containsExactlyInAnyOrderElementsOf(acknowledged);
     await().until(() -> texts(followed).equals(acknowledged));
     FeedOffset now = get(Feed.get(reading.system(), "holdfast").find(FeedOffset.now()));
     assertThat(current(ALL, now)).isEmpty();
@@ -192,14 +200,19 @@ class OpenRowsTest {
     writerGate.holdRequests(MARKER);
     writing.store("Order|damaged", 1, "damaged");
     writerGate.kill();
-    CASSANDRA.session().execute(
-        "UPDATE %s.events SET header = 0x0100 WHERE persistence_id = 'Order|damaged' AND partition_nr = 0 AND seq_nr = 1".formatted(keyspace));
+    CASSANDRA
+        .session()
+        .execute(
+            "UPDATE %s.events SET header = 0x0100 WHERE persistence_id = 'Order|damaged' AND partition_nr = 0 AND seq_nr = 1"
+                .formatted(keyspace));
     reading.store("Order|later", 1, "later");
 
     for (FeedOffset from : List.of(FeedOffset.beginning(), FeedOffset.streamsFirst())) {
-      assertThat(texts(current(ALL.exceptStream("Order|damaged"), from))).containsExactlyInAnyOrder("one", "later");
+      assertThat(texts(current(ALL.exceptStream("Order|damaged"), from)))
+          .containsExactlyInAnyOrder("one", "later");
     }
-    assertThatThrownBy(() -> current(ALL, FeedOffset.beginning())).hasMessageContaining("Order|damaged");
+    assertThatThrownBy(() -> current(ALL, FeedOffset.beginning()))
+        .hasMessageContaining("Order|damaged");
   }
 
   @Test
@@ -207,11 +220,19 @@ class OpenRowsTest {
   void aReaderThatDoesNotAdvanceSaysSo() {
     UUID other = CassandraStorage.newWriterId();
     get(new WriterList(storage).register(other, Instant.now()));
-    get(storage.insertLogRow(other, new LogRow(1, List.of(), 1, Map.of(), Map.of(writer, 99L), List.of(), 1, Instant.now())));
-    reader.follow(reader.journal().allEvents(ALL, FeedOffset.beginning()), new CopyOnWriteArrayList<>());
+    get(
+        storage.insertLogRow(
+            other,
+            new LogRow(
+                1, List.of(), 1, Map.of(), Map.of(writer, 99L), List.of(), 1, Instant.now())));
+    reader.follow(
+        reader.journal().allEvents(ALL, FeedOffset.beginning()), new CopyOnWriteArrayList<>());
 
-    await().untilAsserted(() -> assertThat(Measurements.get(reading.system()).recentProblems().get("feed-stuck"))
-        .contains("row 3 of the log of writer " + writer));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(Measurements.get(reading.system()).recentProblems().get("feed-stuck"))
+                    .contains("row 3 of the log of writer " + writer));
   }
 
   private List<EventEnvelope<TestEvent>> current(FeedFilter filter, FeedOffset from) {

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
-import com.datastax.oss.driver.api.core.cql.Row;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import static org.awaitility.Awaitility.await;
 import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Diary;
@@ -22,6 +20,8 @@ import io.holdfast.cli.verify.LoggedBatch;
 import io.holdfast.cli.verify.Report;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.testkit.CassandraExtension;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,15 +104,33 @@ class RepairTest {
     node.append("Stale", 1);
     node.append("Stale", 1);
     String table = tool.keyspace() + ".event_copies";
-    List<Row> copies = await().until(
-        () -> CASSANDRA.session().execute("SELECT * FROM " + table).all().stream()
-            .filter(row -> row.getMap("lane_copies", Long.class, ByteBuffer.class).values().stream().anyMatch(copy -> StandardCharsets.ISO_8859_1.decode(copy).toString().contains("Stale")))
-            .toList(),
-        found -> !found.isEmpty());
+    List<Row> copies =
+        await()
+            .until(
+                () ->
+                    CASSANDRA.session().execute("SELECT * FROM " + table).all().stream()
+                        .filter(
+                            row ->
+                                row
+                                    .getMap("lane_copies", Long.class, ByteBuffer.class)
+                                    .values()
+                                    .stream()
+                                    .anyMatch(
+                                        copy ->
+                                            StandardCharsets.ISO_8859_1
+                                                .decode(copy)
+                                                .toString()
+                                                .contains("Stale")))
+                        .toList(),
+                found -> !found.isEmpty());
     get(node.store().truncateStream("Stale", 2));
-    CASSANDRA.session().execute(
-        "UPDATE %s USING TIMESTAMP 1 SET lane_copies = lane_copies + ? WHERE writer_id = ? AND bucket = 0 AND position = 0".formatted(table),
-        copies.get(0).getMap("lane_copies", Long.class, ByteBuffer.class), copies.get(0).getUuid("writer_id"));
+    CASSANDRA
+        .session()
+        .execute(
+            "UPDATE %s USING TIMESTAMP 1 SET lane_copies = lane_copies + ? WHERE writer_id = ? AND bucket = 0 AND position = 0"
+                .formatted(table),
+            copies.get(0).getMap("lane_copies", Long.class, ByteBuffer.class),
+            copies.get(0).getUuid("writer_id"));
     assertThat(mended(run("repair", "--apply", "--yes", "--json"))).containsExactly("stale-copies");
     node.assertWhole(List.of("Stale"));
   }

@@ -1,17 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
-import com.datastax.oss.driver.api.core.cql.BoundStatement;
-import io.holdfast.internal.writerlog.LogReads;
-import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.writerlog.LogSearch;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.function.Function;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.events.EventHeader;
 import io.holdfast.internal.cassandra.events.EventsTable;
@@ -22,13 +15,20 @@ import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.writerlog.CopyPlace;
 import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogReads;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +61,11 @@ public final class CopyRemoval {
   }
 
   public CompletionStage<Void> remove(String persistenceId, long highestSequenceNr, LogReads logs) {
-    Run run = new Run(persistenceId, Math.min(highestSequenceNr, CopyFormat.MAX_SEQUENCE_NR), new LogSearch(logs));
+    Run run =
+        new Run(
+            persistenceId,
+            Math.min(highestSequenceNr, CopyFormat.MAX_SEQUENCE_NR),
+            new LogSearch(logs));
     return run.byHeaders(0).thenCompose(done -> run.withoutHeaders());
   }
 
@@ -85,7 +89,12 @@ public final class CopyRemoval {
     CompletionStage<Void> byHeaders(long partitionNr) {
       return partitionNr > partitions.highestOf(to)
           ? completedFuture(null)
-          : removeAll(pages, statements.get(EventsTable.SELECT_OUTLINES).bind(persistenceId, partitionNr, 1L, to), this::batchOf)
+          : removeAll(
+                  pages,
+                  statements
+                      .get(EventsTable.SELECT_OUTLINES)
+                      .bind(persistenceId, partitionNr, 1L, to),
+                  this::batchOf)
               .thenCompose(removed -> byHeaders(partitionNr + 1));
     }
 
@@ -94,13 +103,17 @@ public final class CopyRemoval {
       if (lost > to) {
         return completedFuture(null);
       }
-      return findInLog(lost).thenCompose(batch -> {
-            if (batch.isEmpty()) {
-              return byScan(lost);
-            }
-            note(batch.get());
-            return copies.remove(batch.filter(one -> one.copy() != null).stream().toList()).thenCompose(removed -> withoutHeaders());
-          });
+      return findInLog(lost)
+          .thenCompose(
+              batch -> {
+                if (batch.isEmpty()) {
+                  return byScan(lost);
+                }
+                note(batch.get());
+                return copies
+                    .remove(batch.filter(one -> one.copy() != null).stream().toList())
+                    .thenCompose(removed -> withoutHeaders());
+              });
     }
 
     /** Searches after the previous batch, or for a stream's first ones before the next batch. */
@@ -110,15 +123,26 @@ public final class CopyRemoval {
       }
       Map.Entry<Long, CopyPlace> before = places.floorEntry(lost);
       CopyPlace near = requireNonNull(before == null ? places.firstEntry() : before).getValue();
-      long from = Math.max(LogRow.FIRST_POSITION, near.position() - (before == null ? MAX_LOG_ROWS : 0));
-      return logs.find(near.writer(), from, from + MAX_LOG_ROWS,
-              entry -> isOwn(entry) && entry.firstSequenceNr() <= lost && lost <= entry.lastSequenceNr())
-          .thenApply(found -> found.filter(LogSearch.Found::isAcknowledged).map(LogSearch.Found::entry));
+      long from =
+          Math.max(LogRow.FIRST_POSITION, near.position() - (before == null ? MAX_LOG_ROWS : 0));
+      return logs.find(
+              near.writer(),
+              from,
+              from + MAX_LOG_ROWS,
+              entry ->
+                  isOwn(entry) && entry.firstSequenceNr() <= lost && lost <= entry.lastSequenceNr())
+          .thenApply(
+              found -> found.filter(LogSearch.Found::isAcknowledged).map(LogSearch.Found::entry));
     }
 
     private CompletionStage<Void> byScan(long lost) {
-      LOG.warn("Event {} of stream '{}' is missing or changed, so its deletion scans the table 'event_copies'", lost, persistenceId);
-      return removeAll(new LargestLately(), statements.get(EventCopiesTable.SCAN).bind(Long.MIN_VALUE, Long.MAX_VALUE),
+      LOG.warn(
+          "Event {} of stream '{}' is missing or changed, so its deletion scans the table 'event_copies'",
+          lost,
+          persistenceId);
+      return removeAll(
+          new LargestLately(),
+          statements.get(EventCopiesTable.SCAN).bind(Long.MIN_VALUE, Long.MAX_VALUE),
           row -> copies.copies(row).batches().stream().filter(this::isOwn).toList());
     }
 
@@ -126,8 +150,15 @@ public final class CopyRemoval {
       return batch.persistenceId().equals(persistenceId);
     }
 
-    private CompletionStage<Void> removeAll(LargestLately sizes, BoundStatement select, Function<Row, List<LogEntry>> batches) {
-      return removeAll(new TableScan<>(requests, sizes, select, "find the copies of stream '" + persistenceId + "'", batches));
+    private CompletionStage<Void> removeAll(
+        LargestLately sizes, BoundStatement select, Function<Row, List<LogEntry>> batches) {
+      return removeAll(
+          new TableScan<>(
+              requests,
+              sizes,
+              select,
+              "find the copies of stream '" + persistenceId + "'",
+              batches));
     }
 
     private CompletionStage<Void> removeAll(TableScan<List<LogEntry>> scan) {
@@ -165,8 +196,17 @@ public final class CopyRemoval {
       } catch (IllegalStateException changed) {
         return List.of();
       }
-      LogEntry batch = new LogEntry(persistenceId, header.batchFirstSequenceNr(), Math.max(sequenceNr, header.batchLastSequenceNr()), 0, Set.of(), Set.of(),
-          header.logPosition() == StoredBatch.UNLOGGED ? null : new CopyPlace(header.writer(), header.logPosition()));
+      LogEntry batch =
+          new LogEntry(
+              persistenceId,
+              header.batchFirstSequenceNr(),
+              Math.max(sequenceNr, header.batchLastSequenceNr()),
+              0,
+              Set.of(),
+              Set.of(),
+              header.logPosition() == StoredBatch.UNLOGGED
+                  ? null
+                  : new CopyPlace(header.writer(), header.logPosition()));
       note(batch);
       return batch.copy() == null ? List.of() : List.of(batch);
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.offset;
 
-import java.util.List;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedOffset;
@@ -10,6 +9,7 @@ import io.holdfast.internal.writerlog.LogRow;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -156,7 +156,10 @@ public final class FeedPosition extends FeedOffset {
       return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part));
     }
     LogPositions event = event();
-    return event == null ? this : new FeedPosition(store, event, null, false, event.namesEvent() ? part + 1 : 0, null, null);
+    return event == null
+        ? this
+        : new FeedPosition(
+            store, event, null, false, event.namesEvent() ? part + 1 : 0, null, null);
   }
 
   /**
@@ -170,7 +173,8 @@ public final class FeedPosition extends FeedOffset {
       return this;
     }
     LogPositions before = logPositions.beforeAwaited();
-    return new FeedPosition(store, before, null, false, before.namesEvent() ? usedParts : 0, null, null);
+    return new FeedPosition(
+        store, before, null, false, before.namesEvent() ? usedParts : 0, null, null);
   }
 
   /** Names the same event, but awaits no entries. A reader from here on would miss their events. */
@@ -178,7 +182,10 @@ public final class FeedPosition extends FeedOffset {
     if (merged != null) {
       return merged.map(FeedPosition::withoutAwaited);
     }
-    return logPositions == null ? this : new FeedPosition(store, logPositions.awaiting(List.of()), null, false, usedParts, null, null);
+    return logPositions == null
+        ? this
+        : new FeedPosition(
+            store, logPositions.awaiting(List.of()), null, false, usedParts, null, null);
   }
 
   /** Whether this position names a part of an event. A merged one never does. */

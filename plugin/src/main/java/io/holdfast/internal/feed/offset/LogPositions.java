@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.offset;
 
-import java.util.Collection;
-import java.util.List;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.internal.writerlog.LogRow;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -36,7 +36,7 @@ public record LogPositions(
     SortedMap<Long, Long> positions,
     @Nullable UsedPart usedPart,
     @Nullable StreamPlace streams,
- List<EntryPlace> awaited) {
+    List<EntryPlace> awaited) {
   public static final long FIRST_WRITER = 1;
 
   public LogPositions(
@@ -157,6 +157,11 @@ public record LogPositions(
       earlier.put(writer, position);
     }
     return new LogPositions(
-        nextWriter, isWhole ? unread.with(writer, writer) : unread, earlier, usedPart, streams, awaited);
+        nextWriter,
+        isWhole ? unread.with(writer, writer) : unread,
+        earlier,
+        usedPart,
+        streams,
+        awaited);
   }
 }

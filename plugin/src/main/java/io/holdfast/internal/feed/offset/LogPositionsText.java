@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.offset;
 
-import java.util.Arrays;
 import io.holdfast.internal.writerlog.LogRow;
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -47,13 +47,17 @@ final class LogPositionsText {
   static LogPositions parse(String text) {
     String[] parts = text.split(AWAITED, -1);
     LogPositions positions = positions(parts[0]);
-    return positions.awaiting(Arrays.stream(parts).skip(1).map(entry -> awaited(entry, positions)).toList());
+    return positions.awaiting(
+        Arrays.stream(parts).skip(1).map(entry -> awaited(entry, positions)).toList());
   }
 
   private static EntryPlace awaited(String text, LogPositions positions) {
     String[] parts = text.split("\\.", -1);
-    EntryPlace entry = new EntryPlace(number(parts[0]), number(parts[1]), Integer.parseInt(parts[2]));
-    if (parts.length != 3 || entry.index() < 0 || entry.writer() >= positions.nextWriter()
+    EntryPlace entry =
+        new EntryPlace(number(parts[0]), number(parts[1]), Integer.parseInt(parts[2]));
+    if (parts.length != 3
+        || entry.index() < 0
+        || entry.writer() >= positions.nextWriter()
         || entry.position() > positions.firstNeeded(entry.writer())) {
       throw new IllegalArgumentException(text);
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.store;
 
-import io.holdfast.internal.feed.offset.FeedPosition;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
@@ -15,6 +14,7 @@ import io.holdfast.internal.cassandra.subscriptions.SubscriptionInstancesTable;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
 import io.holdfast.internal.feed.Feed;
+import io.holdfast.internal.feed.offset.FeedPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

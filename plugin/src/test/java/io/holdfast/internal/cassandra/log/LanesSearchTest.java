@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * reads and repairs. The search of the fence takes a log row that a reader has passed for durable.
  * This search shows that it is: every quorum can then read it whole.
  *
- * <p>Rows are decoded and merged by the code of production. The second read of {@code EntryVerdicts} is
- * modelled; {@code ReaderCostsTest} tests it live.
+ * <p>Rows are decoded and merged by the code of production. The second read of {@code
+ * EntryVerdicts} is modelled; {@code ReaderCostsTest} tests it live.
  */
 class LanesSearchTest {
   enum Bug {

@@ -20,12 +20,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FeedPositionTest {
   @ParameterizedTest
-  @CsvSource(delimiter = ' ', value = {
-    "4:1.9,3.17@3.2.12@w1.8.0@w2.5.1@p2 4:1.8,2.5,3.17 4:1.9,3.17@3.2.12@p2",
-    "2:1.9@s61.3@w1.8.0@p2 2:1.8@s61.3@p2 2:1.9@s61.3@p2",
-    "slices:0-511:2:1.9@w1.8.0@@512-1023:2:1.3 slices:0-511:2:1.8@@512-1023:2:1.3 slices:0-511:2:1.9@@512-1023:2:1.3",
-    "2:1.9@1.0.3 2:1.9@1.0.3 2:1.9@1.0.3"
-  })
+  @CsvSource(
+      delimiter = ' ',
+      value = {
+        "4:1.9,3.17@3.2.12@w1.8.0@w2.5.1@p2 4:1.8,2.5,3.17 4:1.9,3.17@3.2.12@p2",
+        "2:1.9@s61.3@w1.8.0@p2 2:1.8@s61.3@p2 2:1.9@s61.3@p2",
+        "slices:0-511:2:1.9@w1.8.0@@512-1023:2:1.3 slices:0-511:2:1.8@@512-1023:2:1.3 slices:0-511:2:1.9@@512-1023:2:1.3",
+        "2:1.9@1.0.3 2:1.9@1.0.3 2:1.9@1.0.3"
+      })
   void hasFormsThatAwaitNoEntry(String offset, String before, String without) {
     assertThat(FeedPosition.parse(offset).beforeAwaited()).hasToString(before);
     assertThat(FeedPosition.parse(offset).withoutAwaited()).hasToString(without);
@@ -35,7 +37,8 @@ class FeedPositionTest {
   void awaitsASplitEventUntilItsLastPartIsUsed() {
     FeedPosition before = FeedPosition.parse("0123456789abcdef:2:1.9@w1.8.0");
     LogPositions awaiting = before.logPositions().orElseThrow();
-    FeedPosition after = FeedPosition.afterRow("0123456789abcdef", awaiting.awaiting(List.of()), awaiting);
+    FeedPosition after =
+        FeedPosition.afterRow("0123456789abcdef", awaiting.awaiting(List.of()), awaiting);
     assertThat(after.afterPart("a", 0)).isEqualTo(before);
   }
 
@@ -54,10 +57,10 @@ class FeedPositionTest {
         "0123456789012345:4:1.203,3.17@3.0.12",
         "4:1.203,3.17@s",
         "1@s",
-"4:1.203,3.17@w1.202.0@w2.9.3",
-"4:1.203,3.17@3.2.12@w3.17.1@p2",
-"4:1.203@s@w1.202.0",
-"0123456789012345:4:1.203,3.17@s4f726465727c31.12",
+        "4:1.203,3.17@w1.202.0@w2.9.3",
+        "4:1.203,3.17@3.2.12@w3.17.1@p2",
+        "4:1.203@s@w1.202.0",
+        "0123456789012345:4:1.203,3.17@s4f726465727c31.12",
         "now",
         "streams-first",
         "since:2026-01-31T12:00:00.123Z"
@@ -92,11 +95,11 @@ class FeedPositionTest {
         "2:1.1@1.-1.1",
         "3:1.1@2.0.1",
         "2:1.5@w",
-"2:1.5@w1.4",
-"2:1.5@w1.6.0",
-"2:1.5@w2.1.0",
-"2:1.5@w1.4.-1",
-"9:3-2",
+        "2:1.5@w1.4",
+        "2:1.5@w1.6.0",
+        "2:1.5@w2.1.0",
+        "2:1.5@w1.4.-1",
+        "9:3-2",
         "9:3-9",
         "9:3-4-5",
         "9:3-5,5.2",
