@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import java.time.Duration;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -65,7 +66,7 @@ public final class Feed {
   private final FeedSettings settings;
   private final Clocks clocks = Clocks.system();
   private final Logs logs;
-  private final EntryVerdicts verdicts;
+  private final LogCursor.Node node;
   private final CopyReads copies;
   private final StreamReads streams;
   private final StateReads states;
@@ -97,9 +98,9 @@ public final class Feed {
             storage, clocks, Measurements.get(system), logs::readers, logs::lanes, sharedBytes);
     storage.onLogRow(logs::written);
     logs.firstReader().thenRun(() -> HintReceiver.start(system, storage.keyspace(), logs::hinted));
-    this.verdicts = new EntryVerdicts(storage, clocks, settings.settleDelay());
+    this.node = new LogCursor.Node(logs, new EntryVerdicts(storage, clocks, settings.settleDelay()), settings, clocks, Measurements.get(system));
     this.snapshots = new SharedRead<>(() -> FeedSnapshot.atPresent(storage, logs));
-    this.streams = new StreamReads(system, storage, logs, settings, clocks);
+    this.streams = new StreamReads(storage, node);
     this.states =
         new StateReads(
             system, storage, new DurableStateStorage(system, store), logs, settings, clocks);
@@ -170,14 +171,7 @@ public final class Feed {
             ranges ->
                 snapshots
                     .get()
-                    .thenApply(
-                        end ->
-                            new MergedReads(
-                                id,
-                                filter,
-                                ranges,
-                                end,
-                                (part, range) -> events(part, range, seen))));
+                    .thenCompose(end -> startAt(end, settings.settleDelay()).thenApply(after -> new MergedReads(id, filter, ranges, end, after, (part, range) -> events(part, range, seen)))));
   }
 
   /**
@@ -275,7 +269,7 @@ public final class Feed {
   private Source<List<WantedRow>, NotUsed> logRows(EntryFilter filter, FeedRange range) {
     return Source.fromGraph(
         new LogReader(
-            new LogCursor.Node(logs, verdicts, settings, clocks, measurements), filter, range));
+            node, filter, range));
   }
 
   /** Fails with an {@link IllegalArgumentException} if the store has no feed. */
@@ -344,16 +338,13 @@ public final class Feed {
           .thenCompose(all -> new TimestampSearch(system, storage, since.get()).logPositions(all));
     }
     // A reader of the streams finds stored events there, and need not wait for their outcome.
-    StartingPoint start =
-        new StartingPoint(
-            storage,
-            LogPages.of(storage),
-            clocks,
-            from.isStreamsFirst() ? settings.settleDelay() : settings.settleTimeout());
-    return snapshots
-        .get()
-        .thenCompose(now -> start.find(now, verdicts))
+    Duration wait = from.isStreamsFirst() ? settings.settleDelay() : settings.settleTimeout();
+    return snapshots.get().thenCompose(now -> startAt(now, wait))
         .thenApply(now -> from.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now);
+  }
+
+  private CompletionStage<LogPositions> startAt(FeedSnapshot place, Duration wait) {
+    return new StartingPoint(storage, LogPages.of(storage), clocks, wait).find(place, node.verdicts());
   }
 
   /** The feeds of an actor system, by the paths of their stores. */

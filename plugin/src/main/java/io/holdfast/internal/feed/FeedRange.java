@@ -10,18 +10,11 @@ import java.util.UUID;
  *
  * @param storeId of the store whose feed it is
  * @param end where to end in each log, and the last writer to read; empty for a feed without end
- * @param isContinued whether the reader goes on from the end, instead of from its last offset. It
- *     then cannot leave awaited entries behind
  */
-record FeedRange(
-    String storeId, LogPositions begin, Optional<FeedSnapshot> end, boolean isContinued) {
-  FeedRange(String storeId, LogPositions begin, Optional<FeedSnapshot> end) {
-    this(storeId, begin, end, false);
-  }
-
+record FeedRange(String storeId, LogPositions begin, Optional<FeedSnapshot> end) {
   /** The part of this range that follows its streams. */
   FeedRange withoutStreams() {
-    return new FeedRange(storeId, begin.withoutStreams(), end, isContinued);
+    return new FeedRange(storeId, begin.withoutStreams(), end);
   }
 
   long lastWriter() {

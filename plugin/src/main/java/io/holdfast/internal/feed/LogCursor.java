@@ -96,7 +96,7 @@ final class LogCursor {
             node.clocks(),
             node.measurements());
     this.stalls = new Stalls(node, range.end().isPresent(), this::fail);
-    this.settling = new Settling(node, range, selection, stalls, this::then);
+    this.settling = new Settling(node, selection, stalls, this::then);
     this.lanes = Lanes.ofSlices(filter.slices().min(), filter.slices().max());
     this.began = node.clocks().now();
   }

@@ -169,7 +169,7 @@ final class Logs {
 
   /** See {@link PositionChecks#requireKept(LogPositions)}. */
   CompletionStage<Void> requireKept(LogPositions positions) {
-    return new PositionChecks(this, storage, table).requireKept(positions);
+    return new PositionChecks(this, storage, table).requireKept(positions.beforeAwaited());
   }
 
   /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.SliceOffsets;
@@ -20,13 +21,14 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * @param begin resolved offsets, for just the slices of the filter
  * @param end the common place; taken after the offsets were resolved
+ * @param afterEnd the positions there, which await the events that the ranges may have left out
  * @param events reads a part of the feed
  */
 record MergedReads(
     String storeId,
     FeedFilter filter,
     List<Range> begin,
-    FeedSnapshot end,
+    FeedSnapshot end, LogPositions afterEnd,
     BiFunction<FeedFilter, FeedRange, Source<FeedRow, NotUsed>> events) {
 
   /** The events before the common place. */
@@ -39,12 +41,12 @@ record MergedReads(
 
   /** All events. The source does not end. */
   Source<FeedRow, NotUsed> live() {
-    FeedRange rest = new FeedRange(storeId, end.logPositions(), Optional.empty());
+    FeedRange rest = new FeedRange(storeId, afterEnd, Optional.empty());
     return current().concatLazy(Source.lazySource(() -> events.apply(filter, rest)));
   }
 
   private Source<FeedRow, NotUsed> catchUp(int index) {
-    FeedPosition common = FeedPosition.of(end.logPositions()).in(storeId);
+    FeedPosition common = FeedPosition.of(afterEnd).in(storeId);
     List<Range> ranges = new ArrayList<>(begin);
     ranges.subList(0, index).replaceAll(done -> done.at(common));
     SliceOffsets places = new SliceOffsets(ranges);
@@ -53,7 +55,7 @@ record MergedReads(
         .apply(
             filter.slices(range.min(), range.max()),
             new FeedRange(
-                storeId, range.offset().logPositions().orElseThrow(), Optional.of(end), true))
+                storeId, range.offset().logPositions().orElseThrow(), Optional.of(end)))
         .map(
             event ->
                 new FeedRow(

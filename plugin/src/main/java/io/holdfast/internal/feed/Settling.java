@@ -50,7 +50,6 @@ final class Settling {
   }
 
   private final LogCursor.Node node;
-  private final FeedRange range;
   private final RowSelection selection;
   private final AwaitedEntries awaited;
   private final Stalls stalls;
@@ -59,9 +58,8 @@ final class Settling {
   private boolean asksForAwaited;
 
   Settling(
-      LogCursor.Node node, FeedRange range, RowSelection selection, Stalls stalls, Steps steps) {
+      LogCursor.Node node, RowSelection selection, Stalls stalls, Steps steps) {
     this.node = node;
-    this.range = range;
     this.selection = selection;
     this.awaited = selection.awaited();
     this.stalls = stalls;
@@ -166,13 +164,13 @@ final class Settling {
   }
 
   /** An event that was missing after the reader's start was not acknowledged before it. */
-  private boolean holdsUp(Verdict verdict) {
-    return range.isContinued() || verdict == Verdict.VALID || verdict == Verdict.IN_DOUBT;
+  private static boolean holdsUp(Verdict verdict) {
+    return  verdict == Verdict.VALID || verdict == Verdict.IN_DOUBT;
   }
 
   /** Whether a reader that has taken all rows of its range has all of its events. */
   boolean mayEnd() {
-    return awaited.with(this::holdsUp).isEmpty();
+    return awaited.with(Settling::holdsUp).isEmpty();
   }
 
   /**

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.Stages;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -58,29 +61,18 @@ import org.apache.pekko.stream.javadsl.Source;
  */
 final class StreamReads {
   /** The delay before the next look at a stream that is being claimed. */
-  private static final Backoff PAUSES = Backoff.ofMillis(100, 100);
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
-  private final ActorSystem system;
+  private final LogCursor.Node node;
   private final CassandraStorage storage;
   private final Logs logs;
   private final SettledReads settledReads;
-  private final FeedSettings settings;
-  private final Clocks clocks;
-  private final Measurements measurements;
-
-  StreamReads(
-      ActorSystem system,
-      CassandraStorage storage,
-      Logs logs,
-      FeedSettings settings,
-      Clocks clocks) {
-    this.system = system;
+  
+StreamReads(CassandraStorage storage, LogCursor.Node node) {
+    this.node = node;
     this.storage = storage;
-    this.logs = logs;
+    this.logs = node.logs();
     this.settledReads = new SettledReads(storage);
-    this.settings = settings;
-    this.clocks = clocks;
-    this.measurements = Measurements.get(system);
   }
 
   /**
@@ -136,14 +128,14 @@ final class StreamReads {
    */
   private record FoundStream(StreamGroups.Stream scanned, SettledStream settled) {}
 
-  private CompletionStage<List<FoundStream>> find(List<StreamGroups.Stream> group) {
+  private CompletionStage<List<FoundStream>> find(List<StreamGroups.Stream> group, FeedRange range) {
     CompletionStage<List<FoundStream>> all = completedFuture(new ArrayList<>(group.size()));
     for (StreamGroups.Stream stream : group) {
       all =
           all.thenCombine(
               stream.settled().complete()
                   ? completedFuture(stream.settled())
-                  : settle(stream.persistenceId()),
+                  : settle(stream.persistenceId(), range),
               (found, settled) -> {
                 found.add(new FoundStream(stream, settled));
                 return found;
@@ -152,26 +144,23 @@ final class StreamReads {
     return all;
   }
 
-  private CompletionStage<SettledStream> settle(String persistenceId) {
-    return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
-        .until(
-            clocks.now(), () -> settledReads.readBeforeLogs(persistenceId), SettledStream::complete)
-        .thenCompose(
-            settled ->
-                settled.complete()
-                    ? completedFuture(settled)
-                    : failedFuture(unsettled(persistenceId)));
+  private CompletionStage<SettledStream> settle(String persistenceId, FeedRange range) {
+    CompletableFuture<SettledStream> result = new CompletableFuture<>();
+    look(persistenceId, new Stalls(node, range.end().isPresent(), result::completeExceptionally), result);
+    return result;
   }
 
-  private StorageException unsettled(String persistenceId) {
-    return new StorageException(
-        String.format(
-            Locale.ROOT,
-            "stream '%s' has been claimed by another writer for more than %,d ms (%s), and no log says whether its last events are part of its history. A node that reads the stream completes that claim within a minute; try again",
-            persistenceId,
-            settings.settleTimeout().toMillis(),
-            settings.settleTimeoutPath()),
-        Effect.NONE);
+  private void look(String persistenceId, Stalls stalls, CompletableFuture<SettledStream> result) {
+    settledReads.readBeforeLogs(persistenceId).whenComplete((settled, failure) -> {
+          if (failure != null || settled.complete()) {
+            Stages.complete(result, settled, failure);
+            return;
+          }
+          stalls.inDoubt(persistenceId, "its last events");
+          if (!result.isDone()) {
+            node.clocks().pause(PAUSE).thenRun(() -> look(persistenceId, stalls, result));
+          }
+        });
   }
 
   /** One run of a source. */
@@ -189,9 +178,9 @@ final class StreamReads {
     }
 
     Source<FeedRow, NotUsed> rows(TableScan<StoredStream> scan, FirstRows firstRows) {
-      return new StreamGroups(storage, firstRows, reader.filter(), settings.maxParallelReads())
+      return new StreamGroups(storage, firstRows, reader.filter(), node.settings().maxParallelReads())
           .read(scan)
-          .mapAsync(1, StreamReads.this::find)
+          .mapAsync(1, group -> find(group, range))
           // In lists, since each element of an inner source costs a message.
           .flatMapConcat(this::events)
           .mapConcat(events -> events)
@@ -207,7 +196,7 @@ final class StreamReads {
         order.put(stream.scanned().persistenceId(), order.size());
         add(stream, read, unread);
       }
-      measurements.add(Quantity.FEED_EVENTS, read.size());
+      node.measurements().add(Quantity.FEED_EVENTS, read.size());
       if (unread.isEmpty()) {
         return Source.single(read);
       }

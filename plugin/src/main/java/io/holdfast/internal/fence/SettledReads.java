@@ -79,21 +79,23 @@ public final class SettledReads {
     if (batch == null || !owner.hasEpoch(batch.entry().epoch())) {
       return completedFuture(settled);
     }
-    return outcome(batch)
+    return outcome(batch, continuesInLogs)
         .thenApply(
             outcome -> {
               if (outcome == Outcome.ACKNOWLEDGED) {
                 return settled(owner, batch.entry().lastSequenceNr(), true);
               }
               storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
-              return continuesInLogs && outcome == Outcome.VOID
+              return outcome == Outcome.VOID
                   ? settled(owner, settled.sequenceNr(), true)
                   : settled;
             });
   }
 
-  /** A batch without an entry counts as void, unless its writer keeps no log. */
-  private CompletionStage<Outcome> outcome(StoredBatch batch) {
+  /**
+   * @param provesVoid whether to tell a batch that has no valid entry from one that is open
+   */
+  private CompletionStage<Outcome> outcome(StoredBatch batch, boolean provesVoid) {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
       return completedFuture(Outcome.OPEN);
     }
@@ -104,7 +106,12 @@ public final class SettledReads {
                 found != Outcome.VOID
                     ? completedFuture(found)
                     : logs.wasInDeletedRows(batch)
-                        .thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
+                        .thenCompose(logged -> logged ? completedFuture(Outcome.ACKNOWLEDGED) : provesVoid ? withoutEntry(batch) : completedFuture(Outcome.OPEN)));
+  }
+
+  /** The entry of a very slow write may lie beyond the rows that were searched. */
+  private CompletionStage<Outcome> withoutEntry(StoredBatch batch) {
+    return storage.readLogEnd(batch.writer()).thenApply(end -> LogSearch.exceedsSearch(batch, end) ? Outcome.OPEN : Outcome.VOID);
   }
 
   private CompletionStage<SettledStream> readAfterHead(

@@ -330,15 +330,14 @@ final class FeedWorld {
     }
 
     @Override
-    public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
+    List<LogRow> page(UUID writer, long from, int maxRows) {
       boolean isHidden =
           bug == Bug.ROWS_AFTER_THE_END_ARE_NOT_READ
               && this.writers.stream()
                   .anyMatch(
                       one -> one.id().equals(writer) && from >= one.end().orElse(Long.MAX_VALUE));
       return isHidden
-          ? completedFuture(new LogPage(List.of(), true, 0))
-          : super.read(writer, from, lanes);
+          ? List.of() : super.page(writer, from, maxRows);
     }
   }
 }

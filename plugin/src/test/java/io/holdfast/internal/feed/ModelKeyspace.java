@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.fence.Batch;
@@ -57,7 +58,7 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   Optional<StoredBatch> revokedTail(String id) {
     return Optional.ofNullable(rows(id).lastEntry())
         .map(Map.Entry::getValue)
-        .filter(last -> streams.get(id).hasEpoch(last.entry().epoch()))
+        .filter(last -> requireNonNull(streams.get(id)).hasEpoch(last.entry().epoch()))
         .filter(
             last ->
                 inbox(last.writer()).stream()
@@ -101,7 +102,7 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   @Override
   public CompletionStage<Boolean> takeOwnership(
       String id, StreamOwnership next, StreamOwnership previous) {
-    StreamOwnership row = streams.get(id);
+    StreamOwnership row = requireNonNull(streams.get(id));
     return completedFuture(
         (previous.isClaimed() || !row.isClaimed())
             && streams.replace(id, previous.isClaimed() ? previous : row, next));
@@ -110,7 +111,7 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   @Override
   public CompletionStage<Boolean> recordChange(
       String id, long deletedTo, @Nullable String properties, long epoch) {
-    StreamOwnership row = streams.get(id);
+    StreamOwnership row = requireNonNull(streams.get(id));
     return completedFuture(
         row.epoch() == epoch
             && streams.replace(

@@ -63,7 +63,7 @@ abstract class ModelLogs implements LogStorage, LogPages {
         .flatMap(row -> Stream.concat(row.entries().stream(), row.adopted().stream()));
   }
 
-  private List<LogRow> page(UUID writer, long from, int maxRows) {
+  List<LogRow> page(UUID writer, long from, int maxRows) {
     Log log = log(writer);
     List<LogRow> page = new ArrayList<>();
     for (long at = from;

@@ -114,7 +114,7 @@ final class SimulatedReader {
   }
 
   private long reached(String id) {
-    return Math.max(delivered.get(id), world.keyspace.deletedTo(id));
+    return Math.max(delivered.getOrDefault(id, 0L), world.keyspace.deletedTo(id));
   }
 
   private void runAfter(long millis) {
@@ -241,9 +241,7 @@ final class SimulatedReader {
       offset = offset.withoutAwaited();
     }
     if (isLive) {
-      // A durable subscription stores the other form.
-      FeedPosition stored = world.random.nextInt(4) == 0 ? offset.beforeAwaited() : offset;
-      new SimulatedReader(world, stored, false, delivered).runAfter(world.random.nextInt(8_000));
+      new SimulatedReader(world, offset, false, delivered).runAfter(world.random.nextInt(8_000));
     }
   }
 
@@ -260,7 +258,7 @@ final class SimulatedReader {
   }
 
   private boolean needsDeletedRows() {
-    LogPositions needed = offset.beforeAwaited().logPositions().orElseThrow();
+    LogPositions needed = offset.logPositions().orElseThrow().beforeAwaited();
     return world.keyspace.writers.stream()
         .anyMatch(one -> needed.firstNeeded(one.number()) < world.keyspace.begin(one.id()));
   }

@@ -184,6 +184,9 @@ class OpenRowsTest {
     await().until(() -> texts(followed).equals(acknowledged));
     FeedOffset now = get(Feed.get(reading.system(), "holdfast").find(FeedOffset.now()));
     assertThat(current(ALL, now)).isEmpty();
+    FeedOffset merged = FeedOffset.parse("slices:0-511:1@@512-1023:2:1.1");
+    List<EventEnvelope<TestEvent>> ofMerged = current(ALL, merged);
+    assertThat(texts(ofMerged)).containsExactlyInAnyOrderElementsOf(acknowledged);
     assertThat(current(ALL, offset(all.get(3)))).isEmpty();
 
     writerGate.releaseAnswers();
@@ -191,8 +194,27 @@ class OpenRowsTest {
     writing.store("Order|s", 3, "last");
     assertThat(texts(current(ALL, now))).containsExactly("slow", "last");
     assertThat(texts(current(ALL, offset(all.get(3))))).containsExactly("slow", "last");
-    await().until(() -> texts(followed).contains("last"));
+    assertThat(texts(current(ALL, offset(ofMerged.get(3))))).containsExactly("slow", "last");
+await().until(() -> texts(followed).contains("last"));
     assertThat(texts(followed)).containsExactly("one", "before", "ahead", "beside", "slow", "last");
+  }
+
+  @Test
+  @Tag("slow")
+  void aFollowingRebuildWaitsForTheClaimOfALastBatchInDoubt() {
+    writerGate.holdRequests(MARKER);
+    writing.store("Order|s", 2, "two");
+    writerGate.kill();
+    get(storage.revoke(writer, Map.of("Order|s", get(storage.readOwnership("Order|s")).orElseThrow().epoch())));
+    readerGate.refuse(CqlRequest.REVOCATION.of("Order|s"));
+    List<EventEnvelope<TestEvent>> followed = new CopyOnWriteArrayList<>();
+    reader.follow(reader.journal().allEvents(ALL, FeedOffset.streamsFirst()), followed);
+    await().until(() -> Measurements.get(reading.system()).recentProblems().containsKey("feed-stuck"));
+
+    readerGate.refuse(request -> false);
+    reading.replay("Order|s");
+
+    await().untilAsserted(() -> assertThat(texts(followed)).containsExactly("one", "two"));
   }
 
   @Test

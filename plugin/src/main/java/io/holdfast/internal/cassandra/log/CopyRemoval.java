@@ -173,7 +173,8 @@ public final class CopyRemoval {
     }
 
     private void note(LogEntry batch) {
-      known.set((int) batch.firstSequenceNr(), (int) Math.min(to, batch.lastSequenceNr()) + 1);
+      long last = Math.min(to, batch.lastSequenceNr());
+      known.set((int) Math.max(1, Math.min(last, batch.firstSequenceNr())), (int) last + 1);
       if (batch.copy() != null) {
         places.put(batch.firstSequenceNr(), batch.copy());
       }

@@ -162,21 +162,6 @@ public final class FeedPosition extends FeedOffset {
             store, event, null, false, event.namesEvent() ? part + 1 : 0, null, null);
   }
 
-  /**
-   * This position if it {@linkplain LogPositions#awaited awaits} no entries, or else one before
-   * them, from which events come again.
-   */
-  public FeedPosition beforeAwaited() {
-    if (merged != null) {
-      return merged.map(FeedPosition::beforeAwaited);
-    } else if (logPositions == null || logPositions.awaited().isEmpty()) {
-      return this;
-    }
-    LogPositions before = logPositions.beforeAwaited();
-    return new FeedPosition(
-        store, before, null, false, before.namesEvent() ? usedParts : 0, null, null);
-  }
-
   /** Names the same event, but awaits no entries. A reader from here on would miss their events. */
   public FeedPosition withoutAwaited() {
     if (merged != null) {

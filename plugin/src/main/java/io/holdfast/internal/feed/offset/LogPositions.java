@@ -129,8 +129,8 @@ public record LogPositions(
     return new LogPositions(nextWriter, unread, positions, usedPart, streams, List.copyOf(entries));
   }
 
-  /** The positions between two rows from which the rows of all awaited entries are read again. */
-  LogPositions beforeAwaited() {
+  /** The first rows that must be kept for a reader from here on, with those of awaited entries. */
+  public LogPositions beforeAwaited() {
     LogPositions before = new LogPositions(nextWriter, unread, positions, null, streams, List.of());
     for (EntryPlace entry : awaited) {
       before = before.withLogFrom(entry.writer(), entry.position(), Long.MAX_VALUE);

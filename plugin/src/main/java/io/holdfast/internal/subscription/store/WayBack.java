@@ -30,13 +30,13 @@ final class WayBack {
     return require(SchemaVersion::rescales, "rescaling");
   }
 
-  /** Completes with the offset to store, if a subscription may begin there. */
-  CompletionStage<FeedOffset> allowBeginning(FeedOffset wanted) {
-    FeedPosition offset = FeedPosition.of(wanted).beforeAwaited();
-    if (offset.merged().isPresent()) {
+  /** Completes with the offset if a subscription may begin there. */
+  CompletionStage<FeedOffset> allowBeginning(FeedOffset offset) {
+    FeedPosition position = FeedPosition.of(offset);
+    if (position.merged().isPresent()) {
       return require(SchemaVersion::rescales, "a merged offset").thenApply(done -> offset);
     }
-    return offset.isWithinEvent()
+    return position.isWithinEvent()
         ? require(SchemaVersion::storesParts, "an offset within an event").thenApply(done -> offset)
         : completedFuture(offset);
   }
@@ -44,11 +44,13 @@ final class WayBack {
   /**
    * The offset to store as progress. It may be an earlier one, so that events are delivered again.
    *
+   * @param isFinal whether other instances continue there, so that it must name its awaited entries
    * @param stored reads the offset that counts so far
    */
-  CompletionStage<FeedOffset> ofProgress(
-      FeedOffset reached, Supplier<CompletionStage<FeedOffset>> stored) {
-    FeedOffset offset = FeedPosition.of(reached).beforeAwaited();
+  CompletionStage<FeedOffset> ofProgress(FeedOffset offset, boolean isFinal, Supplier<CompletionStage<FeedOffset>> stored) {
+    if (!isFinal && !FeedPosition.of(offset).withoutAwaited().equals(offset)) {
+      return stored.get();
+    }
     return mayStore(offset)
         .thenCompose(
             may ->

@@ -23,14 +23,13 @@ class FeedPositionTest {
   @CsvSource(
       delimiter = ' ',
       value = {
-        "4:1.9,3.17@3.2.12@w1.8.0@w2.5.1@p2 4:1.8,2.5,3.17 4:1.9,3.17@3.2.12@p2",
-        "2:1.9@s61.3@w1.8.0@p2 2:1.8@s61.3@p2 2:1.9@s61.3@p2",
-        "slices:0-511:2:1.9@w1.8.0@@512-1023:2:1.3 slices:0-511:2:1.8@@512-1023:2:1.3 slices:0-511:2:1.9@@512-1023:2:1.3",
-        "2:1.9@1.0.3 2:1.9@1.0.3 2:1.9@1.0.3"
+        "4:1.9,3.17@3.2.12@w1.8.0@w2.5.1@p2 4:1.9,3.17@3.2.12@p2",
+        "2:1.9@s61.3@w1.8.0@p2 2:1.9@s61.3@p2",
+        "slices:0-511:2:1.9@w1.8.0@@512-1023:2:1.3 slices:0-511:2:1.9@@512-1023:2:1.3",
+        "2:1.9@1.0.3 2:1.9@1.0.3"
       })
-  void hasFormsThatAwaitNoEntry(String offset, String before, String without) {
-    assertThat(FeedPosition.parse(offset).beforeAwaited()).hasToString(before);
-    assertThat(FeedPosition.parse(offset).withoutAwaited()).hasToString(without);
+  void hasAFormThatAwaitsNoEntry(String offset, String without) {
+assertThat(FeedPosition.parse(offset).withoutAwaited()).hasToString(without);
   }
 
   @Test
