@@ -21,7 +21,8 @@ record Drawings(Path folder, int most) {
   List<Path> draw(Report report) throws IOException {
     List<Path> files = new ArrayList<>();
     for (Violation violation : report.violations()) {
-      if (files.size() == most) {
+      // Violations without evidence come last, and have nothing to draw.
+      if (files.size() == most || violation.evidence().isEmpty()) {
         break;
       }
       Files.createDirectories(folder);

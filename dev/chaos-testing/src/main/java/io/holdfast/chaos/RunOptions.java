@@ -56,7 +56,8 @@ final class RunOptions {
   @Option(
       names = "--actors",
       paramLabel = "N",
-      description = "Clients with a persistent actor each (default: 16; with flapping_links, 64).")
+      description =
+          "Clients with a persistent actor each (default: 16; with flapping_links, 64). As many, up to 6, have an actor that deletes, and as many use durable states.")
   private @Nullable Integer actors;
 
   @Option(

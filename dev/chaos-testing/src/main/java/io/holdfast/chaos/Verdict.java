@@ -2,6 +2,7 @@
 package io.holdfast.chaos;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.holdfast.chaos.checker.Coverage;
 import io.holdfast.chaos.checker.Op;
 import io.holdfast.chaos.checker.Report;
 import io.holdfast.chaos.checker.Violation;
@@ -48,9 +49,23 @@ record Verdict(Path history, Report report, List<Path> drawings) {
     if (!report.faults().isEmpty()) {
       out.printf("Faults: %s%n", counts(report.faults()));
     }
+    printCoverage(out);
     printWaits(out);
     report.notices().forEach(notice -> out.printf("Note: %s%n", notice));
     printVerdict(out);
+  }
+
+  private void printCoverage(PrintWriter out) {
+    out.println("Reached:");
+    Coverage.of(report.history())
+        .forEach(
+            (name, count) ->
+                out.printf(
+                    Locale.ROOT,
+                    "  %-32s%,9d%s%n",
+                    name,
+                    count,
+                    count == 0 ? "  (not reached)" : ""));
   }
 
   private void printWaits(PrintWriter out) {
@@ -135,6 +150,7 @@ record Verdict(Path history, Report report, List<Path> drawings) {
     json.put("operations", report.operations());
     json.put("deliveries", report.deliveries());
     json.put("faults", report.faults());
+    json.put("reached", Coverage.of(report.history()));
     Availability availability = new Availability(report.history());
     json.put("acknowledgedPerSecond", availability.perSecond());
     json.put("faultTimes", availability.faults());

@@ -8,9 +8,6 @@ import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
 import io.holdfast.chaos.history.Result;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.FeedEvent;
-import io.holdfast.feed.FeedFilter;
-import io.holdfast.feed.FeedOffset;
 import io.holdfast.journal.JournalSetup;
 import io.holdfast.query.HoldfastReadJournal;
 import java.io.BufferedReader;
@@ -18,9 +15,9 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,14 +43,13 @@ import org.slf4j.LoggerFactory;
  * Reply}. It logs to its standard error, and ends with its standard input.
  */
 public final class AppMain {
-  private static final int MOST_ITEMS = 200;
-  private static final Duration LINGER = Duration.ofMillis(200);
 
   private final ActorSystem<Void> system;
   private final MovedClock clock;
   private final PrintStream output;
   private final DrawnIds ids = new DrawnIds();
   private final Map<String, ActorRef<NotebookHost.Message>> notebooks = new ConcurrentHashMap<>();
+  private final Set<String> runningDiaries = ConcurrentHashMap.newKeySet();
   private final Deliveries deliveries = new Deliveries(this::say);
   private volatile @Nullable EventStore store;
   private volatile @Nullable StoreOperations operations;
@@ -164,18 +160,35 @@ public final class AppMain {
       return CompletableFuture.completedFuture(
           new Outcome.Unavailable("the process has not joined its cluster"));
     }
-    if (operation instanceof Operation.Persist || operation instanceof Operation.Recover) {
+    if (operation instanceof Operation.OnState onState) {
+      return new States(system).perform(onState);
+    }
+    boolean isDiary = operation.stream().startsWith(Diary.PREFIX);
+    if (operation instanceof Operation.Persist
+        || operation instanceof Operation.Recover
+        || operation instanceof Operation.DeleteEvents) {
+      if (isDiary) {
+        return useDiary(operation);
+      }
       CompletableFuture<Outcome> answer = new CompletableFuture<>();
       notebook(operation.stream()).tell(new NotebookHost.Perform(operation, answer));
       return answer;
     }
-    if (operation instanceof Operation.Read read && Notebook.isOne(read.stream())) {
+    if (operation instanceof Operation.Read read && (isDiary || Notebook.isOne(read.stream()))) {
       return readNotebook(read);
     }
     if (operation instanceof Operation.Query) {
       return query(operation.stream());
     }
     return running.perform(operation);
+  }
+
+  /** Runs one actor for each id at a time, also if a client has given up waiting. */
+  private CompletionStage<Outcome> useDiary(Operation operation) {
+    return runningDiaries.add(operation.stream())
+        ? Diary.perform(system, operation)
+            .whenComplete((outcome, failure) -> runningDiaries.remove(operation.stream()))
+        : CompletableFuture.completedFuture(new Outcome.Unavailable("the actor is busy"));
   }
 
   private HoldfastReadJournal queries() {
@@ -216,25 +229,10 @@ public final class AppMain {
   private void follow(Request.Follow follow) {
     EventStore running = store;
     if (running == null) {
-      say(new Reply.FollowFailed(follow.consumer(), "the process has not joined its cluster"));
+      say(new Reply.FollowEnded(follow.consumer(), "the process has not joined its cluster"));
       return;
     }
-    FeedOffset from =
-        follow.offset().isEmpty() ? FeedOffset.beginning() : FeedOffset.parse(follow.offset());
-    running
-        .subscribeAll(FeedFilter.all(), from)
-        .groupedWithin(MOST_ITEMS, LINGER)
-        .mapAsync(1, events -> deliver(follow.consumer(), events))
-        .run(system)
-        .whenComplete(
-            (done, failure) ->
-                say(new Reply.FollowFailed(follow.consumer(), String.valueOf(failure))));
-  }
-
-  private CompletionStage<Done> deliver(String consumer, List<FeedEvent> events) {
-    return deliveries.deliver(
-        consumer,
-        events.stream().map(DurableConsumers::item).toList(),
-        events.get(events.size() - 1).offset().toString());
+    new Readers(system, running, queries(), new States(system), deliveries, this::say)
+        .follow(follow);
   }
 }

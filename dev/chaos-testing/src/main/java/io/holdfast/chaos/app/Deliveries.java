@@ -29,6 +29,10 @@ final class Deliveries {
     return recorded;
   }
 
+  void expired(String consumer) {
+    output.accept(new Reply.Expired(consumer));
+  }
+
   void recorded(long number) {
     CompletableFuture<Done> recorded = waiting.remove(number);
     if (recorded != null) {

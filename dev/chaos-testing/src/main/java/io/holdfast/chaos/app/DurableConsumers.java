@@ -62,6 +62,14 @@ public final class DurableConsumers {
     return new Reply.Item(event.event().streamId(), StoreOperations.seen(event.event()));
   }
 
+  static Reply.Item item(EventEnvelope<Object> envelope) {
+    String id =
+        envelope.event() instanceof RecordedEvent recorded
+            ? recorded.data().id()
+            : (String) envelope.event();
+    return new Reply.Item(envelope.persistenceId(), new Event(envelope.sequenceNr(), id));
+  }
+
   private static void startProjection(ActorSystem<?> system, Deliveries deliveries) {
     List<Pair<Integer, Integer>> ranges =
         EventSourcedProvider.sliceRanges(system, HoldfastReadJournal.IDENTIFIER, INSTANCES);
@@ -74,12 +82,14 @@ public final class DurableConsumers {
                 ProjectionBehavior.create(
                     CassandraProjection.groupedWithin(
                             ProjectionId.of(PROJECTION, Integer.toString(instance)),
-                            EventSourcedProvider.<Object>eventsBySlices(
-                                system,
-                                HoldfastReadJournal.IDENTIFIER,
-                                "",
-                                ranges.get(instance).first(),
-                                ranges.get(instance).second()),
+                            new RebuildingSource(
+                                EventSourcedProvider.<Object>eventsBySlices(
+                                    system,
+                                    HoldfastReadJournal.IDENTIFIER,
+                                    "",
+                                    ranges.get(instance).first(),
+                                    ranges.get(instance).second()),
+                                () -> deliveries.expired(PROJECTION)),
                             () -> new Projected(deliveries))
                         .withGroup(MOST_EVENTS, GROUP_TIME)),
             ProjectionBehavior.stopMessage());
@@ -94,15 +104,8 @@ public final class DurableConsumers {
 
     @Override
     public CompletionStage<Done> process(List<EventEnvelope<Object>> envelopes) {
-      return deliveries.deliver(PROJECTION, envelopes.stream().map(Projected::item).toList(), "");
-    }
-
-    private static Reply.Item item(EventEnvelope<Object> envelope) {
-      String id =
-          envelope.event() instanceof RecordedEvent recorded
-              ? recorded.data().id()
-              : (String) envelope.event();
-      return new Reply.Item(envelope.persistenceId(), new Event(envelope.sequenceNr(), id));
+      return deliveries.deliver(
+          PROJECTION, envelopes.stream().map(DurableConsumers::item).toList(), "");
     }
   }
 }

@@ -35,7 +35,8 @@ public final class FailingSubscription {
   /** Small enough that instances reach it while a replay cannot run. */
   private static final int MOST_PARKED = 50;
 
-  private static final Duration REPLAY_PAUSE = Duration.ofSeconds(5);
+  /** Short, because retention deletes no log row that this subscription has not passed. */
+  private static final Duration REPLAY_PAUSE = Duration.ofSeconds(2);
 
   private final Deliveries deliveries;
   private final Map<String, Integer> attempts = new ConcurrentHashMap<>();

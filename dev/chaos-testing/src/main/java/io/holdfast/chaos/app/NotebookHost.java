@@ -101,7 +101,8 @@ final class NotebookHost extends AbstractBehavior<NotebookHost.Message> {
     return next();
   }
 
-  private static Outcome outcome(Operation operation, Throwable failure) {
+  /** The outcome of an operation that a plugin has failed. */
+  static Outcome outcome(Operation operation, Throwable failure) {
     if (operation instanceof Operation.Recover) {
       return new Outcome.Unavailable(failure.toString());
     }

@@ -17,7 +17,9 @@ import java.util.Set;
   @JsonSubTypes.Type(value = Reply.Ending.class, name = "ending"),
   @JsonSubTypes.Type(value = Reply.Performed.class, name = "performed"),
   @JsonSubTypes.Type(value = Reply.Delivery.class, name = "delivery"),
-  @JsonSubTypes.Type(value = Reply.FollowFailed.class, name = "followFailed")
+  @JsonSubTypes.Type(value = Reply.FollowEnded.class, name = "followEnded"),
+  @JsonSubTypes.Type(value = Reply.Finished.class, name = "finished"),
+  @JsonSubTypes.Type(value = Reply.Expired.class, name = "expired")
 })
 public sealed interface Reply {
 
@@ -60,5 +62,11 @@ public sealed interface Reply {
   record Item(String stream, Event event) {}
 
   /** A consumer gets nothing more from this process. */
-  record FollowFailed(String consumer, String reason) implements Reply {}
+  record FollowEnded(String consumer, String reason) implements Reply {}
+
+  /** A finite read has come to its end. */
+  record Finished(String consumer) implements Reply {}
+
+  /** A consumer's offset has expired. */
+  record Expired(String consumer) implements Reply {}
 }

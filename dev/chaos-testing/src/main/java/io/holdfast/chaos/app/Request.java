@@ -36,8 +36,19 @@ public sealed interface Request {
    * Delivered}.
    *
    * @param offset empty for the beginning
+   * @param limit after how many events it is interrupted
    */
-  record Follow(String consumer, String offset) implements Request {}
+  record Follow(String consumer, Reading reading, String offset, long limit) implements Request {}
+
+  /** The query that a consumer runs. */
+  enum Reading {
+    /** The events of streams, without an end. */
+    FEED,
+    /** The events of streams and actors, up to the present. */
+    REBUILD,
+    /** The changes of durable states, without an end. */
+    CHANGES
+  }
 
   /** The {@link Reply.Delivery} of that number is recorded. */
   record Delivered(long number) implements Request {}

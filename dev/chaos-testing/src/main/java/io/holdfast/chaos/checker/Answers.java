@@ -69,6 +69,11 @@ final class Answers {
       addVersion(version.version(), bounds);
     } else if (op.result() instanceof Result.Recovered recovered) {
       addVersion(recovered.version(), bounds);
+      if (recovered.snapshotAt() == 0 && !recovered.events().isEmpty()) {
+        bounds.add(new Bound(model.first, 1, recovered.events().get(0).version()));
+      }
+    } else if (op.result() != null && op.operation() instanceof Operation.DeleteEvents delete) {
+      bounds.add(new Bound(model.first, delete.to() + 1, ANY));
     } else if (op.result() instanceof Result.Info info) {
       addVersion(info.version(), bounds);
       bounds.add(new Bound(model.first, info.firstVersion(), info.firstVersion()));

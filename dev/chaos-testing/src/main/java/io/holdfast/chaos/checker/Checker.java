@@ -30,17 +30,22 @@ public final class Checker {
     AppendAllCheck appendsToSeveral = new AppendAllCheck(history.appendsToSeveral());
     List<Op> catchUps = HandledCheck.catchUps(history);
     for (StreamHistory stream : history.streams()) {
-      StreamModel model = new StreamModel(stream);
-      check(model, history.consumers(), catchUps);
+      if (stream.isState()) {
+        violations.addAll(new StateCheck(stream).check(history));
+        continue;
+      }
+      StreamModel model = new StreamModel(stream, history.faults());
+      check(model, history, catchUps);
       appendsToSeveral.add(model);
       violations.addAll(model.findings.all());
     }
     violations.addAll(appendsToSeveral.check());
+    violations.addAll(ObservationCheck.checkLogsAndStops(history));
     violations.sort(Comparator.comparing(Violation::kind).thenComparingLong(Violation::at));
     return Report.of(history, violations);
   }
 
-  private static void check(StreamModel model, List<Consumer> consumers, List<Op> catchUps) {
+  private static void check(StreamModel model, RecordedHistory history, List<Op> catchUps) {
     OrderCheck order = new OrderCheck(model);
     order.putTogether();
     List<Answer> answers = Answers.of(model);
@@ -51,10 +56,15 @@ public final class Checker {
     new ReadCheck(model).check();
     new ChangeCheck(model).check();
     new QueryCheck(model).check();
-    for (Consumer consumer : consumers) {
+    ObservationCheck.checkErasures(history, model);
+    for (Consumer consumer : history.consumers()) {
       if (consumer.wants(model.history().id())) {
         new DeliveryCheck(model, consumer).check();
         new HandledCheck(model, consumer, catchUps).check();
+        if (consumer.isRebuild()) {
+          RebuildCheck.check(model, consumer);
+          RepeatCheck.check(history, model.history(), consumer, model.findings);
+        }
       }
     }
   }

@@ -15,10 +15,16 @@ public final class Consumer {
    */
   record Start(long ordinal, long after, long at) {}
 
+  /** A finite read that has come to its end. */
+  record Finish(long startedAt, long at) {}
+
   private final String name;
   private final String kind;
   private final String prefix;
   private final List<Start> starts = new ArrayList<>();
+  private final List<Finish> finishes = new ArrayList<>();
+  private long expiries;
+  private boolean reading;
   private long deliveries;
   private boolean caughtUp;
 
@@ -63,6 +69,7 @@ public final class Consumer {
       }
     }
     starts.add(new Start(deliveries, counted, at));
+    reading = true;
   }
 
   long nextOrdinal() {
@@ -71,5 +78,34 @@ public final class Consumer {
 
   void catchUp() {
     caughtUp = true;
+  }
+
+  void finish(long at) {
+    finishes.add(new Finish(starts.get(starts.size() - 1).at(), at));
+    reading = false;
+  }
+
+  void expire() {
+    expiries++;
+    reading = false;
+  }
+
+  List<Finish> finishes() {
+    return finishes;
+  }
+
+  /** How often its offset was refused. */
+  long expiries() {
+    return expiries;
+  }
+
+  /** Whether it scans the streams first, in finite reads. */
+  boolean isRebuild() {
+    return kind.equals("rebuild");
+  }
+
+  /** Whether it waits for nothing more. Only a rebuild may give up at an expired offset. */
+  boolean isDone() {
+    return isRebuild() ? !reading : caughtUp;
   }
 }

@@ -52,7 +52,9 @@ final class Deletions {
 
   private static boolean mayDelete(Op op) {
     boolean deletes =
-        op.operation() instanceof Operation.Truncate || op.operation() instanceof Operation.Delete;
+        op.operation() instanceof Operation.Truncate
+            || op.operation() instanceof Operation.Delete
+            || op.operation() instanceof Operation.DeleteEvents;
     return deletes && op.outcome().mayHaveTakenPlace();
   }
 
@@ -61,6 +63,8 @@ final class Deletions {
     long asked = ALL;
     if (op.operation() instanceof Operation.Truncate truncate) {
       asked = truncate.before();
+    } else if (op.operation() instanceof Operation.DeleteEvents delete) {
+      asked = delete.to() + 1;
     } else if (op.operation() instanceof Operation.Delete delete
         && delete.expected().kind() == Expected.Kind.EXACTLY) {
       asked = delete.expected().version() + 1;

@@ -10,8 +10,8 @@ import java.util.List;
  * them, and all of them in the end; what it was given already may come again. Where it goes on from
  * an earlier place, what it was given after that place does not count.
  *
- * <p>A reader of the feed is given no event that was deleted before its latest start. Other
- * consumers start without a record.
+ * <p>A reader of the feed or a rebuild is given no event that was deleted before its latest start.
+ * Other consumers start without a record.
  *
  * <p>Not checked: what a consumer is given of events that were deleted while it ran, and that a
  * consumer which begins at a place that is not known is given streams of which it is given nothing.
@@ -67,7 +67,7 @@ final class DeliveryCheck {
   private void deliver(int index) {
     Delivered delivered = deliveries.get(index);
     long version = delivered.version();
-    if (consumer.kind().equals("feed") && !reported) {
+    if ((consumer.kind().equals("feed") || consumer.isRebuild()) && !reported) {
       model
           .deletions()
           .acknowledged(version, startedAt)
@@ -85,7 +85,7 @@ final class DeliveryCheck {
 
   /** The first version after what it was given that is not deleted. */
   private long firstMissing(long time) {
-    return Math.max(upTo + 1, model.deletedBelow(time));
+    return Math.max(upTo + 1, model.erasedBelow(time));
   }
 
   private void report(Delivered delivered, long missing, int index) {

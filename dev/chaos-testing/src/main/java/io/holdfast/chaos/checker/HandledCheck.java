@@ -51,7 +51,7 @@ final class HandledCheck {
 
   /** The last event is enough, because a consumer is given a stream's events in order. */
   private void checkCatchUps() {
-    Best acknowledged = acknowledged();
+    Best acknowledged = acknowledged(model);
     for (Op op : catchUps) {
       Claim last = acknowledged.below(op.invokedAt());
       if (last != null
@@ -62,7 +62,7 @@ final class HandledCheck {
   }
 
   /** The version up to which events were acknowledged, by time. */
-  private Best acknowledged() {
+  static Best acknowledged(StreamModel model) {
     List<Claim> claims = new ArrayList<>();
     for (Op op : model.history().ops()) {
       if (op.result() instanceof Result.Appended appended

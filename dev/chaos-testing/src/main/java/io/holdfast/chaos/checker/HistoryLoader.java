@@ -25,6 +25,7 @@ final class HistoryLoader {
   private final Map<Long, HistoryRecord.FaultBegin> openFaults = new LinkedHashMap<>();
   private final Map<Long, HistoryRecord.Probing> probings = new HashMap<>();
   private final List<Fault> faults = new ArrayList<>();
+  private final List<HistoryRecord.Observed> observations = new ArrayList<>();
   private long highestOp;
   private long lastAt;
 
@@ -46,6 +47,12 @@ final class HistoryLoader {
           .start(start.after(), start.at());
     } else if (record instanceof HistoryRecord.CaughtUp caughtUp) {
       consumer(caughtUp.consumer(), place).catchUp();
+    } else if (record instanceof HistoryRecord.Finished finished) {
+      consumer(finished.consumer(), place).finish(finished.at());
+    } else if (record instanceof HistoryRecord.Expired expired) {
+      consumer(expired.consumer(), place).expire();
+    } else if (record instanceof HistoryRecord.Observed observed) {
+      observations.add(observed);
     } else if (record instanceof HistoryRecord.FaultBegin begin) {
       openFaults.put(begin.fault(), begin);
     } else if (record instanceof HistoryRecord.Probing probing) {
@@ -153,6 +160,7 @@ final class HistoryLoader {
         appendsToSeveral,
         List.copyOf(consumers.values()),
         faults,
+        observations,
         lastAt,
         cutOff);
   }

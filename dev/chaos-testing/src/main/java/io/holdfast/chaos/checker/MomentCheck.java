@@ -119,7 +119,9 @@ final class MomentCheck {
   }
 
   private static boolean isRead(@Nullable Evidence evidence) {
-    return evidence instanceof Op op && op.operation() instanceof Operation.Read;
+    return evidence instanceof Op op
+        && (op.operation() instanceof Operation.Read
+            || op.operation() instanceof Operation.Recover);
   }
 
   private static boolean isChange(@Nullable Evidence evidence) {

@@ -87,7 +87,8 @@ public record Op(
 
   /** Whether it reads the stream after all else is over. */
   boolean isLastRead() {
-    return operation instanceof Operation.Read read && read.last();
+    return (operation instanceof Operation.Read read && read.last())
+        || (operation instanceof Operation.GetState get && get.last());
   }
 
   /** Of the operation, such as {@code append}. */

@@ -58,6 +58,12 @@ final class OpText {
       return "wait until %s has handled version %s".formatted(await.consumer(), await.version());
     } else if (operation instanceof Operation.AwaitCaughtUp await) {
       return "wait until %s has handled all that is stored".formatted(await.consumer());
+    } else if (operation instanceof Operation.DeleteEvents delete) {
+      return "delete events to " + delete.to();
+    } else if (operation instanceof Operation.PutState put) {
+      return "store '%s' as revision %s".formatted(put.value(), put.revision());
+    } else if (operation instanceof Operation.GetState) {
+      return "read state";
     }
     return "recover";
   }
@@ -107,6 +113,10 @@ final class OpText {
       return "balance " + balance.amount();
     } else if (result instanceof Result.Handled) {
       return "handled";
+    } else if (result instanceof Result.Stored) {
+      return "stored";
+    } else if (result instanceof Result.State state) {
+      return "'%s' at revision %s".formatted(state.value(), state.revision());
     }
     Result.Recovered recovered = (Result.Recovered) result;
     return "recovered to %s%s: %s"

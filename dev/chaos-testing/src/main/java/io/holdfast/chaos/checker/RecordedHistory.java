@@ -3,6 +3,7 @@ package io.holdfast.chaos.checker;
 
 import io.holdfast.chaos.history.HistoryReader;
 import io.holdfast.chaos.history.HistoryRecord;
+import io.holdfast.chaos.history.Observation;
 import io.holdfast.chaos.history.Operation;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -24,6 +25,7 @@ public record RecordedHistory(
     List<Op> appendsToSeveral,
     List<Consumer> consumers,
     List<Fault> faults,
+    List<HistoryRecord.Observed> observations,
     long lastAt,
     boolean cutOff) {
   /** All operations, as clients have asked for them. */
@@ -57,5 +59,12 @@ public record RecordedHistory(
       }
       return loader.end(reader.header(), reader.wasCutOff());
     }
+  }
+
+  <T extends Observation> Stream<T> observed(Class<T> kind) {
+    return observations.stream()
+        .map(HistoryRecord.Observed::observation)
+        .filter(kind::isInstance)
+        .map(kind::cast);
   }
 }

@@ -66,7 +66,7 @@ public record Report(
         .ifPresent(notices::add);
     for (Consumer consumer : history.consumers()) {
       deliveries.put("%s %s".formatted(consumer.kind(), consumer.name()), consumer.deliveries());
-      if (!consumer.caughtUp()) {
+      if (!consumer.isDone()) {
         notices.add(
             "%s %s has not come to the end: whether it is given all events could not be checked."
                 .formatted(consumer.kind(), consumer.name()));

@@ -51,8 +51,9 @@ public final class StreamHistory {
         .anyMatch(
             op ->
                 op.isLastRead()
-                    && op.result() instanceof Result.Events page
-                    && page.continueFrom() == 0);
+                    && (op.result() instanceof Result.State
+                        || (op.result() instanceof Result.Events page
+                            && page.continueFrom() == 0)));
   }
 
   /** Whether there are operations of that kind, and the last one has no result. */
@@ -62,5 +63,10 @@ public final class StreamHistory {
         .max(Comparator.comparingLong(Op::invokedAt))
         .filter(op -> op.result() == null)
         .isPresent();
+  }
+
+  /** Whether the id is that of a durable state. */
+  boolean isState() {
+    return !ops.isEmpty() && ops.get(0).operation() instanceof Operation.OnState;
   }
 }

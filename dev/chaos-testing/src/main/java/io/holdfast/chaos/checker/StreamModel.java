@@ -4,6 +4,7 @@ package io.holdfast.chaos.checker;
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Result;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ final class StreamModel {
   private final Set<Batch> batches;
   private final StreamOrder order;
   private final Deletions deletions;
+  private final KeptEvents kept;
 
   /** The version of the last event, deleted or not. */
   final Register version = new Register("version", 0);
@@ -29,12 +31,13 @@ final class StreamModel {
   private @Nullable Boolean allSeen;
   private @Nullable Long highestPossible;
 
-  StreamModel(StreamHistory history) {
+  StreamModel(StreamHistory history, List<Fault> faults) {
     Map<String, Batch> byId = Batch.of(history.ops());
     this.history = history;
     this.batches = new LinkedHashSet<>(byId.values());
     this.order = new StreamOrder(byId);
     this.deletions = new Deletions(history.ops());
+    this.kept = new KeptEvents(history.ops(), faults);
     this.findings = new Findings(history.id());
   }
 
@@ -57,6 +60,11 @@ final class StreamModel {
   /** All versions below it may be deleted at that time. */
   long deletedBelow(long time) {
     return deletions.below(time, this);
+  }
+
+  /** All versions below it may be gone from the feed at that time. */
+  long erasedBelow(long time) {
+    return kept.isEmpty() ? deletedBelow(time) : kept.erasedBelow(time);
   }
 
   /** Whether the stream may have had ids of an append, which is a conflict by itself. */

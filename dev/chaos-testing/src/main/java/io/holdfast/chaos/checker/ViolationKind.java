@@ -31,7 +31,13 @@ public enum ViolationKind {
   DELIVERY_MISSING("A consumer has come to the end and was not given an event."),
   DELIVERY_OUT_OF_ORDER("A consumer was given a stream's events out of order."),
   DELIVERY_PHANTOM("A consumer was given an event that is not in the stream at that version."),
-  HANDLED_TOO_EARLY("A client was told that a consumer has handled an event, before it had.");
+  HANDLED_TOO_EARLY("A client was told that a consumer has handled an event, before it had."),
+  DELIVERY_REPEATED("A running reader has gone back in a stream or a durable state."),
+  ERASED_TOO_EARLY("Events of an actor are gone that the feed had to keep."),
+  LOG_ROW_MISSING("A writer log lacks a row between its beginning and its end."),
+  LOG_DELETED_TOO_EARLY("Retention has given up a log row that was not old enough."),
+  LOG_NOT_CLOSED("Nobody has closed the log of a dead writer."),
+  STOP_HANGS("An application has not ended after it was asked to stop.");
 
   private final String meaning;
 

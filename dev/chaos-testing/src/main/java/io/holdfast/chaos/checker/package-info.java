@@ -21,6 +21,9 @@
  * delivery has shown was seen, and every linearizable answer to a later query has it. An operation
  * that was answered has no effect afterwards, unless its outcome is unknown.
  *
+ * <p>Durable states have {@code StateCheck}, finite reads {@code RebuildCheck}, and the run's looks
+ * at tables and processes {@code ObservationCheck}.
+ *
  * <p>It raises no false alarm, so where a history does not tell, it believes the store. Not checked
  * are:
  *

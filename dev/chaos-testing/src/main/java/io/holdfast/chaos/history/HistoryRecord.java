@@ -23,7 +23,10 @@ import java.util.Map;
   @JsonSubTypes.Type(value = HistoryRecord.FaultEnd.class, name = "faultEnd"),
   @JsonSubTypes.Type(value = HistoryRecord.ConsumerStart.class, name = "consumer"),
   @JsonSubTypes.Type(value = HistoryRecord.Delivery.class, name = "delivery"),
-  @JsonSubTypes.Type(value = HistoryRecord.CaughtUp.class, name = "caughtUp")
+  @JsonSubTypes.Type(value = HistoryRecord.CaughtUp.class, name = "caughtUp"),
+  @JsonSubTypes.Type(value = HistoryRecord.Finished.class, name = "finished"),
+  @JsonSubTypes.Type(value = HistoryRecord.Expired.class, name = "expired"),
+  @JsonSubTypes.Type(value = HistoryRecord.Observed.class, name = "observed")
 })
 public sealed interface HistoryRecord {
   /** The {@link Header#format} that this build writes and reads. */
@@ -107,7 +110,8 @@ public sealed interface HistoryRecord {
    * A consumer begins or goes on: a reader of the feed, or all instances of a durable subscription
    * or of a projection together.
    *
-   * @param kind such as {@code feed}, {@code subscription} or {@code projection}; for people
+   * @param kind such as {@code feed}, {@code subscription} or {@code projection}. The checker asks
+   *     more of a {@code feed} and a {@code rebuild}
    * @param prefix which streams it is to be given: those whose ids begin so; empty for all
    * @param after how many of its deliveries so far come before the place where it goes on: 0 from
    *     the beginning, and -1 where that is not known, as with an offset of another reader
@@ -139,6 +143,27 @@ public sealed interface HistoryRecord {
   record CaughtUp(long at, String consumer) implements HistoryRecord {
     public CaughtUp {
       requireNonNull(consumer, "consumer");
+    }
+  }
+
+  /** A finite read has ended, so it has all events that were acknowledged before its last start. */
+  record Finished(long at, String consumer) implements HistoryRecord {
+    public Finished {
+      requireNonNull(consumer, "consumer");
+    }
+  }
+
+  /** A consumer's offset was refused, because retention has deleted log rows after it. */
+  record Expired(long at, String consumer) implements HistoryRecord {
+    public Expired {
+      requireNonNull(consumer, "consumer");
+    }
+  }
+
+  /** The run has looked at a process or a table. */
+  record Observed(long at, Observation observation) implements HistoryRecord {
+    public Observed {
+      requireNonNull(observation, "observation");
     }
   }
 }

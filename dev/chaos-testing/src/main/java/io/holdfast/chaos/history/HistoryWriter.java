@@ -119,6 +119,21 @@ public final class HistoryWriter implements AutoCloseable {
     write(new HistoryRecord.CaughtUp(nanos.getAsLong(), consumer));
   }
 
+  /** See {@link HistoryRecord.Finished}. */
+  public void finished(String consumer) {
+    write(new HistoryRecord.Finished(nanos.getAsLong(), consumer));
+  }
+
+  /** See {@link HistoryRecord.Expired}. */
+  public void expired(String consumer) {
+    write(new HistoryRecord.Expired(nanos.getAsLong(), consumer));
+  }
+
+  /** See {@link HistoryRecord.Observed}. */
+  public void observed(Observation observation) {
+    write(new HistoryRecord.Observed(nanos.getAsLong(), observation));
+  }
+
   private void write(HistoryRecord record) {
     byte[] line = HistoryJson.write(record);
     try {

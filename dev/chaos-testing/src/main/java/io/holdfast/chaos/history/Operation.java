@@ -30,7 +30,10 @@ import java.util.List;
   @JsonSubTypes.Type(value = Operation.Find.class, name = "find"),
   @JsonSubTypes.Type(value = Operation.Query.class, name = "query"),
   @JsonSubTypes.Type(value = Operation.AwaitHandled.class, name = "awaitHandled"),
-  @JsonSubTypes.Type(value = Operation.AwaitCaughtUp.class, name = "awaitCaughtUp")
+  @JsonSubTypes.Type(value = Operation.AwaitCaughtUp.class, name = "awaitCaughtUp"),
+  @JsonSubTypes.Type(value = Operation.DeleteEvents.class, name = "deleteEvents"),
+  @JsonSubTypes.Type(value = Operation.PutState.class, name = "putState"),
+  @JsonSubTypes.Type(value = Operation.GetState.class, name = "getState")
 })
 public sealed interface Operation {
   /** The stream's id, or the persistent actor's; of several streams the first one's. */
@@ -55,6 +58,10 @@ public sealed interface Operation {
       return result instanceof Result.Balance;
     } else if (this instanceof AwaitHandled || this instanceof AwaitCaughtUp) {
       return result instanceof Result.Handled;
+    } else if (this instanceof DeleteEvents || this instanceof PutState) {
+      return result instanceof Result.Stored;
+    } else if (this instanceof GetState) {
+      return result instanceof Result.State;
     }
     return result instanceof Result.Info;
   }
@@ -302,6 +309,44 @@ public sealed interface Operation {
     public AwaitCaughtUp {
       requireNonNull(stream, "stream");
       requireNonNull(consumer, "consumer");
+    }
+  }
+
+  /**
+   * A persistent actor deletes events. Answered by {@link Result.Stored}.
+   *
+   * @param to the highest version to delete; the actor has stored it
+   * @param keptMillis how long the feed has to keep them
+   */
+  record DeleteEvents(String stream, long to, long keptMillis) implements Operation {
+    public DeleteEvents {
+      requireNonNull(stream, "stream");
+    }
+  }
+
+  /** An operation on a durable state. No other operation uses its id. */
+  sealed interface OnState extends Operation {}
+
+  /**
+   * Stores the next revision of a durable state. Answered by {@link Result.Stored}.
+   *
+   * @param value unique in the history; empty to delete the state
+   */
+  record PutState(String stream, long revision, String value) implements OnState {
+    public PutState {
+      requireNonNull(stream, "stream");
+      requireNonNull(value, "value");
+    }
+  }
+
+  /**
+   * Reads a durable state. Answered by {@link Result.State}.
+   *
+   * @param last whether all else is over
+   */
+  record GetState(String stream, boolean last) implements OnState {
+    public GetState {
+      requireNonNull(stream, "stream");
     }
   }
 }

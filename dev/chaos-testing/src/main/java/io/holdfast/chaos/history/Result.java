@@ -16,7 +16,9 @@ import java.util.List;
   @JsonSubTypes.Type(value = Result.Recovered.class, name = "recovered"),
   @JsonSubTypes.Type(value = Result.AppendedAll.class, name = "appendedAll"),
   @JsonSubTypes.Type(value = Result.Balance.class, name = "balance"),
-  @JsonSubTypes.Type(value = Result.Handled.class, name = "handled")
+  @JsonSubTypes.Type(value = Result.Handled.class, name = "handled"),
+  @JsonSubTypes.Type(value = Result.Stored.class, name = "stored"),
+  @JsonSubTypes.Type(value = Result.State.class, name = "state")
 })
 public sealed interface Result {
   /**
@@ -85,4 +87,15 @@ public sealed interface Result {
 
   /** The consumer has handled the event, or never gets it because it is deleted. */
   record Handled() implements Result {}
+
+  /** The change is stored. */
+  record Stored() implements Result {}
+
+  /**
+   * A durable state.
+   *
+   * @param revision 0 if it was never stored
+   * @param value empty if there is none
+   */
+  record State(long revision, String value) implements Result {}
 }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param acknowledgedPerSecond how many appends
  * @param violations those of a verdict, or one for each kind
  * @param notices what could not be checked
+ * @param reached how often the run has reached each rare situation
  */
 public record RunResult(
     long seed,
@@ -38,7 +39,8 @@ public record RunResult(
     List<Integer> acknowledgedPerSecond,
     List<FaultTime> faultTimes,
     List<Found> violations,
-    List<String> notices) {
+    List<String> notices,
+    Map<String, Long> reached) {
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -101,6 +103,7 @@ public record RunResult(
     settings = Map.copyOf(settings);
     // Results of earlier builds have none.
     notices = notices == null ? List.of() : List.copyOf(notices);
+    reached = reached == null ? Map.of() : Map.copyOf(reached);
   }
 
   /** Reads a verdict, as {@code ./chaos check --json} writes it, or a file of {@link #keep}. */
@@ -121,7 +124,8 @@ public record RunResult(
             acknowledgedPerSecond,
             faultTimes,
             found(),
-            notices);
+            notices,
+            reached);
     List<String> lines = new ArrayList<>();
     for (Map.Entry<String, JsonNode> field : MAPPER.valueToTree(kept).properties()) {
       lines.add("\"%s\": %s".formatted(field.getKey(), field.getValue()));

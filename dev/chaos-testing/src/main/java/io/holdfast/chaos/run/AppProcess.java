@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +34,12 @@ final class AppProcess {
   interface ConsumerListener {
     /** Returns how long the consumer has to wait before it goes on. */
     Duration delivered(Reply.Delivery delivery);
+
+    /** Its finite read has come to the end. */
+    void finished();
+
+    /** Its offset was refused. */
+    void expired();
 
     /** Nothing more comes from this process. */
     void ended(String reason);
@@ -97,7 +104,7 @@ final class AppProcess {
     return name;
   }
 
-  private CompletableFuture<String> address() {
+  CompletableFuture<String> address() {
     return address;
   }
 
@@ -179,9 +186,10 @@ final class AppProcess {
     return answer;
   }
 
-  void follow(String consumer, String offset, ConsumerListener listener) {
+  void follow(Request.Follow follow, ConsumerListener listener) {
+    String consumer = follow.consumer();
     consumers.put(consumer, listener);
-    send(new Request.Follow(consumer, offset));
+    send(follow);
     if (ended.isDone() && consumers.remove(consumer, listener)) {
       listener.ended("the process has ended");
     }
@@ -232,10 +240,14 @@ final class AppProcess {
       if (listener != null) {
         sendAfter(listener.delivered(delivery), new Request.Delivered(delivery.number()));
       }
-    } else if (reply instanceof Reply.FollowFailed failed) {
-      ConsumerListener listener = consumers.remove(failed.consumer());
+    } else if (reply instanceof Reply.Finished finished) {
+      Optional.ofNullable(consumers.get(finished.consumer())).ifPresent(ConsumerListener::finished);
+    } else if (reply instanceof Reply.Expired expired) {
+      Optional.ofNullable(consumers.get(expired.consumer())).ifPresent(ConsumerListener::expired);
+    } else if (reply instanceof Reply.FollowEnded over) {
+      ConsumerListener listener = consumers.remove(over.consumer());
       if (listener != null) {
-        listener.ended(failed.reason());
+        listener.ended(over.reason());
       }
     }
   }

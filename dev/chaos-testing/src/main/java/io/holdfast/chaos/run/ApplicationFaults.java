@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.history.Observation;
 import io.holdfast.test.Valve;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,6 +22,9 @@ final class ApplicationFaults implements Nemesis.Faults {
   /** A fault that measures fail-over lasts at least this long, and up to half as long again. */
   private static final int FAIL_OVER_MILLIS = 12_000;
 
+  /** More than the timeouts of all phases of a shutdown together. */
+  private static final int STOP_SECONDS = 120;
+
   private static final int LONG_FREEZE_MILLIS = 25_000;
 
   /** Requests of that time wait for a frozen one that is cut off then. */
@@ -31,33 +35,41 @@ final class ApplicationFaults implements Nemesis.Faults {
   /** Of clocks, in percent. */
   private static final List<Integer> SPEEDS = List.of(-100, 0, 20, 300, 2_000);
 
-  /** The faults of a round. All but the last are there to measure fail-over. */
+  /** The faults of a round. The first three are there to measure fail-over. */
   private enum Kind {
     KILL,
     FREEZE,
     ISOLATE,
+    CLOSED_LOG,
+    ROLLING_RESTART,
     OTHER
   }
 
   private final Applications applications;
   private final Links links;
   private final LinkFaults linkFaults;
+  private final Nemesis.Faults logFaults;
   private final Nemesis nemesis;
   private final List<Kind> left = new ArrayList<>();
   private int round = -1;
 
   ApplicationFaults(
-      Applications applications, Links links, LinkFaults linkFaults, Nemesis nemesis) {
+      Applications applications,
+      Links links,
+      LinkFaults linkFaults,
+      Nemesis.Faults logFaults,
+      Nemesis nemesis) {
     this.applications = applications;
     this.links = links;
     this.linkFaults = linkFaults;
+    this.logFaults = logFaults;
     this.nemesis = nemesis;
   }
 
   /**
-   * Goes through rounds, so that each kind comes equally often. In every second round, other sorts
-   * of faults pause. In four rounds, each kind hits the oldest and another application, both with
-   * and without that pause.
+   * Goes through rounds, so that each kind of fail-over comes equally often. In every second round,
+   * other sorts of faults pause. In four rounds, each kind hits the oldest and another application,
+   * both with and without that pause.
    */
   @Override
   public void breakOne(Random random) throws InterruptedException {
@@ -65,17 +77,25 @@ final class ApplicationFaults implements Nemesis.Faults {
       round++;
       left.addAll(List.of(Kind.KILL, Kind.FREEZE, Kind.ISOLATE));
       Collections.shuffle(left, random);
+      if (round % 2 == 0) {
+        // These take minutes, and a run of ten has to reach them.
+        left.addAll(List.of(Kind.ROLLING_RESTART, Kind.CLOSED_LOG));
+      }
       left.add(Kind.OTHER);
     }
     Kind kind = left.remove(0);
     awaitRecovery();
     if (kind == Kind.OTHER) {
       breakOtherwise(random);
+    } else if (kind == Kind.CLOSED_LOG) {
+      logFaults.breakOne(random);
+    } else if (kind == Kind.ROLLING_RESTART) {
+      restartInTurn();
     } else if (round % 2 == 0) {
       nemesis.alone(
           () -> {
             // The fault that has just ended may have left a member unreachable.
-            await(applications::areSettled);
+            await(applications::areSettled, RECOVERY_NANOS);
             failOver(kind, random);
           });
     } else {
@@ -118,7 +138,7 @@ final class ApplicationFaults implements Nemesis.Faults {
   }
 
   private void breakOtherwise(Random random) throws InterruptedException {
-    int dice = random.nextInt(6);
+    int dice = random.nextInt(5);
     int which = random.nextInt(1_000);
     List<AppProcess> all = applications.running();
     if (nemesis.isOver() || all.isEmpty()) {
@@ -129,8 +149,7 @@ final class ApplicationFaults implements Nemesis.Faults {
       freeze(victim, nemesis.drawMillis(random));
     } else if (dice < 3) {
       stop(victim);
-    } else if (dice < 4) {
-      restartInTurn(all);
+
     } else {
       freezeAndCutOff(victim, all, random);
     }
@@ -146,25 +165,34 @@ final class ApplicationFaults implements Nemesis.Faults {
   }
 
   /** A rolling restart. As an operator would, it stops if the cluster does not recover. */
-  private void restartInTurn(List<AppProcess> all) throws InterruptedException {
-    for (int i = 0; i < all.size() && !nemesis.isNearlyOver(); i++) {
-      stop(all.get(i));
-      awaitRecovery();
-      if (!applications.areSettled()) {
+  void restartInTurn() throws InterruptedException {
+    List<AppProcess> all = applications.running();
+    for (AppProcess next : all) {
+      // A new application needs longer if it meets another fault while it starts.
+      if (!await(applications::areSettled, 2 * RECOVERY_NANOS) || nemesis.isNearlyOver()) {
         return;
       }
+      if (next.isOfUse()) {
+        stop(next);
+      }
     }
+    nemesis.observed(new Observation.RollingRestart(all.size()));
   }
 
   private void awaitRecovery() throws InterruptedException {
-    await(() -> applications.areSettled() && !nemesis.isMeasuring());
+    await(() -> applications.areSettled() && !nemesis.isMeasuring(), RECOVERY_NANOS);
   }
 
-  private void await(BooleanSupplier condition) throws InterruptedException {
-    long limit = System.nanoTime() + RECOVERY_NANOS;
-    while (!condition.getAsBoolean() && !nemesis.isOver() && System.nanoTime() < limit) {
+  /** Returns whether the condition came true in time. */
+  private boolean await(BooleanSupplier condition, long nanos) throws InterruptedException {
+    long began = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (nemesis.isOver() || System.nanoTime() - began > nanos) {
+        return false;
+      }
       nemesis.pause(POLL_MILLIS);
     }
+    return true;
   }
 
   /** As a long garbage collection does, or a virtual machine that is moved. */
@@ -202,6 +230,16 @@ final class ApplicationFaults implements Nemesis.Faults {
 
   private void stop(AppProcess victim) {
     nemesis.mended(nemesis.hit("restart", victim, "", victim::terminate));
+    boolean inTime =
+        victim
+            .ended()
+            .thenApply(ended -> true)
+            .completeOnTimeout(false, STOP_SECONDS, TimeUnit.SECONDS)
+            .join();
+    nemesis.observed(new Observation.Stop(victim.name(), inTime));
+    if (!inTime) {
+      kill(victim);
+    }
   }
 
   /** It jumps; or it runs fast, slowly, or backwards. */

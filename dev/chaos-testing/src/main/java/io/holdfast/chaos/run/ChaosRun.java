@@ -16,8 +16,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** One run from its start to the history that it leaves. */
 public final class ChaosRun {
@@ -35,6 +38,11 @@ public final class ChaosRun {
   /** How many accounts a transfer uses. */
   private static final int MOST_ACCOUNTS = 3;
 
+  /**
+   * The most clients of durable states, and of actors that delete: both need conditional writes.
+   */
+  private static final int MOST_CONDITIONAL = 6;
+
   private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
   private final RunSettings settings;
@@ -46,6 +54,7 @@ public final class ChaosRun {
   private final Streams accounts;
   private final Streams schools;
   private final List<String> actors = new CopyOnWriteArrayList<>();
+  private final Set<String> states = ConcurrentHashMap.newKeySet();
   private final List<Client> clients = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
 
@@ -100,20 +109,24 @@ public final class ChaosRun {
                 logs,
                 consumers.durable(),
                 progress);
+        Rebuilds rebuilds = new Rebuilds(history, applications, settings);
         consumers) {
       progress.say(
           "starting %s applications; their logs are in %s"
               .formatted(settings.applications(), logs));
       applications.start(settings.applications());
       awaitOfUse(applications);
-      consumers.startReader(applications, new Random(settings.seed()));
+      consumers.startReaders(applications, new Random(settings.seed()));
       progress.sayBegin(settings.length());
       Workload workload = new Workload(applications, history, tally, new Pace());
-      startClients(workload);
-      int shards = config(replicas).getInt("holdfast.event-store.number-of-shards");
+      Config store = config(replicas).getConfig("holdfast");
+      Supplier<Tables> tables = () -> new Tables(replicas, store.getString("cassandra.keyspace"));
+      startClients(workload, millis(store, "feed.keep-deleted-events", 0));
+      int shards = store.getInt("event-store.number-of-shards");
       Probes probes = new Probes(workload, streams, shards);
-      Nemesis nemesis = Nemesis.start(workload, streams, shards, replicas, links, probes, settings);
-      boolean isDecided = disturb(nemesis, history, file);
+      Nemesis nemesis =
+          Nemesis.start(workload, streams, shards, replicas, tables, links, probes, settings);
+      boolean isDecided = disturb(nemesis, rebuilds, history, file);
       if (!isDecided) {
         awaitChanges();
       }
@@ -143,9 +156,17 @@ public final class ChaosRun {
                   used,
                   accounts.used(),
                   actors,
+                  states,
                   new Workload(applications, history, tally, new Pace()));
       progress.say("waiting until feed reader, subscription and projection have all events");
       consumers.awaitEnd(last, progress);
+      progress.say("inspecting the writer logs and the kept deletions");
+      try (Tables stored = tables.get()) {
+        new FinalInspection(stored, millis(store, "feed.retention", Long.MAX_VALUE), progress)
+            .run(actors, history);
+      }
+      progress.say("rebuilding once more, and continuing the earlier rebuilds from their offsets");
+      rebuilds.finish(progress);
       progress.say("recorded %s; checking the history".formatted(tally));
     }
   }
@@ -170,6 +191,14 @@ public final class ChaosRun {
         .withFallback(ConfigFactory.parseResources("chaos-app.conf"));
   }
 
+  private static long millis(Config store, String path, long ifOff) {
+    return switch (store.getString(path)) {
+      case "off" -> ifOff;
+      case "forever" -> Long.MAX_VALUE;
+      default -> store.getDuration(path).toMillis();
+    };
+  }
+
   private void awaitOfUse(Applications applications) throws InterruptedException {
     long since = System.nanoTime();
     while (!applications.allAreOfUse()) {
@@ -182,7 +211,7 @@ public final class ChaosRun {
     }
   }
 
-  private void startClients(Workload workload) {
+  private void startClients(Workload workload, long keptMillis) {
     Random seeds = new Random(settings.seed());
     for (int i = 1; i <= settings.streamClients(); i++) {
       clients.add(streamClient(i, workload, new Random(seeds.nextLong())));
@@ -195,6 +224,10 @@ public final class ChaosRun {
               actors,
               settings.claimsEachBatch(),
               new Random(seeds.nextLong())));
+    }
+    for (int i = 1; i <= Math.min(settings.actorClients(), MOST_CONDITIONAL); i++) {
+      clients.add(new DiaryClient(i, workload, actors, keptMillis, new Random(seeds.nextLong())));
+      clients.add(new StateClient(i, workload, states, new Random(seeds.nextLong())));
     }
     for (Client client : clients) {
       Thread thread = new Thread(client, client.name());
@@ -217,7 +250,7 @@ public final class ChaosRun {
   }
 
   /** Returns whether the judge has ended the run. */
-  private boolean disturb(Nemesis nemesis, HistoryWriter history, Path file)
+  private boolean disturb(Nemesis nemesis, Rebuilds rebuilds, HistoryWriter history, Path file)
       throws InterruptedException {
     long begin = System.nanoTime();
     long end = begin + settings.length().toNanos();
@@ -227,6 +260,7 @@ public final class ChaosRun {
       for (long now = begin; now < end && !isDecided; now = System.nanoTime()) {
         Thread.sleep(Math.min(PROGRESS.toMillis(), (end - now) / 1_000_000 + 1));
         history.flush();
+        rebuilds.beginIfDue();
         progress.sayCounts(nemesis.recentFaults());
         if (System.nanoTime() - judgedAt > JUDGMENT_NANOS) {
           isDecided = judge.test(file);

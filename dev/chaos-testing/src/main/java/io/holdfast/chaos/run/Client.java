@@ -150,6 +150,7 @@ abstract class Client implements Runnable {
         || operation instanceof Operation.GetInfo
         || operation instanceof Operation.Recover
         || operation instanceof Operation.Find
+        || operation instanceof Operation.GetState
         || operation instanceof Operation.Query
         || operation instanceof Operation.GetBalance
         || operation instanceof Operation.AwaitHandled

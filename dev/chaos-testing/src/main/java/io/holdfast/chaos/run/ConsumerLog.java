@@ -62,6 +62,20 @@ final class ConsumerLog implements AppProcess.ConsumerListener {
     return lag.waitAt(Duration.ofNanos(System.nanoTime() - began));
   }
 
+  @Override
+  public synchronized void finished() {
+    if (!ended) {
+      history.finished(name);
+    }
+  }
+
+  @Override
+  public synchronized void expired() {
+    if (!ended) {
+      history.expired(name);
+    }
+  }
+
   /** It does not stand still again. */
   synchronized void endLag() {
     lag = new Lag(Duration.ZERO, 0);
@@ -84,6 +98,8 @@ final class ConsumerLog implements AppProcess.ConsumerListener {
   synchronized boolean hasAll(Map<String, Long> last) {
     return last.entrySet().stream()
         .filter(entry -> entry.getKey().startsWith(prefix))
+        // The empty prefix stands for all events, but not for states.
+        .filter(entry -> !prefix.isEmpty() || !entry.getKey().startsWith(StateClient.PREFIX))
         .allMatch(entry -> versions.getOrDefault(entry.getKey(), 0L) >= entry.getValue());
   }
 

@@ -3,15 +3,20 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.app.DurableConsumers;
 import io.holdfast.chaos.app.FailingSubscription;
+import io.holdfast.chaos.app.Request;
 import io.holdfast.chaos.history.HistoryWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** The consumers of a run: a reader of the feed, two durable subscriptions, and a projection. */
+/**
+ * The consumers of a run: readers of the feed and of durable states, two durable subscriptions, and
+ * a projection.
+ */
 final class Consumers implements AutoCloseable {
   /** The ids of all streams begin so, and those of actors do not. */
   static final String STREAMS = "stream-";
@@ -26,6 +31,7 @@ final class Consumers implements AutoCloseable {
   private final ConsumerLog subscription;
   private final ConsumerLog failing;
   private final ConsumerLog projection;
+  private final ConsumerLog changes;
 
   /**
    * Begins their parts of the history.
@@ -44,6 +50,9 @@ final class Consumers implements AutoCloseable {
     this.projection =
         new ConsumerLog(
             DurableConsumers.PROJECTION, "projection", "", new Lag(lag, 2.0 / 3), history);
+    this.changes =
+        new ConsumerLog(
+            "states-1", "changes", StateClient.PREFIX, new Lag(Duration.ZERO, 0), history);
   }
 
   /** Those whose instances every application runs by itself, by their names. */
@@ -52,8 +61,9 @@ final class Consumers implements AutoCloseable {
         subscription.name(), subscription, failing.name(), failing, projection.name(), projection);
   }
 
-  void startReader(Applications applications, Random random) {
-    new FeedReader(reader, applications, random).start();
+  void startReaders(Applications applications, Random random) {
+    new FeedReader(reader, Request.Reading.FEED, applications, random).start();
+    new FeedReader(changes, Request.Reading.CHANGES, applications, random).start();
   }
 
   /** None stands still again. */
@@ -64,7 +74,7 @@ final class Consumers implements AutoCloseable {
   /**
    * Waits until they have all events, or come to a halt: events that are missing then are lost.
    *
-   * @param last the last version of each stream and actor
+   * @param last the last version of each stream, actor and durable state
    */
   void awaitEnd(Map<String, Long> last, Progress progress) throws InterruptedException {
     await(last, progress).forEach(ConsumerLog::endCaughtUp);
@@ -84,13 +94,21 @@ final class Consumers implements AutoCloseable {
   private List<ConsumerLog> await(Map<String, Long> last, Progress progress)
       throws InterruptedException {
     List<ConsumerLog> all =
-        Stream.of(reader, subscription, failing, projection)
+        Stream.of(reader, subscription, failing, projection, changes)
             .filter(one -> !one.hasEnded())
             .toList();
+    awaitUnlessHalted(
+        all, () -> all.stream().allMatch(consumer -> consumer.hasAll(last)), history, progress);
+    return all;
+  }
+
+  /** Waits for a condition, as long as one of the consumers gets new events. */
+  static void awaitUnlessHalted(
+      List<ConsumerLog> all, BooleanSupplier done, HistoryWriter history, Progress progress)
+      throws InterruptedException {
     long received = 0;
     long since = System.nanoTime();
-    while (!all.stream().allMatch(consumer -> consumer.hasAll(last))
-        && System.nanoTime() - since < HALT.toNanos()) {
+    while (!done.getAsBoolean() && System.nanoTime() - since < HALT.toNanos()) {
       Thread.sleep(POLL_MILLIS);
       history.flush();
       long now = all.stream().mapToLong(ConsumerLog::received).sum();
@@ -100,12 +118,11 @@ final class Consumers implements AutoCloseable {
         since = System.nanoTime();
       }
     }
-    return all;
   }
 
   /** Records nothing more. */
   @Override
   public void close() {
-    List.of(reader, subscription, failing, projection).forEach(ConsumerLog::end);
+    List.of(reader, subscription, failing, projection, changes).forEach(ConsumerLog::end);
   }
 }

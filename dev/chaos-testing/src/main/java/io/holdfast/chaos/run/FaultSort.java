@@ -27,7 +27,11 @@ public enum FaultSort {
    */
   FLAPPING_LINKS,
   /** Frequent pauses of applications for 2–5 s, with a burst of appends behind each. */
-  PAUSES;
+  PAUSES,
+  /** Only the closing of running applications' logs, which {@link #APPLICATIONS} includes. */
+  CLOSED_LOGS,
+  /** Only rolling restarts of the applications, which {@link #APPLICATIONS} includes. */
+  ROLLING_RESTARTS;
 
   /** The sorts of a run that names none. */
   static final Set<FaultSort> USUAL =

@@ -53,6 +53,8 @@ final class FinalReads {
       readAt = System.nanoTime();
       if (ok.result() instanceof Result.Events events) {
         note(read.stream(), events);
+      } else if (ok.result() instanceof Result.State state) {
+        last.put(read.stream(), state.revision());
       }
     }
   }
@@ -70,13 +72,18 @@ final class FinalReads {
    * Reads all.
    *
    * @param accounts those of the streams that have a balance
-   * @return the last version of each stream that has events
+   * @return the last version of each stream that has events, and the revision of each state
    */
   Map<String, Long> run(
-      Iterable<String> streams, Iterable<String> accounts, List<String> actors, Workload workload)
+      Iterable<String> streams,
+      Iterable<String> accounts,
+      List<String> actors,
+      Iterable<String> states,
+      Workload workload)
       throws InterruptedException {
     streams.forEach(stream -> reads.add(Operation.Read.last(stream, 1)));
     accounts.forEach(account -> reads.add(new Operation.GetBalance(account)));
+    states.forEach(state -> reads.add(new Operation.GetState(state, true)));
     for (String actor : actors) {
       reads.add(new Operation.Recover(actor));
       reads.add(Operation.Read.last(actor, 1));

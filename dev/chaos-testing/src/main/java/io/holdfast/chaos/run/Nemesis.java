@@ -2,6 +2,7 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.history.HistoryWriter;
+import io.holdfast.chaos.history.Observation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +81,7 @@ final class Nemesis {
       Streams streams,
       int numberOfShards,
       Replicas replicas,
+      Supplier<Tables> tables,
       Links links,
       Probes probes,
       RunSettings settings) {
@@ -88,7 +91,9 @@ final class Nemesis {
     Map<FaultSort, Faults> all = new EnumMap<>(FaultSort.class);
     ReplicaFaults ofReplicas = new ReplicaFaults(replicas, nemesis);
     LinkFaults ofLinks = new LinkFaults(applications, replicas.count(), links, nemesis);
-    ApplicationFaults ofApplications = new ApplicationFaults(applications, links, ofLinks, nemesis);
+    Faults ofLogs = new LogClosingFaults(applications, replicas.count(), links, tables, nemesis);
+    ApplicationFaults ofApplications =
+        new ApplicationFaults(applications, links, ofLinks, ofLogs, nemesis);
     all.put(FaultSort.APPLICATIONS, ofApplications);
     all.put(FaultSort.REPLICAS, ofReplicas);
     all.put(FaultSort.LINKS, ofLinks);
@@ -98,6 +103,8 @@ final class Nemesis {
     all.put(FaultSort.LONE_REPLICAS, ofLinks::isolateReplica);
     all.put(FaultSort.FLAPPING_LINKS, ofLinks::flap);
     all.put(FaultSort.PAUSES, new PauseFaults(workload, streams, numberOfShards, nemesis));
+    all.put(FaultSort.CLOSED_LOGS, ofLogs);
+    all.put(FaultSort.ROLLING_RESTARTS, random -> ofApplications.restartInTurn());
     all.forEach(
         (sort, faults) -> {
           long own = seeds.nextLong();
@@ -210,6 +217,10 @@ final class Nemesis {
     long fault = breaking(kind, victim.name(), detail);
     probes.measure(fault, victim, breaking, () -> broken.containsKey(fault));
     return fault;
+  }
+
+  void observed(Observation observation) {
+    history.observed(observation);
   }
 
   void mended(long fault) {

@@ -83,13 +83,13 @@ final class Replicas implements AutoCloseable {
   }
 
   /** Waits until a node can be reached. */
-  private CqlSession connect() {
+  CqlSession connect() {
     return CqlSession.builder()
         .withConfigLoader(
             DriverConfigLoader.programmaticBuilder()
                 .withBoolean(DefaultDriverOption.RECONNECT_ON_INIT, true)
                 .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-                .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
+                .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 1)
                 .build())
         .addContactPoints(contactPoints())
         .withLocalDatacenter(cluster.datacenter())

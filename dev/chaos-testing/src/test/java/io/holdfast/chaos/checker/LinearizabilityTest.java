@@ -164,7 +164,7 @@ class LinearizabilityTest {
         new HistoryRecord.Header(0, HistoryRecord.FORMAT, "", 0, Map.of());
     return Checker.check(
             new RecordedHistory(
-                header, List.of(history), List.of(), List.of(), List.of(), 0, false))
+                header, List.of(history), List.of(), List.of(), List.of(), List.of(), 0, false))
         .violations();
   }
 

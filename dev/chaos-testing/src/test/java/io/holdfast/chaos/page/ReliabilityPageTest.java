@@ -57,7 +57,8 @@ class ReliabilityPageTest {
         List.of(0, 0, 3, 0, 0, 9),
         faults,
         List.of(found),
-        List.of());
+        List.of(),
+        Map.of());
   }
 
   private String write(RunResult... results) throws IOException {
@@ -134,7 +135,8 @@ class ReliabilityPageTest {
             Collections.nCopies(3_600, 300),
             faults,
             List.of(),
-            List.of());
+            List.of(),
+            Map.of());
 
     hour.keep(folder);
 
