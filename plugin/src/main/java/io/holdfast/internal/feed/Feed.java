@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import java.time.Duration;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -26,6 +25,7 @@ import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.notifications.HintReceiver;
 import io.holdfast.internal.settings.Section;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +98,13 @@ public final class Feed {
             storage, clocks, Measurements.get(system), logs::readers, logs::lanes, sharedBytes);
     storage.onLogRow(logs::written);
     logs.firstReader().thenRun(() -> HintReceiver.start(system, storage.keyspace(), logs::hinted));
-    this.node = new LogCursor.Node(logs, new EntryVerdicts(storage, clocks, settings.settleDelay()), settings, clocks, Measurements.get(system));
+    this.node =
+        new LogCursor.Node(
+            logs,
+            new EntryVerdicts(storage, clocks, settings.settleDelay()),
+            settings,
+            clocks,
+            Measurements.get(system));
     this.snapshots = new SharedRead<>(() -> FeedSnapshot.atPresent(storage, logs));
     this.streams = new StreamReads(storage, node);
     this.states =
@@ -171,7 +177,18 @@ public final class Feed {
             ranges ->
                 snapshots
                     .get()
-                    .thenCompose(end -> startAt(end, settings.settleDelay()).thenApply(after -> new MergedReads(id, filter, ranges, end, after, (part, range) -> events(part, range, seen)))));
+                    .thenCompose(
+                        end ->
+                            startAt(end, settings.settleDelay())
+                                .thenApply(
+                                    after ->
+                                        new MergedReads(
+                                            id,
+                                            filter,
+                                            ranges,
+                                            end,
+                                            after,
+                                            (part, range) -> events(part, range, seen)))));
   }
 
   /**
@@ -267,9 +284,7 @@ public final class Feed {
   }
 
   private Source<List<WantedRow>, NotUsed> logRows(EntryFilter filter, FeedRange range) {
-    return Source.fromGraph(
-        new LogReader(
-            node, filter, range));
+    return Source.fromGraph(new LogReader(node, filter, range));
   }
 
   /** Fails with an {@link IllegalArgumentException} if the store has no feed. */
@@ -339,12 +354,15 @@ public final class Feed {
     }
     // A reader of the streams finds stored events there, and need not wait for their outcome.
     Duration wait = from.isStreamsFirst() ? settings.settleDelay() : settings.settleTimeout();
-    return snapshots.get().thenCompose(now -> startAt(now, wait))
+    return snapshots
+        .get()
+        .thenCompose(now -> startAt(now, wait))
         .thenApply(now -> from.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now);
   }
 
   private CompletionStage<LogPositions> startAt(FeedSnapshot place, Duration wait) {
-    return new StartingPoint(storage, LogPages.of(storage), clocks, wait).find(place, node.verdicts());
+    return new StartingPoint(storage, LogPages.of(storage), clocks, wait)
+        .find(place, node.verdicts());
   }
 
   /** The feeds of an actor system, by the paths of their stores. */

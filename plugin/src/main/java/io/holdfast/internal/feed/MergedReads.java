@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.SliceOffsets.Range;
 import java.util.ArrayList;
@@ -28,7 +28,8 @@ record MergedReads(
     String storeId,
     FeedFilter filter,
     List<Range> begin,
-    FeedSnapshot end, LogPositions afterEnd,
+    FeedSnapshot end,
+    LogPositions afterEnd,
     BiFunction<FeedFilter, FeedRange, Source<FeedRow, NotUsed>> events) {
 
   /** The events before the common place. */
@@ -54,8 +55,7 @@ record MergedReads(
     return events
         .apply(
             filter.slices(range.min(), range.max()),
-            new FeedRange(
-                storeId, range.offset().logPositions().orElseThrow(), Optional.of(end)))
+            new FeedRange(storeId, range.offset().logPositions().orElseThrow(), Optional.of(end)))
         .map(
             event ->
                 new FeedRow(

@@ -57,8 +57,7 @@ final class Settling {
   private final Map<UUID, Wait> waits = new HashMap<>();
   private boolean asksForAwaited;
 
-  Settling(
-      LogCursor.Node node, RowSelection selection, Stalls stalls, Steps steps) {
+  Settling(LogCursor.Node node, RowSelection selection, Stalls stalls, Steps steps) {
     this.node = node;
     this.selection = selection;
     this.awaited = selection.awaited();
@@ -165,7 +164,7 @@ final class Settling {
 
   /** An event that was missing after the reader's start was not acknowledged before it. */
   private static boolean holdsUp(Verdict verdict) {
-    return  verdict == Verdict.VALID || verdict == Verdict.IN_DOUBT;
+    return verdict == Verdict.VALID || verdict == Verdict.IN_DOUBT;
   }
 
   /** Whether a reader that has taken all rows of its range has all of its events. */

@@ -44,11 +44,14 @@ final class Stalls {
   }
 
   void inDoubt(UUID writer, LogRow row, int index) {
-    inDoubt(row.entries().get(index).persistenceId(), "its events in " + name(writer, row.position()));
+    inDoubt(
+        row.entries().get(index).persistenceId(), "its events in " + name(writer, row.position()));
   }
 
   void inDoubt(String stream, String events) {
-    note("stream '%s' has been claimed by another writer, and whether %s are part of its history is not decided. A node that reads the stream completes that claim within a minute, if it can write; try again".formatted(stream, events));
+    note(
+        "stream '%s' has been claimed by another writer, and whether %s are part of its history is not decided. A node that reads the stream completes that claim within a minute, if it can write; try again"
+            .formatted(stream, events));
   }
 
   void unrevoked(UUID writer, LogRow row, int index) {

@@ -1,20 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.Stages;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Polling;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.FirstRows;
@@ -26,22 +18,21 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
-import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogEntry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
@@ -67,8 +58,8 @@ final class StreamReads {
   private final CassandraStorage storage;
   private final Logs logs;
   private final SettledReads settledReads;
-  
-StreamReads(CassandraStorage storage, LogCursor.Node node) {
+
+  StreamReads(CassandraStorage storage, LogCursor.Node node) {
     this.node = node;
     this.storage = storage;
     this.logs = node.logs();
@@ -128,7 +119,8 @@ StreamReads(CassandraStorage storage, LogCursor.Node node) {
    */
   private record FoundStream(StreamGroups.Stream scanned, SettledStream settled) {}
 
-  private CompletionStage<List<FoundStream>> find(List<StreamGroups.Stream> group, FeedRange range) {
+  private CompletionStage<List<FoundStream>> find(
+      List<StreamGroups.Stream> group, FeedRange range) {
     CompletionStage<List<FoundStream>> all = completedFuture(new ArrayList<>(group.size()));
     for (StreamGroups.Stream stream : group) {
       all =
@@ -146,21 +138,27 @@ StreamReads(CassandraStorage storage, LogCursor.Node node) {
 
   private CompletionStage<SettledStream> settle(String persistenceId, FeedRange range) {
     CompletableFuture<SettledStream> result = new CompletableFuture<>();
-    look(persistenceId, new Stalls(node, range.end().isPresent(), result::completeExceptionally), result);
+    look(
+        persistenceId,
+        new Stalls(node, range.end().isPresent(), result::completeExceptionally),
+        result);
     return result;
   }
 
   private void look(String persistenceId, Stalls stalls, CompletableFuture<SettledStream> result) {
-    settledReads.readBeforeLogs(persistenceId).whenComplete((settled, failure) -> {
-          if (failure != null || settled.complete()) {
-            Stages.complete(result, settled, failure);
-            return;
-          }
-          stalls.inDoubt(persistenceId, "its last events");
-          if (!result.isDone()) {
-            node.clocks().pause(PAUSE).thenRun(() -> look(persistenceId, stalls, result));
-          }
-        });
+    settledReads
+        .readBeforeLogs(persistenceId)
+        .whenComplete(
+            (settled, failure) -> {
+              if (failure != null || settled.complete()) {
+                Stages.complete(result, settled, failure);
+                return;
+              }
+              stalls.inDoubt(persistenceId, "its last events");
+              if (!result.isDone()) {
+                node.clocks().pause(PAUSE).thenRun(() -> look(persistenceId, stalls, result));
+              }
+            });
   }
 
   /** One run of a source. */
@@ -178,7 +176,8 @@ StreamReads(CassandraStorage storage, LogCursor.Node node) {
     }
 
     Source<FeedRow, NotUsed> rows(TableScan<StoredStream> scan, FirstRows firstRows) {
-      return new StreamGroups(storage, firstRows, reader.filter(), node.settings().maxParallelReads())
+      return new StreamGroups(
+              storage, firstRows, reader.filter(), node.settings().maxParallelReads())
           .read(scan)
           .mapAsync(1, group -> find(group, range))
           // In lists, since each element of an inner source costs a message.

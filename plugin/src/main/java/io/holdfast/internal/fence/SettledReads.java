@@ -86,9 +86,7 @@ public final class SettledReads {
                 return settled(owner, batch.entry().lastSequenceNr(), true);
               }
               storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
-              return outcome == Outcome.VOID
-                  ? settled(owner, settled.sequenceNr(), true)
-                  : settled;
+              return outcome == Outcome.VOID ? settled(owner, settled.sequenceNr(), true) : settled;
             });
   }
 
@@ -106,12 +104,20 @@ public final class SettledReads {
                 found != Outcome.VOID
                     ? completedFuture(found)
                     : logs.wasInDeletedRows(batch)
-                        .thenCompose(logged -> logged ? completedFuture(Outcome.ACKNOWLEDGED) : provesVoid ? withoutEntry(batch) : completedFuture(Outcome.OPEN)));
+                        .thenCompose(
+                            logged ->
+                                logged
+                                    ? completedFuture(Outcome.ACKNOWLEDGED)
+                                    : provesVoid
+                                        ? withoutEntry(batch)
+                                        : completedFuture(Outcome.OPEN)));
   }
 
   /** The entry of a very slow write may lie beyond the rows that were searched. */
   private CompletionStage<Outcome> withoutEntry(StoredBatch batch) {
-    return storage.readLogEnd(batch.writer()).thenApply(end -> LogSearch.exceedsSearch(batch, end) ? Outcome.OPEN : Outcome.VOID);
+    return storage
+        .readLogEnd(batch.writer())
+        .thenApply(end -> LogSearch.exceedsSearch(batch, end) ? Outcome.OPEN : Outcome.VOID);
   }
 
   private CompletionStage<SettledStream> readAfterHead(

@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
-import io.holdfast.internal.cassandra.log.Lanes;
-import io.holdfast.internal.cassandra.log.LogPage;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.LogClosing;
@@ -336,8 +332,7 @@ final class FeedWorld {
               && this.writers.stream()
                   .anyMatch(
                       one -> one.id().equals(writer) && from >= one.end().orElse(Long.MAX_VALUE));
-      return isHidden
-          ? List.of() : super.page(writer, from, maxRows);
+      return isHidden ? List.of() : super.page(writer, from, maxRows);
     }
   }
 }

@@ -195,7 +195,7 @@ class OpenRowsTest {
     assertThat(texts(current(ALL, now))).containsExactly("slow", "last");
     assertThat(texts(current(ALL, offset(all.get(3))))).containsExactly("slow", "last");
     assertThat(texts(current(ALL, offset(ofMerged.get(3))))).containsExactly("slow", "last");
-await().until(() -> texts(followed).contains("last"));
+    await().until(() -> texts(followed).contains("last"));
     assertThat(texts(followed)).containsExactly("one", "before", "ahead", "beside", "slow", "last");
   }
 
@@ -205,11 +205,15 @@ await().until(() -> texts(followed).contains("last"));
     writerGate.holdRequests(MARKER);
     writing.store("Order|s", 2, "two");
     writerGate.kill();
-    get(storage.revoke(writer, Map.of("Order|s", get(storage.readOwnership("Order|s")).orElseThrow().epoch())));
+    get(
+        storage.revoke(
+            writer,
+            Map.of("Order|s", get(storage.readOwnership("Order|s")).orElseThrow().epoch())));
     readerGate.refuse(CqlRequest.REVOCATION.of("Order|s"));
     List<EventEnvelope<TestEvent>> followed = new CopyOnWriteArrayList<>();
     reader.follow(reader.journal().allEvents(ALL, FeedOffset.streamsFirst()), followed);
-    await().until(() -> Measurements.get(reading.system()).recentProblems().containsKey("feed-stuck"));
+    await()
+        .until(() -> Measurements.get(reading.system()).recentProblems().containsKey("feed-stuck"));
 
     readerGate.refuse(request -> false);
     reading.replay("Order|s");

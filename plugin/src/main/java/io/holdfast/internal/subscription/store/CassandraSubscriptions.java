@@ -181,7 +181,10 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   public CompletionStage<Boolean> checkpoint(
       String name, int instance, UUID owner, Progress progress) {
     return wayBack
-        .ofProgress(progress.offset(), progress.state().equals(Progress.HANDED_OVER), () -> storedOffset(name, instance, progress.generation()))
+        .ofProgress(
+            progress.offset(),
+            progress.state().equals(Progress.HANDED_OVER),
+            () -> storedOffset(name, instance, progress.generation()))
         .thenCompose(offset -> store(name, instance, owner, progress, offset));
   }
 

@@ -181,7 +181,11 @@ public final class LogRetention {
         .map(offset -> offset.logPositions().or(FeedPosition.BEGINNING::logPositions))
         .map(
             positions ->
-                new Place(name, instance, positions.orElseThrow().beforeAwaited(), progress.map(Progress::at)))
+                new Place(
+                    name,
+                    instance,
+                    positions.orElseThrow().beforeAwaited(),
+                    progress.map(Progress::at)))
         .toList();
   }
 

@@ -47,7 +47,8 @@ final class WayBack {
    * @param isFinal whether other instances continue there, so that it must name its awaited entries
    * @param stored reads the offset that counts so far
    */
-  CompletionStage<FeedOffset> ofProgress(FeedOffset offset, boolean isFinal, Supplier<CompletionStage<FeedOffset>> stored) {
+  CompletionStage<FeedOffset> ofProgress(
+      FeedOffset offset, boolean isFinal, Supplier<CompletionStage<FeedOffset>> stored) {
     if (!isFinal && !FeedPosition.of(offset).withoutAwaited().equals(offset)) {
       return stored.get();
     }

@@ -29,7 +29,7 @@ class FeedPositionTest {
         "2:1.9@1.0.3 2:1.9@1.0.3"
       })
   void hasAFormThatAwaitsNoEntry(String offset, String without) {
-assertThat(FeedPosition.parse(offset).withoutAwaited()).hasToString(without);
+    assertThat(FeedPosition.parse(offset).withoutAwaited()).hasToString(without);
   }
 
   @Test
