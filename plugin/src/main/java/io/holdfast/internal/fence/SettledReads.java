@@ -86,38 +86,24 @@ public final class SettledReads {
                 return settled(owner, batch.entry().lastSequenceNr(), true);
               }
               storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
-              return outcome == Outcome.VOID ? settled(owner, settled.sequenceNr(), true) : settled;
+              return continuesInLogs && outcome == Outcome.VOID ? settled(owner, settled.sequenceNr(), true) : settled;
             });
   }
 
   /**
-   * @param provesVoid whether to tell a batch that has no valid entry from one that is open
+   * A batch without an entry counts as void, unless its writer keeps no log.
+   *
+   * @param searchesAll whether to search to the log's end. A slow write has its entry far behind
    */
-  private CompletionStage<Outcome> outcome(StoredBatch batch, boolean provesVoid) {
+  private CompletionStage<Outcome> outcome(StoredBatch batch, boolean searchesAll) {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
       return completedFuture(Outcome.OPEN);
     }
-    return logs.find(batch)
+    CompletionStage<Optional<LogSearch.Found>> entry = searchesAll ? logs.find(batch.writer(), batch.logPosition(), Long.MAX_VALUE, batch.entry()::isSame) : logs.find(batch);
+    return entry
         .thenApply(found -> found.map(LogSearch.Found::outcome).orElse(Outcome.VOID))
-        .thenCompose(
-            found ->
-                found != Outcome.VOID
-                    ? completedFuture(found)
-                    : logs.wasInDeletedRows(batch)
-                        .thenCompose(
-                            logged ->
-                                logged
-                                    ? completedFuture(Outcome.ACKNOWLEDGED)
-                                    : provesVoid
-                                        ? withoutEntry(batch)
-                                        : completedFuture(Outcome.OPEN)));
-  }
-
-  /** The entry of a very slow write may lie beyond the rows that were searched. */
-  private CompletionStage<Outcome> withoutEntry(StoredBatch batch) {
-    return storage
-        .readLogEnd(batch.writer())
-        .thenApply(end -> LogSearch.exceedsSearch(batch, end) ? Outcome.OPEN : Outcome.VOID);
+        .thenCompose(found -> found != Outcome.VOID ? completedFuture(found)
+            : logs.wasInDeletedRows(batch).thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
   }
 
   private CompletionStage<SettledStream> readAfterHead(

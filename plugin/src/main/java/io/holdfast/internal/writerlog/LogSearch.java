@@ -116,11 +116,6 @@ public final class LogSearch {
     return found;
   }
 
-  /** Whether the log has rows that {@link #find(StoredBatch)} does not search. */
-  public static boolean exceedsSearch(StoredBatch batch, long logEnd) {
-    return logEnd > batch.logPosition() + MAX_ROWS;
-  }
-
   /**
    * Whether the batch was acknowledged in rows that are {@linkplain LogDeletion deleted}. Ask after
    * {@link #find}: a missing row is known to be deleted only after it was missed, and a failed
