@@ -86,7 +86,9 @@ public final class SettledReads {
                 return settled(owner, batch.entry().lastSequenceNr(), true);
               }
               storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
-              return continuesInLogs && outcome == Outcome.VOID ? settled(owner, settled.sequenceNr(), true) : settled;
+              return continuesInLogs && outcome == Outcome.VOID
+                  ? settled(owner, settled.sequenceNr(), true)
+                  : settled;
             });
   }
 
@@ -99,11 +101,18 @@ public final class SettledReads {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
       return completedFuture(Outcome.OPEN);
     }
-    CompletionStage<Optional<LogSearch.Found>> entry = searchesAll ? logs.find(batch.writer(), batch.logPosition(), Long.MAX_VALUE, batch.entry()::isSame) : logs.find(batch);
+    CompletionStage<Optional<LogSearch.Found>> entry =
+        searchesAll
+            ? logs.find(batch.writer(), batch.logPosition(), Long.MAX_VALUE, batch.entry()::isSame)
+            : logs.find(batch);
     return entry
         .thenApply(found -> found.map(LogSearch.Found::outcome).orElse(Outcome.VOID))
-        .thenCompose(found -> found != Outcome.VOID ? completedFuture(found)
-            : logs.wasInDeletedRows(batch).thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
+        .thenCompose(
+            found ->
+                found != Outcome.VOID
+                    ? completedFuture(found)
+                    : logs.wasInDeletedRows(batch)
+                        .thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
   }
 
   private CompletionStage<SettledStream> readAfterHead(

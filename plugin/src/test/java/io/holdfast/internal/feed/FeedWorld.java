@@ -75,6 +75,7 @@ final class FeedWorld {
   private final SimulatedProcess janitor;
   private final boolean isTraced;
   private final boolean hasRetention;
+  private final boolean someReadersWrite;
   private long millis;
   private long ticks;
   private long lastWriter;
@@ -85,6 +86,7 @@ final class FeedWorld {
     this.bug = bug;
     this.isTraced = isTraced;
     this.hasRetention = random.nextInt(3) == 0;
+    this.someReadersWrite = random.nextBoolean();
     this.janitor = new SimulatedProcess(this);
   }
 
@@ -92,7 +94,7 @@ final class FeedWorld {
   Optional<String> run() {
     for (int i = 0; i < 2; i++) {
       writers.add(new SimulatedWriter(this));
-      nodes.add(SimulatedReader.Node.start(this, random.nextBoolean()));
+      nodes.add(SimulatedReader.Node.start(this, someReadersWrite && random.nextBoolean()));
     }
     SimulatedReader.follow(this, FeedPosition.BEGINNING);
     sometimes(12, this::write);
@@ -175,11 +177,11 @@ final class FeedWorld {
   }
 
   /** A slow request is the best moment for a second fault. */
-  void delays(SimulatedProcess sender, String request, Object[] arguments) {
+  void delays(SimulatedProcess sender, String request, Object[] arguments, int delay) {
     if (request.equals("insertLogRow") && random.nextInt(3) == 0) {
       after(random.nextInt(4_000), () -> closeLog((UUID) arguments[0]));
     } else if (request.equals("insert") && random.nextBoolean()) {
-      after(random.nextInt(40), () -> sender.freeze(random.nextInt(8_000)));
+      after(random.nextInt(20), () -> sender.freeze(delay + 10L));
     }
   }
 
@@ -224,7 +226,7 @@ final class FeedWorld {
   /** A node with other readers, or one that knows nothing yet. */
   SimulatedReader.Node anyNode() {
     return random.nextInt(4) == 0
-        ? SimulatedReader.Node.start(this, random.nextBoolean())
+        ? SimulatedReader.Node.start(this, someReadersWrite && random.nextBoolean())
         : any(nodes);
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
@@ -13,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The logs of the simulation are too short for an entry that is far behind its log position. */
 class LateEntryTest {
@@ -25,10 +26,21 @@ class LateEntryTest {
     keyspace.streams.put("s", new StreamOwnership(writer, 7, 0, 0, null));
     keyspace.insert(new Batch<>("s", 1, 2, List.of("a", "b"), Set.of(), Set.of()), 1, 7, writer, 1);
     for (long at = 1; at <= 1_251; at++) {
-      keyspace.insertLogRow(writer, new LogRow(at, at == 1_250 ? late : List.of(), at, Map.of(), Map.of(), List.of(), 1, Instant.EPOCH));
+      keyspace.insertLogRow(
+          writer,
+          new LogRow(
+              at,
+              at == 1_250 ? late : List.of(),
+              at,
+              Map.of(),
+              Map.of(),
+              List.of(),
+              1,
+              Instant.EPOCH));
     }
     keyspace.revoke(writer, Map.of("s", 7L));
 
-    assertThat(new SettledReads(keyspace).readBeforeLogs("s")).isCompletedWithValue(new SettledStream(0, 2, true, null, null));
+    assertThat(new SettledReads(keyspace).readBeforeLogs("s"))
+        .isCompletedWithValue(new SettledStream(0, 2, true, null, null));
   }
 }

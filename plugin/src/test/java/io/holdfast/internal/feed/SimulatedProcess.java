@@ -87,16 +87,19 @@ final class SimulatedProcess {
     if (world.fails(writes ? 2 : 0.3)) {
       after(world.random.nextInt(100), timeOut);
     }
+    // A reader gives an early entry up only after some five seconds.
+    int least = isSlow && name.equals("insert") ? 6_000 : 0;
+    int delay = world.random.nextInt(least, isSlow ? 8_000 : 8);
     if (isSlow) {
-      world.delays(this, name, arguments);
+      world.delays(this, name, arguments, delay);
     }
     world.after(
-        world.random.nextInt(isSlow ? 8_000 : 8),
+        delay,
         () -> {
           if (writes && !mayWrite && world.bug == FeedWorld.Bug.A_REFUSED_REVOCATION_COUNTS) {
             after(0, () -> answer.complete(null));
           } else if (writes && (!mayWrite || world.isDiskFull)) {
-            after(1_000, timeOut);
+            after(mayWrite ? 1_000 : 1, timeOut);
           } else {
             Object result =
                 ((CompletionStage<?>) call(method, arguments)).toCompletableFuture().join();
