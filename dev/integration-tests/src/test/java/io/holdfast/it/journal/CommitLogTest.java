@@ -99,7 +99,7 @@ class CommitLogTest {
                   JournalSystem.event(id, 4, new Tagged(new TestEvent("4"), Set.of("a", "b"))))));
       UUID writer = writer(id, 1);
       List<LogRow> rows = settledLog(journal, writer);
-      List<LogEntry> entries = rows.stream().flatMap(row -> row.entries().stream()).toList();
+      List<LogEntry> entries = WriterLogs.validEntries(rows);
       assertThat(entries)
           .extracting(e -> e.firstSequenceNr() + "-" + e.lastSequenceNr() + " " + e.tags().size())
           .containsExactly("1-1 0", "2-3 0", "4-4 2");
@@ -110,7 +110,10 @@ class CommitLogTest {
                 assertThat(entry.eventTypes()).hasSize(1);
               });
       assertThat(entries.get(2).tags()).containsExactlyInAnyOrder("a", "b");
-      assertThat(rows).allSatisfy(row -> assertThat(row.voided()).isEmpty());
+      assertThat(rows.stream().flatMap(row -> row.entries().stream()))
+          .as("only an early entry can be withdrawn")
+          .containsOnlyOnce(entries.get(1))
+          .isSubsetOf(entries);
       assertThat(merged(journal, writer)).containsExactly("1-1", "2-3", "4-4");
       assertThat(event(id, 4).logPosition()).isPositive().isLessThan(rows.size());
     }
@@ -125,9 +128,7 @@ class CommitLogTest {
               .map(one -> CompletableFuture.runAsync(() -> journal.store(one, 1, "1")))
               .toList();
       writes.forEach(write -> get(write));
-      assertThat(
-              settledLog(journal, writer(ids.get(0), 1)).stream()
-                  .flatMap(r -> r.entries().stream()))
+      assertThat(WriterLogs.validEntries(settledLog(journal, writer(ids.get(0), 1))))
           .extracting(LogEntry::persistenceId)
           .containsExactlyInAnyOrderElementsOf(ids);
     }

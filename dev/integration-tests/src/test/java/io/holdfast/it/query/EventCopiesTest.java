@@ -231,6 +231,9 @@ class EventCopiesTest {
 
   @Test
   void onlyDeletionsDependOnTheTable() {
+    // The last copy of an earlier test must not share the request.
+    node.store("earlier-1", 1, "one");
+    awaitCopies("earlier-1", 1);
     gate.timeOut(request -> request.cql().contains("event_copies"), CqlGate.Side.BEFORE);
     node.store("failing-1", 1, "one");
     await().until(() -> count("lost") == 1);

@@ -81,8 +81,7 @@ class ReaderCostsTest {
     writer = get(storage.readWriters(1)).get(0).id();
     WriterLogs.awaitSettled(storage, writer);
     storage.setReadingNodes(2);
-    entries =
-        get(storage.readLog(writer, 1)).stream().flatMap(row -> row.entries().stream()).toList();
+    entries = WriterLogs.validEntries(WriterLogs.read(storage, writer));
     reading =
         JournalSystem.start(
             CASSANDRA,

@@ -10,6 +10,7 @@ import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.it.fixtures.WriterLogs;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,11 +48,7 @@ final class RetiredWriters {
   void divideLogs(CassandraStorage storage, Instant from, Comparator<LogEntry> order) {
     List<LogEntry> batches = new ArrayList<>();
     for (UUID writer : numbers().values()) {
-      List<LogRow> rows = get(storage.readLog(writer, LogRow.FIRST_POSITION));
-      for (long read = 0; !rows.isEmpty(); rows = get(storage.readLog(writer, 1 + read))) {
-        rows.forEach(row -> batches.addAll(row.entries()));
-        read += rows.size();
-      }
+      batches.addAll(WriterLogs.validEntries(WriterLogs.read(storage, writer)));
     }
     batches.sort(order);
     session.execute("TRUNCATE %s.writers".formatted(keyspace));

@@ -263,25 +263,29 @@ public final class Damages {
     forgetLogged(last, 5);
     plant(FindingKind.UNADOPTED_BATCH, last, 5);
 
-    long marker = findLogRow(row -> row.position() > 5 && row.entries().isEmpty());
+    long marker = findLogRows(row -> row.position() > 5 && row.entries().isEmpty()).get(0);
     execute(
         "DELETE FROM %s.commit_log WHERE writer_id = ? AND bucket = 0 AND position = ?",
         writer(1), marker);
     plant(FindingKind.MISSING_LOG_ROWS, writer(1).toString(), marker);
   }
 
-  /** Removes the entry of an event, which is alone in its row of the first writer's log. */
+  /**
+   * Removes the entries of an event, each alone in its row of the first writer's log. A slow event
+   * has two.
+   */
   public void forgetLogged(String stream, long version) throws Exception {
-    long position =
-        findLogRow(
+    for (long position :
+        findLogRows(
             row ->
                 row.entries().size() == 1
                     && row.entries().get(0).persistenceId().equals(stream)
-                    && row.entries().get(0).firstSequenceNr() == version);
-    execute(
-        "UPDATE %s.commit_log USING TIMESTAMP 2 SET batch_entries = ? WHERE writer_id = ? AND"
-            + " bucket = 0 AND position = ?",
-        ByteBuffer.allocate(Integer.BYTES), writer(1), position);
+                    && row.entries().get(0).firstSequenceNr() == version)) {
+      execute(
+          "UPDATE %s.commit_log USING TIMESTAMP 2 SET batch_entries = ? WHERE writer_id = ? AND"
+              + " bucket = 0 AND position = ?",
+          ByteBuffer.allocate(Integer.BYTES), writer(1), position);
+    }
   }
 
   /** Leaves a log's first row, and the list of writers as it was while the writer ran. */
@@ -293,16 +297,17 @@ public final class Damages {
     return writer.toString();
   }
 
-  private long findLogRow(Predicate<LogRow> wanted) throws Exception {
+  /** The positions of all such rows, once there is one. */
+  private List<Long> findLogRows(Predicate<LogRow> wanted) throws Exception {
+    List<Long> found = new ArrayList<>();
     long next = LogRow.FIRST_POSITION;
-    while (true) {
-      for (LogRow row : Application.get(reader.readLog(writer(1), next))) {
-        if (wanted.test(row)) {
-          return row.position();
-        }
-        next = row.position() + 1;
-      }
-    }
+    List<LogRow> page;
+    do {
+      page = Application.get(reader.readLog(writer(1), next));
+      page.stream().filter(wanted).forEach(row -> found.add(row.position()));
+      next += page.size();
+    } while (!page.isEmpty() || found.isEmpty());
+    return found;
   }
 
   private UUID writer(long number) {
