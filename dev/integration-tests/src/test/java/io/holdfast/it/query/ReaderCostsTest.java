@@ -278,6 +278,15 @@ class ReaderCostsTest {
     IntStream.range(0, INSTANCES).forEach(i -> follow(lane(i).eventType("None"), before));
 
     await().until(() -> meters.counter("holdfast.feed.rows").count() >= rows + INSTANCES);
-    assertThat(queries("events")).isBetween(1L, 6L * IDS.size());
+    assertThat(queries("events")).as("for entries that nobody wants").isZero();
+
+    List<List<String>> readers =
+        Stream.generate(() -> follow(FeedFilter.all(), before)).limit(INSTANCES).toList();
+
+    await().until(() -> readers.stream().allMatch(IDS::equals));
+    assertThat(QueryLog.QUERIES)
+        .filteredOn(query -> query.endsWith("ORDER BY seq_nr DESC LIMIT 1"))
+        .as("reads of the streams' tails")
+        .hasSizeBetween(IDS.size(), 2 * IDS.size());
   }
 }
