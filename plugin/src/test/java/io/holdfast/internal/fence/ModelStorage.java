@@ -263,7 +263,13 @@ final class ModelStorage {
   /**
    * How long a log row takes. This makes the grace of an early entry longer than a marker's delay.
    */
-  private static final Duration ROW_TIME = Duration.ofMillis(10);
+  private static final Duration ROW_TIME = Duration.ofMillis(11);
+
+  /**
+   * The pauses by which a marker yields to a batch: twice the time of one to four rows, less the
+   * marker's first delay. They end at once, because that delay can already last for any time.
+   */
+  private static final Set<Long> YIELD_MILLIS = Set.of(12L, 34L, 56L, 78L);
 
   private final ModelEvents events;
   private final int writers;
@@ -1652,7 +1658,7 @@ final class ModelStorage {
 
     /** Time passes for the log: at any moment for a marker, at once to try again. */
     CompletionStage<Void> pause(Duration time) {
-      return time.equals(CommitLog.RETRY_DELAY)
+      return time.equals(CommitLog.RETRY_DELAY) || YIELD_MILLIS.contains(time.toMillis())
           ? completedFuture(null)
           : done(
               unnoted(
