@@ -36,6 +36,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
@@ -96,8 +97,7 @@ public final class Feed {
     this.copies =
         new CopyReads(
             storage, clocks, Measurements.get(system), logs::readers, logs::lanes, sharedBytes);
-    storage.onLogRow(logs::written);
-    logs.firstReader().thenRun(() -> HintReceiver.start(system, storage.keyspace(), logs::hinted));
+    notifyOfRows(logs, system, storage);
     this.node =
         new LogCursor.Node(
             logs,
@@ -124,6 +124,12 @@ public final class Feed {
                             .formatted(system.name()),
                         StorageException.Effect.NONE)),
             SharedThreads.workers());
+  }
+
+  /** Tells the logs of the rows that this node stores, and of the notifications that it gets. */
+  static void notifyOfRows(Logs logs, ActorSystem system, CassandraStorage storage) {
+    storage.onLogRow(logs::written);
+    logs.firstReader().thenRun(() -> HintReceiver.start(system, storage.keyspace(), logs::hinted));
   }
 
   private void forgetCopies() {

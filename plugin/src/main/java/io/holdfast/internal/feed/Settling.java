@@ -182,6 +182,7 @@ final class Settling {
     if (selection.positions().usedPart() == null) {
       selection.deliver(awaited.with(Verdict.VALID::equals), wanted);
     }
+    forgetSettled(open);
     boolean hasPassed = false;
     for (Map.Entry<UUID, Wait> one : waits.entrySet()) {
       List<Verdict> verdicts = one.getValue().verdicts;

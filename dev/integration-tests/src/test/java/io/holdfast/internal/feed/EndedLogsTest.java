@@ -5,10 +5,7 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.log.Lanes;
-import io.holdfast.internal.settings.Section;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.testkit.CassandraExtension;
@@ -28,15 +25,8 @@ class EndedLogsTest {
   void areForgotten() {
     String keyspace = KEYSPACES.empty();
     try (JournalSystem reading = JournalSystem.start(CASSANDRA, keyspace, "")) {
-      Logs logs =
-          new Logs(
-              new CassandraStorage(reading.system()),
-              LogPages.of(new CassandraStorage(reading.system())),
-              FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast")),
-              Clocks.system(),
-              1 << 20,
-              () -> {});
-      logs.listen(() -> {}, Lanes.ALL);
+      Logs logs = HintedLogsTest.logs(reading);
+      logs.listen(HintedLogsTest.READER, Lanes.ALL);
       UUID writer;
       try (JournalSystem ended = JournalSystem.start(CASSANDRA, keyspace, "")) {
         ended.store("a", 1, "x");

@@ -32,14 +32,17 @@ class HintedLogsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
-  private static Logs logs(JournalSystem reading) {
-    return new Logs(
-        new CassandraStorage(reading.system()),
-        LogPages.of(new CassandraStorage(reading.system())),
-        FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast")),
-        Clocks.system(),
-        1 << 20,
-        () -> {});
+  static final Runnable READER = () -> {};
+
+  static Logs logs(JournalSystem reading) {
+    CassandraStorage storage = new CassandraStorage(reading.system());
+    FeedSettings settings =
+        FeedSettings.of(Section.ofStore(reading.system().settings().config(), "holdfast"));
+    Logs logs =
+        new Logs(storage, LogPages.of(storage), settings, Clocks.system(), 1 << 20, () -> {});
+    Feed.notifyOfRows(logs, reading.system(), storage);
+    reading.system().getWhenTerminated().thenRun(() -> logs.forget(READER));
+    return logs;
   }
 
   /** A read may end after the last reader has gone. */
@@ -51,7 +54,7 @@ class HintedLogsTest {
       UUID writer = get(logs.readWriters()).get(1).id();
       assertThat(get(logs.read(writer, 1, false))).isNotEmpty();
       assertThat(logs.latest(writer, 1)).isEmpty();
-      logs.listen(() -> {}, Lanes.ALL);
+      logs.listen(READER, Lanes.ALL);
       assertThat(get(logs.read(writer, 1, false))).isNotEmpty();
       assertThat(logs.latest(writer, 1)).isPresent();
     }
@@ -72,7 +75,7 @@ class HintedLogsTest {
                     + "holdfast.advanced.feed.hinted-poll-interval = 1 hour\n")) {
       CassandraStorage storage = new CassandraStorage(writing.system());
       Logs logs = logs(reading);
-      logs.listen(() -> {}, Lanes.ALL);
+      logs.listen(READER, Lanes.ALL);
       UUID writer = UUID.fromString("00000000-0000-1000-8000-000000000021");
       get(logs.find(writer));
       long next = 10_000; // in another partition than the row before it, so that there may be more
@@ -104,7 +107,7 @@ class HintedLogsTest {
                     + "holdfast.advanced.feed.hinted-poll-interval = 1 hour\n")) {
       CassandraStorage storage = new CassandraStorage(reading.system());
       Logs logs = logs(reading);
-      logs.listen(() -> {}, Lanes.ALL);
+      logs.listen(READER, Lanes.ALL);
       UUID writer = UUID.fromString("00000000-0000-1000-8000-000000000022");
       get(logs.find(writer));
       get(storage.insertLogRow(writer, row(1)));
@@ -133,7 +136,7 @@ class HintedLogsTest {
       reading.store("a", 1, "x");
       elsewhere.store("b", 1, "x");
       Logs logs = logs(reading);
-      logs.listen(() -> {}, Lanes.ALL);
+      logs.listen(READER, Lanes.ALL);
       KnownWriters writers = get(logs.readWriters());
       RegisteredWriter hinting = writers.get(1);
       RegisteredWriter silent = writers.get(2);
