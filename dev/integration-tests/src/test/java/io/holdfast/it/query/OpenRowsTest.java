@@ -51,6 +51,11 @@ class OpenRowsTest {
   private static final FeedFilter ALL = FeedFilter.all();
   private static final Predicate<CqlGate.Request> LOG_ROW =
       request -> request.cql().matches("INSERT INTO .*commit_log .*");
+
+  /**
+   * While these are held, writes that must succeed have two events: a slow single one needs a
+   * marker.
+   */
   private static final Predicate<CqlGate.Request> MARKER =
       LOG_ROW.and(request -> !request.mentions("Order|"));
 
@@ -162,7 +167,7 @@ class OpenRowsTest {
     WriterLogs.awaitSettled(storage, writer);
     writerGate.holdRequests(MARKER.or(CqlRequest.EVENT_WRITE.of("Order|s")));
     fenceGate.holdAnswers(CqlRequest.FENCE_READ.of(""));
-    writing.send(JournalSystem.atomic("Order|ahead", 1, "ahead"));
+    writing.send(JournalSystem.atomic("Order|ahead", 1, "ahead", "too"));
     await().until(() -> fenceGate.heldAnswers() > 0);
     Supplier<JournalSystem.Written> slow = writing.send(JournalSystem.atomic("Order|s", 2, "slow"));
     await().until(() -> writerGate.heldAnswers() > 0);
@@ -172,7 +177,7 @@ class OpenRowsTest {
     fenceGate.releaseAnswers();
     assertThat(beside.get().stored()).containsExactly(2L);
     readerGate.refuse(request -> !request.cql().startsWith("SELECT"));
-    List<String> acknowledged = List.of("one", "before", "ahead", "beside");
+    List<String> acknowledged = List.of("one", "before", "ahead", "too", "beside");
     List<EventEnvelope<TestEvent>> followed = new CopyOnWriteArrayList<>();
     reader.follow(reader.journal().allEvents(ALL, FeedOffset.beginning()), followed);
 
@@ -187,23 +192,24 @@ class OpenRowsTest {
     FeedOffset merged = FeedOffset.parse("slices:0-511:1@@512-1023:2:1.1");
     List<EventEnvelope<TestEvent>> ofMerged = current(ALL, merged);
     assertThat(texts(ofMerged)).containsExactlyInAnyOrderElementsOf(acknowledged);
-    assertThat(current(ALL, offset(all.get(3)))).isEmpty();
+    assertThat(current(ALL, offset(all.get(4)))).isEmpty();
 
     writerGate.releaseAnswers();
     assertThat(slow.get().stored()).containsExactly(2L);
     writing.store("Order|s", 3, "last");
     assertThat(texts(current(ALL, now))).containsExactly("slow", "last");
-    assertThat(texts(current(ALL, offset(all.get(3))))).containsExactly("slow", "last");
-    assertThat(texts(current(ALL, offset(ofMerged.get(3))))).containsExactly("slow", "last");
+    assertThat(texts(current(ALL, offset(all.get(4))))).containsExactly("slow", "last");
+    assertThat(texts(current(ALL, offset(ofMerged.get(4))))).containsExactly("slow", "last");
     await().until(() -> texts(followed).contains("last"));
-    assertThat(texts(followed)).containsExactly("one", "before", "ahead", "beside", "slow", "last");
+    assertThat(texts(followed))
+        .containsExactly("one", "before", "ahead", "too", "beside", "slow", "last");
   }
 
   @Test
   @Tag("slow")
   void aFollowingRebuildWaitsForTheClaimOfALastBatchInDoubt() {
     writerGate.holdRequests(MARKER);
-    writing.store("Order|s", 2, "two");
+    writing.store("Order|s", 2, "two", "three");
     writerGate.kill();
     get(
         storage.revoke(
@@ -218,13 +224,13 @@ class OpenRowsTest {
     readerGate.refuse(request -> false);
     reading.replay("Order|s");
 
-    await().untilAsserted(() -> assertThat(texts(followed)).containsExactly("one", "two"));
+    await().untilAsserted(() -> assertThat(texts(followed)).containsExactly("one", "two", "three"));
   }
 
   @Test
   void aFilterSkipsADamagedEventOfTheLastRow() {
     writerGate.holdRequests(MARKER);
-    writing.store("Order|damaged", 1, "damaged");
+    writing.store("Order|damaged", 1, "damaged", "intact");
     writerGate.kill();
     CASSANDRA
         .session()
@@ -258,7 +264,9 @@ class OpenRowsTest {
         .untilAsserted(
             () ->
                 assertThat(Measurements.get(reading.system()).recentProblems().get("feed-stuck"))
-                    .contains("row 3 of the log of writer " + writer));
+                    .contains(
+                        "row %s of the log of writer %s"
+                            .formatted(get(storage.readLogEnd(writer)), writer)));
   }
 
   private List<EventEnvelope<TestEvent>> current(FeedFilter filter, FeedOffset from) {
