@@ -16,7 +16,7 @@ jobs:
       matrix:
         include:
           - name: searches
-            options: -pl plugin -Pexhaustive -Dtest=FencingSearchTest,WriterListSearchTest,AttemptSearchTest
+            options: -pl plugin -Pexhaustive -Dtest=FencingSearchTest,WriterListSearchTest,AttemptSearchTest,FeedSimulationTest -Dholdfast.feed.seeds=20000
           - name: take-overs
             options: -pl dev/integration-tests -Dtest=*TakeOverTest,KilledClaimersTest,DifferentClocksTest,StoppedProcessTest -Dholdfast.test.repetitions=100
           - name: random histories
@@ -26,7 +26,7 @@ jobs:
           - name: replicas
             options: -pl dev/integration-tests -Pexhaustive -Dtest=LostReplicasTest,ThreeReplicasTest,RaisedReplicationTest,ManyStreamsMoveTest,StoppedProcessTest,ManyWritersTest,StartFailuresTest,MovedCassandraTest,CutOffClaimsTest,SharedStreamsTest,RolloutTest,StandInsTest
           - name: larger amounts
-            options: -pl dev/integration-tests -Pexhaustive -Dtest=CombinationsTest,ClusterEventStoreTest,LiveEventsTest,RebalancingTest,ConnectionCutTest,SnapshotStoreTest,ErasedKeyFilesTest,KeptDeletionsExpiryTest,TestCassandraEndTest
+            options: -pl dev/integration-tests -Pexhaustive -Dtest=CombinationsTest,ClusterEventStoreTest,LiveEventsTest,RebalancingTest,ConnectionCutTest,SnapshotStoreTest,ErasedKeyFilesTest,KeptDeletionsExpiryTest,TestCassandraEndTest,OpenRowsTest
           - name: backup and restore
             options: -pl modules/cli -Pexhaustive -Dtest=RunbookTest,RestoreInPlaceTest,KeptDeletionsTest,DatacentersTest,LargeImportTest,ReplicatedSnapshotsTest,PaxosPurgingTest
           - name: embedded Cassandra
