@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -83,6 +84,26 @@ record Ledger(Connection connection, String name) {
             ? "INSERT INTO holdfast_offsets (feed_offset, read_model, instance_nr) VALUES (?, ?, ?)"
             : "UPDATE holdfast_offsets SET feed_offset = ? WHERE read_model = ? AND instance_nr = ?",
         List.of(List.of(change.after(), name, change.instance())));
+  }
+
+  /**
+   * Stores an offset, whatever the row holds. An instance's first transaction may be inserting the
+   * row, which no lock shows: the insert then waits for that transaction, and fails if it commits.
+   * Needs the isolation level "read committed".
+   */
+  void overwriteOffset(int instance, String offset) throws SQLException {
+    Optional<String> before = lockOffset(instance);
+    if (before.isEmpty()) {
+      Savepoint withoutRow = connection.setSavepoint();
+      try {
+        storeOffset(new OffsetChange(instance, before, offset));
+        return;
+      } catch (SQLException refused) {
+        connection.rollback(withoutRow);
+        before = Optional.of(lockOffset(instance).orElseThrow(() -> refused));
+      }
+    }
+    storeOffset(new OffsetChange(instance, before, offset));
   }
 
   boolean hasBatches(Share share, int count, long lastId) throws SQLException {

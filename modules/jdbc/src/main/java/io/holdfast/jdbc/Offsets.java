@@ -94,11 +94,7 @@ record Offsets(LocalSubscription local, Ledger ledger) {
     for (int instance = 0; instance < before.instances(); instance++) {
       FeedOffset own =
           InstanceSlices.within(begin, InstanceSlices.slicesOf(instance, before.instances()));
-      ledger.storeOffset(
-          new OffsetChange(
-              instance,
-              ledger.lockOffset(instance),
-              new OffsetText(before.instances(), Optional.of(own)).text()));
+      ledger.overwriteOffset(instance, new OffsetText(before.instances(), Optional.of(own)).text());
     }
     // All rows are locked now, so a later change of the number hands the new offsets over.
     Subscription now = Blocking.await(local.read());

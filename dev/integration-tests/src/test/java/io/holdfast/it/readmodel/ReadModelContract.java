@@ -46,6 +46,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashSet;
@@ -262,6 +263,31 @@ abstract class ReadModelContract {
     get(rebuilt);
     assertComplete(model);
     assertThat(calls).hasValue(4);
+  }
+
+  @Test
+  void aRebuildWaitsForTheFirstTransactionOfAnInstance() {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    then = (connection, event) -> get(released);
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    await().until(() -> calls.get() == 1);
+    CompletionStage<Void> rebuilt = model.rebuild(EffectLog::clear);
+    await().until(ReadModelContract::aRebuildIsInTheDatabase);
+    released.complete(null);
+    get(rebuilt);
+    assertComplete(model);
+    assertThat(calls).hasValue(2);
+  }
+
+  /** It inserts the offset's row, or waits for its lock if an empty batch has stored it already. */
+  private static boolean aRebuildIsInTheDatabase() {
+    return Thread.getAllStackTraces().values().stream()
+        .map(stack -> Arrays.stream(stack).map(StackTraceElement::getMethodName).toList())
+        .anyMatch(
+            methods ->
+                methods.contains("rebuild")
+                    && (methods.contains("storeOffset") || methods.contains("lockOffsets")));
   }
 
   void assertATimeoutEnds(String endlessStatement) {
