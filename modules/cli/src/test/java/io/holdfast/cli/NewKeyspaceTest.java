@@ -124,7 +124,7 @@ class NewKeyspaceTest {
       Tool.Result migrated = tool.answering("y\n", "schema", "migrate");
       assertThat(migrated.code()).as(migrated.err()).isEqualTo(ExitCode.FINE);
       assertThat(migrated.out()).contains("The tables are as this version needs them.");
-      assertThat(version()).isEqualTo("9");
+      assertThat(version()).isEqualTo("10");
       assertThat(running.append("Order|1", 1)).isEqualTo(2);
       try (Application next = Application.start(CASSANDRA.config(), tool.keyspace())) {
         assertThat(next.append("Order|1", 1)).isEqualTo(3);
@@ -153,7 +153,7 @@ class NewKeyspaceTest {
     assertThat(version()).isEqualTo("3");
     assertThat(tool.run("schema", "migrate", "--yes", "--earlier-builds-ended").code())
         .isEqualTo(ExitCode.FINE);
-    assertThat(version()).isEqualTo("9");
+    assertThat(version()).isEqualTo("10");
   }
 
   @Test

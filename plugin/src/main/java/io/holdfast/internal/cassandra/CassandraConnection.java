@@ -159,6 +159,12 @@ final class CassandraConnection {
     return table != null && table.lastVersion().hasEarlyEntries();
   }
 
+  /** See {@link SchemaVersion#hasBids}; false until this node is connected. */
+  boolean hasBids() {
+    SettingsTable table = settingsTable;
+    return table != null && table.lastVersion().hasBids();
+  }
+
   Measurements measurements() {
     return measurements;
   }

@@ -17,9 +17,9 @@ import io.holdfast.internal.cassandra.session.ReadBudget;
 import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.fence.Batch;
+import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.FenceStorage;
-import io.holdfast.internal.fence.Owner;
 import io.holdfast.internal.fence.Revocation;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
@@ -32,6 +32,7 @@ import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -227,8 +228,18 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public CompletionStage<Boolean> announce(String persistenceId, Owner birth) {
-    return with(tables -> tables.streams().announce(persistenceId, birth));
+  public boolean hasBids() {
+    return connection.hasBids();
+  }
+
+  @Override
+  public CompletionStage<Boolean> announce(String persistenceId, Bid bid) {
+    return with(tables -> tables.streams().announce(persistenceId, bid));
+  }
+
+  @Override
+  public CompletionStage<Void> contest(String persistenceId, long claimedEpoch) {
+    return with(tables -> tables.streams().contest(persistenceId, claimedEpoch));
   }
 
   @Override
@@ -423,6 +434,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return readLogPage(writer, from).thenApply(LogPage::rows);
   }
 
+  @Override
+  public CompletionStage<List<LogRow>> readLog(UUID writer, long from, int maxRows) {
+    return with(tables -> tables.commitLog().readAtMost(writer, from, maxRows));
+  }
+
   /** Like {@link #readLog}, but also tells whether there are more rows. */
   public CompletionStage<LogPage> readLogPage(UUID writer, long from) {
     return with(tables -> tables.commitLog().read(writer, from));
@@ -446,6 +462,16 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Long> readLogLimit(UUID writer) {
     return with(tables -> tables.commitLog().readLimit(writer));
+  }
+
+  @Override
+  public CompletionStage<Void> insertSeal(UUID writer, Seal seal) {
+    return with(tables -> tables.commitLog().insertSeal(writer, seal));
+  }
+
+  @Override
+  public CompletionStage<Optional<Seal>> readSeal(UUID writer) {
+    return with(tables -> tables.commitLog().readSeal(writer));
   }
 
   @Override

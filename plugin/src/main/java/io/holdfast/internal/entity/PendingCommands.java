@@ -5,6 +5,8 @@ import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.Stamp;
 import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -46,6 +48,9 @@ final class PendingCommands {
   private final int maxBytes;
   private final String section;
   private long bytes;
+
+  /** Whether the last request found the stream taken. Two live owners must not fight for ever. */
+  private boolean isTakingBack;
 
   /**
    * @param section the path of the section that sets the limits
@@ -121,6 +126,28 @@ final class PendingCommands {
   void addFirst(Pending command) {
     queue.addFirst(command);
     bytes += command.bytes();
+  }
+
+  /**
+   * Puts back the commands of a request that found the stream taken. An attempt ends when its
+   * sender stops waiting. Any other command gets one more chance, and then the refusal.
+   */
+  void decideAnew(List<Pending> withdrawn, StreamReply.ToWrite refusal) {
+    Deque<Pending> kept = new ArrayDeque<>();
+    for (Pending command : withdrawn) {
+      if (isTakingBack && command.stamp() == null) {
+        command.refuse(refusal);
+      } else {
+        kept.push(command);
+      }
+    }
+    kept.forEach(this::addFirst);
+    isTakingBack = !isTakingBack;
+  }
+
+  /** Notes that a request has ended, and has not found the stream taken. */
+  void endContest() {
+    isTakingBack = false;
   }
 
   void drain(Consumer<Pending> consumer) {

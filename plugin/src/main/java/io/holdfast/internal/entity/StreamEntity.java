@@ -15,19 +15,27 @@ import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.entity.PendingQuestions.Question;
 import io.holdfast.internal.entity.StoredEvents.Expired;
 import io.holdfast.internal.entity.StoredEvents.KnownId;
+import io.holdfast.internal.entity.StreamPhase.Busy;
+import io.holdfast.internal.entity.StreamPhase.Claiming;
+import io.holdfast.internal.entity.StreamPhase.CutOff;
+import io.holdfast.internal.entity.StreamPhase.Following;
+import io.holdfast.internal.entity.StreamPhase.Looking;
+import io.holdfast.internal.entity.StreamPhase.Owning;
+import io.holdfast.internal.entity.StreamPhase.Reading;
+import io.holdfast.internal.entity.StreamPhase.Unloaded;
+import io.holdfast.internal.entity.StreamPhase.Watching;
+import io.holdfast.internal.entity.StreamPhase.Writing;
 import io.holdfast.internal.failover.LocalStreams;
 import io.holdfast.internal.journal.OwnerAnswer;
 import io.holdfast.internal.query.StreamReader;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.Behavior;
@@ -57,6 +65,10 @@ import org.jspecify.annotations.Nullable;
  * conflict is therefore answered only after a request has succeeded that began after it arrived.
  * This is a write, a recovery or, if neither is needed, a check that this node still owns the
  * stream. Queries with the consistency {@code OWNER} are answered immediately.
+ *
+ * <p>Queries alone do not take a stream from another writer: the journal reads its state for them.
+ * The first command claims it. {@link StreamPhase} has the actor's states, and {@link #next}
+ * decides what follows an idle one.
  *
  * <p>After a failed request the version is unknown, and only the journal knows it. The next command
  * starts a recovery, and waiting commands wait for it. If the recovery fails, the waiting commands
@@ -96,23 +108,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
     INSTANCE
   }
 
-  private enum State {
-    /** The stream's version is not known, and no command waits for it. */
-    UNRECOVERED,
-    RECOVERING,
-    IDLE,
-    /** A write or change is in flight, or a check that this node still owns the stream. */
-    WRITING,
-    /** The actor reads the ids of recent events, or looks for expired events. */
-    READING
-  }
-
   /**
    * Stored events were read.
    *
    * @param next continues with them
    */
-  private record StoredRead(int round, Runnable next) {}
+  private record StoredRead(Reading reading, Supplier<StreamPhase> next) {}
 
   /**
    * Storage was searched for an event that stands in the way of an append.
@@ -131,7 +132,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private final RequestTimer timer;
   private final Admission admission = new Admission();
 
-  private State state = State.UNRECOVERED;
+  private StreamPhase phase = new Unloaded(false);
 
   /** The stream's state after the request in flight has succeeded. */
   private StreamState stream;
@@ -139,25 +140,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /** The stream's last acknowledged state. */
   private StreamReply.Info acknowledged;
 
-  private @Nullable InFlight inFlight;
+  /** Whether the actor stops once it has no more work. This may begin in any phase. */
   private boolean stopping;
-
-  /** Whether another owner has taken the stream since the last recovery. */
-  private boolean isTaken;
-
-  /** Whether the last request has checked the ownership on behalf of the next one. */
-  private boolean hasLookedAhead;
-
-  private boolean looksAgain;
-
-  /** Whether the last request found the stream taken. Two live owners must not fight for ever. */
-  private boolean isTakingBack;
-
-  /** Whether the stream's previous actor on this node still runs. */
-  private boolean hasPredecessor;
-
-  /** Distinguishes the request in flight from earlier ones. */
-  private int round;
 
   private StreamEntity(
       ActorContext<Object> context, String streamId, Environment environment, boolean isStandIn) {
@@ -181,7 +165,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     }
     var previous = environment.local().enter(streamId, context.getSelf().narrow());
     if (previous != null) {
-      hasPredecessor = true;
+      phase = new Following();
       context.watchWith(previous, Alone.INSTANCE);
       previous.tell(StreamCommand.Stop.INSTANCE);
     }
@@ -235,11 +219,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (message instanceof StreamCommand.Stop) {
       return onStop();
     } else if (message instanceof Alone) {
-      hasPredecessor = false;
-      return proceed();
+      return enter(new Unloaded(false));
     } else if (message instanceof LookAgain) {
-      looksAgain = false;
-      return proceed();
+      return enter(new Unloaded(true));
     }
     return message instanceof RequestTimer.Fired ? onTimer() : onWrite(message, null);
   }
@@ -278,7 +260,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   /** The decision does not wait for its turn: the write that is in flight waits for it. */
   private Behavior<Object> onEndTransaction(StreamCommand.EndTransaction decision) {
-    if (inFlight instanceof AppendGroup group && group.decide(decision)) {
+    if (phase instanceof Writing writing
+        && writing.request() instanceof AppendGroup group
+        && group.decide(decision)) {
       timer.start();
     } else {
       decision
@@ -292,8 +276,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onQuestion(Question question) {
-    boolean known = state != State.UNRECOVERED && state != State.RECOVERING;
-    if (known && question.consistency() == ReadConsistency.OWNER) {
+    if (phase.knowsStream() && question.consistency() == ReadConsistency.OWNER) {
       question.answer().accept(acknowledged);
     } else {
       questions.add(question);
@@ -301,61 +284,73 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return proceed();
   }
 
-  /** Starts the next piece of work, if the state allows it. */
   private Behavior<Object> proceed() {
-    if (hasPredecessor) {
-      return this;
+    return enter(phase);
+  }
+
+  /** Makes a transition, and goes on until the actor must wait. */
+  private Behavior<Object> enter(StreamPhase reached) {
+    phase = reached;
+    if ((phase instanceof Owning || phase instanceof Watching) && isRetentionDue()) {
+      phase = retain();
     }
-    if (state == State.UNRECOVERED && isWaiting()) {
-      recover();
-    } else if (state == State.IDLE) {
-      Instant now = environment.clock().instant();
-      if (!stopping && retention.isDue(acknowledged, now) && !(isWaiting() && retention.yields())) {
-        retain(now);
-      }
-      while (state == State.IDLE && isWaiting()) {
-        next();
-      }
+    while (isWaiting()
+        && !(phase instanceof Busy || phase instanceof Following || phase instanceof CutOff)) {
+      phase = next();
     }
-    return stopping && isAtRest() && !pending.isDeferring() ? Behaviors.stopped() : this;
+    boolean isAtRest = !(phase instanceof Busy || phase instanceof Following);
+    return stopping && isAtRest && !pending.isDeferring() ? Behaviors.stopped() : this;
   }
 
   private boolean isWaiting() {
     return !pending.isEmpty() || !questions.isEmpty();
   }
 
-  /** Whether no request is in flight. */
-  private boolean isAtRest() {
-    return state == State.IDLE || state == State.UNRECOVERED;
+  private boolean isRetentionDue() {
+    return !stopping
+        && retention.isDue(acknowledged, environment.clock().instant())
+        && !(isWaiting() && retention.yields());
   }
 
-  private void next() {
+  /** Starts the next piece of work of an idle actor. */
+  private StreamPhase next() {
+    if (phase instanceof Owning owning) {
+      return serve(owning.hasLookedAhead());
+    } else if (!phase.isTaken() || !environment.local().isCutOff()) {
+      return pending.isEmpty() ? look() : claim();
+    } else if (environment.local().staysCutOff()) {
+      // The stream is not taken back, because the other side would lose it again.
+      refuseWaiting(CUT_OFF);
+      return phase;
+    }
+    getContext().scheduleOnce(CUT_OFF_POLL, getContext().getSelf(), LookAgain.INSTANCE);
+    return new CutOff();
+  }
+
+  private StreamPhase serve(boolean hasLookedAhead) {
     PendingCommands.Pending first = pending.peek();
     if (first instanceof PendingChange change && change.needsConfirmedTicket() && !hasLookedAhead) {
-      lookAhead();
-      return;
+      return lookAhead();
     }
     Admission.Verdict verdict = first == null ? Admission.Verdict.DECIDE : admit(first);
     if (verdict == Admission.Verdict.RETURN) {
-      hasLookedAhead = false;
       requireNonNull(pending.poll())
           .answer(new AttemptReply.Returned(admission.ticket(acknowledged)));
+      return new Owning(false);
     } else if (verdict == Admission.Verdict.CREATE_STREAM) {
-      send(ChangeInFlight.creation(stream));
+      return send(ChangeInFlight.creation(stream));
     } else if (first != null && !hasLookedAhead && environment.local().isCutOff()) {
       // A stand-in may have the stream. A write would find that out too late for a definite answer.
-      lookAhead();
+      return lookAhead();
     } else if (first instanceof PendingChange change) {
       pending.poll();
-      send(ChangeInFlight.of(change, stream));
-    } else {
-      append();
+      return send(ChangeInFlight.of(change, stream));
     }
+    return append();
   }
 
-  private void lookAhead() {
-    send(group(append -> false));
-    hasLookedAhead = true;
+  private Writing lookAhead() {
+    return new Writing(send(group(append -> false)).request(), true);
   }
 
   private Admission.Verdict admit(PendingCommands.Pending command) {
@@ -364,29 +359,24 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   /** Notes that a request to the journal begins. */
-  private void begin(State next) {
-    state = next;
-    hasLookedAhead = false;
+  private void begin() {
     questions.ask();
-    startTimer();
-  }
-
-  private void startTimer() {
-    round++;
     timer.start();
   }
 
-  /** A node that is cut off takes no stream back, because the other side would lose it again. */
-  private void recover() {
-    if (!isTaken || !environment.local().isCutOff()) {
-      begin(State.RECOVERING);
-      journal.recover(pending.peek() instanceof PendingAppend append && append.createsStream());
-    } else if (environment.local().staysCutOff()) {
-      refuseWaiting(CUT_OFF);
-    } else if (!looksAgain) {
-      looksAgain = true;
-      getContext().scheduleOnce(CUT_OFF_POLL, getContext().getSelf(), LookAgain.INSTANCE);
-    }
+  private Looking look() {
+    begin();
+    journal.look();
+    return new Looking(phase.knowsStream(), phase.isTaken());
+  }
+
+  private Claiming claim() {
+    begin();
+    journal.recover(
+        !phase.knowsStream()
+            && pending.peek() instanceof PendingAppend append
+            && append.createsStream());
+    return new Claiming(phase.knowsStream(), phase.isTaken());
   }
 
   private AppendGroup group(Predicate<PendingAppend> admits) {
@@ -399,15 +389,16 @@ final class StreamEntity extends AbstractBehavior<Object> {
         environment.settings());
   }
 
-  private void append() {
+  private StreamPhase append() {
     AppendGroup group = group(append -> admit(append) == Admission.Verdict.DECIDE);
     if (!group.isEmpty() || pending.isEmpty()) {
-      send(group);
+      return send(group);
     } else if (group.search().isPresent()) {
       search(group.search().get());
     } else if (group.needsRecentIds()) {
-      read(storedEvents.readRecent(stream.deletedTo(), stream.version()), this::onRecentIds);
+      return read(storedEvents.readRecent(stream.deletedTo(), stream.version()), this::onRecentIds);
     }
+    return phase;
   }
 
   /**
@@ -439,153 +430,163 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return proceed();
   }
 
-  private void send(InFlight next) {
-    inFlight = next;
-    begin(State.WRITING);
-    next.send(journal);
+  private Writing send(InFlight request) {
+    begin();
+    request.send(journal);
+    return new Writing(request, false);
   }
 
   /** Continues with stored events when they have been read, unless the actor gave up waiting. */
-  private <T> void read(
-      CompletionStage<T> events, BiConsumer<@Nullable T, @Nullable Throwable> next) {
-    state = State.READING;
-    startTimer();
-    int reading = round;
+  private <T> Reading read(
+      CompletionStage<T> events, BiFunction<@Nullable T, @Nullable Throwable, StreamPhase> next) {
+    timer.start();
+    Reading reading = new Reading(events, phase);
     getContext()
         .pipeToSelf(
-            events, (read, failure) -> new StoredRead(reading, () -> next.accept(read, failure)));
+            events, (read, failure) -> new StoredRead(reading, () -> next.apply(read, failure)));
+    return reading;
   }
 
   private Behavior<Object> onRead(StoredRead read) {
-    if (state != State.READING || read.round() != round) {
+    if (!phase.equals(read.reading())) {
       return this;
     }
-    state = State.IDLE;
-    read.next().run();
-    return proceed();
+    phase = read.reading().before();
+    return enter(read.next().get());
   }
 
-  private void onRecentIds(@Nullable List<KnownId> events, @Nullable Throwable failure) {
+  private StreamPhase onRecentIds(@Nullable List<KnownId> events, @Nullable Throwable failure) {
     if (failure != null) {
       refuseWaiting(StoredEvents.refusal("the ids of recent events could not be read", failure));
-      return;
+      return phase;
     }
     stream.beginRecentIds();
     for (KnownId known : requireNonNull(events)) {
       stream.addRecentId(known.id(), known.version(), known.timestampMillis());
     }
+    return phase;
   }
 
   /** Deletes events that the stream's metadata no longer keeps. */
-  private void retain(Instant now) {
-    retention.look(now);
-    long deleteTo = Retention.deletableTo(acknowledged);
-    if (acknowledged.metadata().maxAge().isEmpty()) {
-      send(ChangeInFlight.deletion(deleteTo, stream));
-    } else {
-      read(
-          storedEvents.expired(acknowledged),
-          (expired, failure) -> retain(deleteTo, expired == null ? Expired.NONE : expired));
-    }
+  private StreamPhase retain() {
+    retention.look(environment.clock().instant());
+    return acknowledged.metadata().maxAge().isEmpty()
+        ? retain(Expired.NONE)
+        : read(
+            storedEvents.expired(acknowledged),
+            (expired, failure) -> retain(expired == null ? Expired.NONE : expired));
   }
 
-  private void retain(long countedTo, Expired expired) {
-    long deleteTo = Math.max(countedTo, expired.to());
-    if (deleteTo > acknowledged.deletedTo()) {
-      if (expired.more()) {
-        retention.goOn();
-      }
-      send(ChangeInFlight.deletion(deleteTo, stream));
+  private StreamPhase retain(Expired expired) {
+    long deleteTo = Math.max(Retention.deletableTo(acknowledged), expired.to());
+    if (deleteTo <= acknowledged.deletedTo()) {
+      return phase;
     }
+    if (expired.more() || phase instanceof Watching) {
+      retention.goOn();
+    }
+    return phase instanceof Watching ? claim() : send(ChangeInFlight.deletion(deleteTo, stream));
   }
 
   private Behavior<Object> onJournal(OwnerAnswer answer) {
-    if (!journal.isEndedBy(answer) || state == State.READING) {
-      return this;
-    } else if (answer instanceof OwnerAnswer.Failed failed) {
-      return onFailed(failed.cause(), StreamJournal.hasNoEffect(failed.cause()));
-    } else if (answer instanceof OwnerAnswer.Rejected rejected && inFlight != null) {
-      inFlight.fail(new StreamReply.Rejected(StreamJournal.reason(rejected.cause())));
-      return forget();
+    return journal.isEndedBy(answer) ? enter(after(answer)) : this;
+  }
+
+  /** Ends the request in flight. */
+  private StreamPhase after(OwnerAnswer answer) {
+    if (answer instanceof OwnerAnswer.Failed failed) {
+      return afterFailure(failed.cause(), StreamJournal.hasNoEffect(failed.cause()));
+    } else if (phase instanceof Writing writing) {
+      if (answer instanceof OwnerAnswer.Rejected rejected) {
+        writing.request().fail(new StreamReply.Rejected(StreamJournal.reason(rejected.cause())));
+        return new Unloaded(false);
+      }
+      return afterWrite(writing);
     }
-    if (inFlight != null) {
-      inFlight.succeed();
-      if (stream.version() > 0
-          || (inFlight instanceof ChangeInFlight change && change.storesProperties())) {
-        admission.created();
-      }
-      if (inFlight instanceof ChangeInFlight
-          && Admission.deletes(stream.info())
-          && !Admission.deletes(acknowledged)) {
-        admission.beginTerm(false); // Callers need brief tickets from now on.
-      }
-      isTakingBack = false;
-      inFlight = null;
-    } else if (answer instanceof OwnerAnswer.State found) {
-      StreamProperties properties;
-      try {
-        properties = StreamProperties.of(found.properties());
-      } catch (IllegalArgumentException unreadable) {
-        return onFailed(unreadable, false);
-      }
-      stream =
-          new StreamState(
-              environment.settings(), found.highestSequenceNr(), found.deletedTo(), properties);
-      admission.beginTerm(found.highestSequenceNr() == 0 && found.properties() == null);
-      isTaken = false;
+    return answer instanceof OwnerAnswer.Seen seen
+        ? afterLoading(seen.state(), new Watching())
+        : afterLoading((OwnerAnswer.State) answer, new Owning(false));
+  }
+
+  private StreamPhase afterWrite(Writing writing) {
+    InFlight request = writing.request();
+    request.succeed();
+    if (stream.version() > 0
+        || (request instanceof ChangeInFlight change && change.storesProperties())) {
+      admission.created();
     }
+    if (request instanceof ChangeInFlight
+        && Admission.deletes(stream.info())
+        && !Admission.deletes(acknowledged)) {
+      admission.beginTerm(false); // Callers need brief tickets from now on.
+    }
+    pending.endContest();
+    acknowledge();
+    return new Owning(writing.looksAhead());
+  }
+
+  private StreamPhase afterLoading(OwnerAnswer.State found, StreamPhase loaded) {
+    StreamProperties properties;
+    try {
+      properties = StreamProperties.of(found.properties());
+    } catch (IllegalArgumentException unreadable) {
+      return afterFailure(unreadable, false);
+    }
+    stream =
+        new StreamState(
+            environment.settings(), found.highestSequenceNr(), found.deletedTo(), properties);
+    admission.beginTerm(found.highestSequenceNr() == 0 && found.properties() == null);
+    acknowledge();
+    return loaded;
+  }
+
+  private void acknowledge() {
     acknowledged = stream.info();
     questions.answer(acknowledged);
-    state = State.IDLE;
-    return proceed();
-  }
-
-  private Behavior<Object> onFailed(Throwable cause, boolean nothingStored) {
-    String reason = StreamJournal.reason(cause);
-    if (state == State.RECOVERING) {
-      refuseWaiting(StoredEvents.refusalFor("the stream could not be recovered: " + reason, cause));
-    }
-    if (inFlight instanceof ChangeInFlight change && change.isOfRetention()) {
-      retention.fail(environment.clock().instant());
-    }
-    if (inFlight != null) {
-      StreamReply.ToWrite reply =
-          nothingStored ? StoredEvents.refusalFor(reason, cause) : new StreamReply.Unknown(reason);
-      isTaken = Stages.unwrap(cause) instanceof StreamTakenException;
-      if (isTaken) {
-        decideAnew(
-            inFlight.withdraw(reply, nothingStored),
-            nothingStored ? reply : InFlight.NOT_CONFIRMED);
-      } else {
-        inFlight.fail(reply);
-      }
-      isTakingBack = isTaken && !isTakingBack;
-      if (isTaken || !nothingStored) {
-        expectRetries();
-      }
-    }
-    return forget();
-  }
-
-  /** An attempt ends when its sender stops waiting. Any other command gets one more chance. */
-  private void decideAnew(List<PendingCommands.Pending> withdrawn, StreamReply.ToWrite refusal) {
-    Deque<PendingCommands.Pending> kept = new ArrayDeque<>();
-    for (PendingCommands.Pending command : withdrawn) {
-      if (isTakingBack && command.stamp() == null) {
-        command.refuse(refusal);
-      } else {
-        kept.push(command);
-      }
-    }
-    kept.forEach(pending::addFirst);
   }
 
   /** Forgets the stream's state, which only the journal knows now. */
-  private Behavior<Object> forget() {
+  private StreamPhase afterFailure(Throwable cause, boolean nothingStored) {
     journal.abandon();
-    inFlight = null;
-    state = State.UNRECOVERED;
-    return proceed();
+    if (phase instanceof Writing writing) {
+      return afterFailedWrite(writing.request(), cause, nothingStored);
+    }
+    String what =
+        phase instanceof Reading
+            ? "the stream's events could not be read: "
+            : "the stream could not be recovered: ";
+    StreamReply.ToAny refusal = StoredEvents.refusalFor(what + StreamJournal.reason(cause), cause);
+    if (phase instanceof Claiming) {
+      // Cassandra may refuse only writes, so the queries get a look of their own.
+      pending.drain(command -> command.refuse(refusal));
+      if (phase.knowsStream()) {
+        retention.fail(environment.clock().instant());
+      }
+    } else {
+      refuseWaiting(refusal);
+    }
+    return new Unloaded(phase.isTaken());
+  }
+
+  private StreamPhase afterFailedWrite(InFlight request, Throwable cause, boolean nothingStored) {
+    if (request instanceof ChangeInFlight change && change.isOfRetention()) {
+      retention.fail(environment.clock().instant());
+    }
+    String reason = StreamJournal.reason(cause);
+    StreamReply.ToWrite reply =
+        nothingStored ? StoredEvents.refusalFor(reason, cause) : new StreamReply.Unknown(reason);
+    boolean isTaken = Stages.unwrap(cause) instanceof StreamTakenException;
+    if (isTaken) {
+      pending.decideAnew(
+          request.withdraw(reply, nothingStored), nothingStored ? reply : InFlight.NOT_CONFIRMED);
+    } else {
+      request.fail(reply);
+      pending.endContest();
+    }
+    if (isTaken || !nothingStored) {
+      expectRetries();
+    }
+    return new Unloaded(isTaken);
   }
 
   private void refuseWaiting(StreamReply.ToAny refusal) {
@@ -594,17 +595,13 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onTimer() {
-    if (!timer.isOver(!isAtRest())) {
+    if (!timer.isOver(phase instanceof Busy)) {
       return this;
     }
     String reason =
         "the journal gave no answer within %s s"
             .formatted(environment.settings().journalTimeout().toSeconds());
-    if (state == State.READING) {
-      refuseWaiting(
-          new StreamReply.Unavailable("the stream's events could not be read: " + reason));
-    }
-    return onFailed(new IllegalStateException(reason), false);
+    return enter(afterFailure(new IllegalStateException(reason), false));
   }
 
   /** Commands that were accepted are still written. The shard delivers no more of them. */
@@ -616,8 +613,10 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private Behavior<Object> onPostStop() {
     timer.cancel();
     environment.local().leave(streamId, getContext().getSelf().narrow());
-    if (inFlight != null) {
-      inFlight.fail(new StreamReply.Unknown("the node stopped while the stream was written"));
+    if (phase instanceof Writing writing) {
+      writing
+          .request()
+          .fail(new StreamReply.Unknown("the node stopped while the stream was written"));
     }
     pending.resume();
     refuseWaiting(new StreamReply.Unavailable("the node stopped before this was its turn"));

@@ -45,6 +45,12 @@ final class StreamJournal {
     journal.tell(new OwnerRequest.Recover(streamId, attempt, expectsNew, self), self);
   }
 
+  /** Asks for the stream's state, without taking the stream if that can be avoided. */
+  void look() {
+    attempt++;
+    journal.tell(new OwnerRequest.Look(streamId, attempt, self), self);
+  }
+
   /** Changes the whole stream. */
   void change(StreamState.Effect effect) {
     attempt++;

@@ -51,7 +51,7 @@ final class BatchWrite<R> {
 
   private final FenceStorage<R> storage;
   private final UUID writer;
-  private final Creation creation;
+  private final Bidding bidding;
   private final StreamChange change;
   private final Fence fence;
   private final CommitLog log;
@@ -60,14 +60,14 @@ final class BatchWrite<R> {
   BatchWrite(
       FenceStorage<R> storage,
       UUID writer,
-      Creation creation,
+      Bidding bidding,
       StreamChange change,
       Fence fence,
       CommitLog log,
       WriterSettings settings) {
     this.storage = storage;
     this.writer = writer;
-    this.creation = creation;
+    this.bidding = bidding;
     this.change = change;
     this.fence = fence;
     this.log = log;
@@ -135,7 +135,7 @@ final class BatchWrite<R> {
     stream.inDoubt = true;
     CompletionStage<Long> epoch =
         stream.epoch == 0
-            ? StorageException.withoutEffect(creation.create(stream))
+            ? StorageException.withoutEffect(bidding.create(stream))
             : completedFuture(stream.epoch);
     return epoch.thenCompose(
         mine -> {

@@ -25,10 +25,13 @@ final class CachedStream {
   long epoch;
 
   /**
-   * Whether the stream's row names this writer as the owner. The row of a stream that this writer
-   * has created has only a birth, until something other than events must be stored.
+   * The stream's row, if this writer owns the stream by a bid; {@code null} if it has claimed it.
+   * The writer claims it when something other than events must be stored.
    */
-  boolean claimed;
+  @Nullable StreamOwnership wonRow;
+
+  /** The end at which the stream was last found sealed. */
+  ColdStreams.@Nullable SealedEnd sealedEnd;
 
   long highestSequenceNr;
   long deletedTo;
@@ -112,8 +115,8 @@ final class CachedStream {
    *
    * <p>A doubt does not matter any more when another writer has claimed the stream since. This
    * writer's conditional writes that may still be in flight expect an earlier epoch or no owner,
-   * and a birth has no meaning once the stream is claimed. So only another claim can make this
-   * writer the owner again, and a claim trusts no memory.
+   * and a bid has no meaning once the stream is claimed. So only another claim can make this writer
+   * the owner again, and a claim trusts no memory.
    */
   boolean mustBeRemembered() {
     return !isErased() || (inDoubt && !isOthers());
@@ -134,6 +137,7 @@ final class CachedStream {
   CachedStream become(
       long epoch, long highestSequenceNr, long deletedTo, @Nullable String properties) {
     this.known = true;
+    this.sealedEnd = null;
     this.inDoubt = false;
     this.epoch = epoch;
     this.highestSequenceNr = highestSequenceNr;
@@ -173,7 +177,8 @@ final class CachedStream {
     return persistenceId
         + (known ? " known" : " unknown")
         + (inDoubt ? " in doubt" : "")
-        + (claimed ? " claimed" : "")
+        + (wonRow == null ? "" : " won after " + wonRow.claimedEpoch())
+        + (sealedEnd == null ? "" : " sealed in " + sealedEnd.row().epoch())
         + (" epoch " + epoch + ", lost " + lostEpoch)
         + (inDoubt ? ", replaced " + replacedEpoch : "")
         + (isOthers() ? ", another's" : "")

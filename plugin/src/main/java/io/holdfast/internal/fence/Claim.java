@@ -5,32 +5,30 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogProof;
 import io.holdfast.internal.writerlog.LogProof.PreviousOwner;
+import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.StoredBatch;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes over one stream, in the order that the protocol prescribes:
+ * Takes over one stream. If its owner has {@linkplain Sealing sealed} it, a {@linkplain Bidding
+ * bid} is enough. Otherwise, or if the bid loses, the <em>full claim</em> takes these steps:
  *
  * <ol>
- *   <li>Revoke the previous owner. The revocation is stored before anything else is done, so that a
- *       claim that stops half-way always leaves an owner that is told of its loss. A writer that
- *       takes a stream from itself, because something is in doubt, writes a revocation as well: the
- *       writer knows of the claim, but readers without the actor do not, and would treat as settled
- *       what this claim is about to clear. If nobody has claimed the stream yet, all births are
- *       revoked. This takes a second read of the births: the first read has made the births that it
- *       found visible to all later reads, and the second read finds the births of writers that had
- *       read the row earlier.
+ *   <li>Mark the stream's row as contested, read it again, and revoke all its possible owners. No
+ *       bid can win after the mark, and the read finds each bid that has won before it. The
+ *       revocation is stored before anything else is changed, so that a claim that stops half-way
+ *       always leaves an owner that is told of its loss. A writer that takes a stream from itself,
+ *       because something is in doubt, writes a revocation as well: the writer knows of the claim,
+ *       but readers without the actor do not, and would treat as settled what this claim is about
+ *       to clear.
  *   <li>If no row of the previous epoch follows that epoch's head, repeat that epoch's own
  *       clearing, because its owner may have died before it.
  *   <li>Read the tail, and every row of its batch. If some of these rows cannot be read, the claim
@@ -67,7 +65,10 @@ final class Claim {
   private final Clocks clocks;
   private final Epochs epochs;
   private final Revoker revoker;
+  private final ColdStreams cold;
+  private final Bidding bidding;
   private final LogProof proof;
+  private final LogSearch logs;
   private final LostBatches losses;
   private final CommitLog log;
   private final boolean logging;
@@ -78,6 +79,8 @@ final class Claim {
       UUID writer,
       Clocks clocks,
       CommitLog log,
+      ColdStreams cold,
+      Bidding bidding,
       WriterSettings settings,
       WriterListener listener) {
     this.storage = storage;
@@ -85,7 +88,10 @@ final class Claim {
     this.clocks = clocks;
     this.epochs = new Epochs(clocks.wall());
     this.revoker = new Revoker(storage);
+    this.cold = cold;
+    this.bidding = bidding;
     this.proof = new LogProof(storage);
+    this.logs = new LogSearch(storage);
     this.losses = new LostBatches(storage);
     this.log = log;
     this.logging = settings.maxOpenLogRows() > 0;
@@ -94,21 +100,46 @@ final class Claim {
 
   CompletionStage<CachedStream> run(CachedStream stream, StreamOwnership previous) {
     Moment began = clocks.now();
-    return attempt(stream, previous, 1)
+    stream.known = false;
+    boolean mayBid =
+        storage.hasBids() && !stream.inDoubt && !previous.isContested() && !previous.names(writer);
+    CompletionStage<Optional<ColdStreams.SealedEnd>> sealedEnd =
+        mayBid ? cold.findSealedEnd(stream, previous) : completedFuture(Optional.empty());
+    return sealedEnd
+        .thenCompose(end -> end.isPresent() ? bid(stream, end.get()) : attempt(stream, previous, 1))
         .whenComplete(
             (claimed, failure) ->
                 listener.claimed(
                     stream.persistenceId, previous, clocks.nanosSince(began), failure));
   }
 
+  /** No row can follow a sealed end, and the feed has all batches up to it. */
+  private CompletionStage<CachedStream> bid(CachedStream stream, ColdStreams.SealedEnd end) {
+    StreamOwnership previous = end.row();
+    long epoch = epochs.next(previous.epoch());
+    stream.replacedEpoch = previous.epoch();
+    stream.inDoubt = true;
+    log.addDependencies(end.after());
+    return bidding
+        .bid(stream, new Bid(new Owner(writer, epoch), previous.epoch(), end.head()), previous)
+        .thenCompose(
+            outcome ->
+                outcome.hasWon()
+                    ? completedFuture(stream.become(epoch, end.head(), previous.deletedTo(), previous.properties()))
+: attempt(stream, outcome.row().orElseThrow(), 1));
+  }
+
   private CompletionStage<CachedStream> attempt(
       CachedStream stream, StreamOwnership found, int attempt) {
-    stream.known = false;
-    return found.isClaimed()
-        ? attemptFrom(stream, found, attempt)
-        : storage
-            .readOwnership(stream.persistenceId)
-            .thenCompose(again -> attemptFrom(stream, again.orElseThrow(), attempt));
+    return storage
+        .contest(stream.persistenceId, found.claimedEpoch())
+        .thenCompose(marked -> storage.readOwnership(stream.persistenceId))
+        .thenApply(Optional::orElseThrow)
+        .thenCompose(
+            row ->
+                row.claimedEpoch() == found.claimedEpoch()
+                    ? attemptFrom(stream, row, attempt)
+                    : again(stream, attempt));
   }
 
   private CompletionStage<CachedStream> attemptFrom(
@@ -225,13 +256,17 @@ final class Claim {
   /** A batch that has lost all its rows shows only in the log. Earlier epochs end at the head. */
   private CompletionStage<LogProof.Result> checkBeyond(
       StreamOwnership previous, End end, LogProof.Result proved) {
-    if (proved.beyond().isEmpty() || end.head() == previous.head()) {
+    if (proved.last().isEmpty() || end.head() == previous.head()) {
       return completedFuture(proved);
     }
-    LogEntry next = proved.beyond().get();
-    return losses
-        .isLost(previous, next)
-        .thenCompose(lost -> lost ? refuse(next) : completedFuture(proved));
+    return logs.findSuccessor(end.last().orElseThrow().writer(), proved.last().get())
+        .thenCompose(
+            next ->
+                next.isEmpty()
+                    ? completedFuture(proved)
+                    : losses
+                        .isLost(previous, next.get())
+                        .thenCompose(lost -> lost ? refuse(next.get()) : completedFuture(proved)));
   }
 
   private CompletionStage<CachedStream> take(
@@ -260,7 +295,7 @@ final class Claim {
                         .thenCompose(erased -> log.adopt(proved.unproved()))
                         .thenApply(
                             adopted -> {
-                              stream.claimed = true;
+                              stream.wonRow = null;
                               return stream.become(
                                   epoch, head, previous.deletedTo(), previous.properties());
                             })
@@ -293,52 +328,5 @@ final class Claim {
     return storage
         .readOwnership(stream.persistenceId)
         .thenCompose(current -> attempt(stream, current.orElseThrow(), attempt + 1));
-  }
-
-  /**
-   * Tells writers which streams they lose, before anything else is done to take these streams.
-   * Streams that are taken from one writer at the same time share a revocation. Thread-safe.
-   */
-  static final class Revoker {
-    private static final int MAX_STREAMS = 500;
-
-    private record Lost(String persistenceId, long epoch) {}
-
-    private final FenceStorage<?> storage;
-    private final Map<UUID, GroupCommit<Lost>> outboxes = new HashMap<>();
-
-    Revoker(FenceStorage<?> storage) {
-      this.storage = storage;
-    }
-
-    /** Completes when the revocation is stored. */
-    CompletionStage<Void> revoke(UUID owner, String persistenceId, long epoch) {
-      GroupCommit<Lost> outbox;
-      CompletionStage<Void> revoked;
-      synchronized (outboxes) {
-        outbox = outboxes.computeIfAbsent(owner, this::outbox);
-      }
-      revoked = outbox.join(new Lost(persistenceId, epoch));
-      return revoked.whenComplete((done, failure) -> discard(owner, outbox));
-    }
-
-    private GroupCommit<Lost> outbox(UUID owner) {
-      return new GroupCommit<>(
-          1,
-          MAX_STREAMS,
-          entries -> {
-            Map<String, Long> streams = new HashMap<>();
-            entries.forEach(lost -> streams.merge(lost.persistenceId(), lost.epoch(), Math::max));
-            return storage.revoke(owner, streams);
-          });
-    }
-
-    private void discard(UUID owner, GroupCommit<Lost> outbox) {
-      synchronized (outboxes) {
-        if (outbox.isIdle()) {
-          outboxes.remove(owner, outbox);
-        }
-      }
-    }
   }
 }

@@ -33,22 +33,30 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
     return false;
   }
 
+  /** Whether all writers and readers know bids for sealed streams. */
+  boolean hasBids();
+
   /**
-   * Adds a birth to the stream's row, without a condition. All reads that begin after the end of
-   * this write return the birth, until the stream is claimed.
+   * Adds a bid to the stream's row, without a condition. All reads that begin after the end of this
+   * write return the bid, until the stream is claimed, or has a bid for a later ended epoch.
    *
    * @return whether the stream must be claimed before it has events, because there may be writers
    *     that do not know births
    */
-  CompletionStage<Boolean> announce(String persistenceId, Owner birth);
+  CompletionStage<Boolean> announce(String persistenceId, Bid bid);
 
   /**
-   * Replaces the stream's row if a condition holds, and returns whether it did. If the previous row
-   * was claimed, the whole row must be unchanged: the owner may have deleted events meanwhile, in
-   * the same epoch, and the new head may rest on deleted events. If the previous row was not
-   * claimed, the stream must still be unclaimed; its births may have changed.
+   * Marks the stream's row as {@linkplain StreamOwnership#isContested contested} for as long as it
+   * has this claimed epoch, without a condition.
+   */
+  CompletionStage<Void> contest(String persistenceId, long claimedEpoch);
+
+  /**
+   * Replaces the stream's row unless a conditional write has changed it, and returns whether it
+   * did. The epoch alone is not enough: the owner may have deleted events meanwhile, and the new
+   * head may rest on deleted events. The bids may have changed.
    *
-   * @param next the new row; if the previous row was claimed, only owner, epoch and head may differ
+   * @param next the new row; its {@code checkedBy} is ignored
    */
   CompletionStage<Boolean> takeOwnership(
       String persistenceId, StreamOwnership next, StreamOwnership previous);

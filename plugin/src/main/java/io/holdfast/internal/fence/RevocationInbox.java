@@ -130,9 +130,9 @@ final class RevocationInbox {
         .readOwnership(stream.persistenceId)
         .thenAccept(
             row -> {
-              if (row.isPresent() && row.get().isClaimed() && row.get().epoch() > epoch) {
-                if (!row.get().owner().equals(writer)) {
-                  stream.takenByOther(row.get().epoch());
+              if (row.isPresent() && row.get().claimedEpoch() > epoch) {
+                if (!row.get().names(writer)) {
+                  stream.takenByOther(row.get().claimedEpoch());
                 }
                 release(revocation, stream);
               }

@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +25,7 @@ final class StreamCache {
   private final Map<String, CachedStream> pinned = new HashMap<>();
   private final LinkedHashMap<String, CachedStream> idle = new LinkedHashMap<>();
   private final int maxIdle;
+  private boolean hasReleasedOwned;
 
   StreamCache(int maxIdle) {
     this.maxIdle = maxIdle;
@@ -40,6 +48,15 @@ final class StreamCache {
     return stream;
   }
 
+  /** Runs an operation on a stream after all earlier ones. */
+  <T> CompletionStage<T> inOrder(
+      String persistenceId, Function<CachedStream, CompletionStage<T>> operation) {
+    CachedStream stream = acquire(persistenceId);
+    return stream
+        .enqueue(() -> operation.apply(stream))
+        .whenComplete((result, failure) -> release(stream));
+  }
+
   /** The remembered stream, if there is one. For tests. */
   synchronized @Nullable CachedStream find(String persistenceId) {
     CachedStream stream = pinned.get(persistenceId);
@@ -49,6 +66,26 @@ final class StreamCache {
   /** The streams that cannot be forgotten now. */
   synchronized List<CachedStream> pinned() {
     return List.copyOf(pinned.values());
+  }
+
+  /** Waits for the operations that wait or run now, and returns the streams in doubt after them. */
+  CompletionStage<List<String>> awaitDoubts() {
+    Queue<String> inDoubt = new ConcurrentLinkedQueue<>();
+    return CompletableFuture.allOf(
+            pinned().stream()
+                .map(
+                    stream ->
+                        stream.enqueue(
+                            () ->
+                                completedFuture(
+                                    stream.inDoubt && inDoubt.add(stream.persistenceId))))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(idle -> List.copyOf(inDoubt));
+  }
+
+  /** Whether the writer has ever owned a stream. Exact only while no operation runs. */
+  synchronized boolean hasOwnedAny() {
+    return hasReleasedOwned || pinned.values().stream().anyMatch(stream -> stream.epoch > 0);
   }
 
   /** The streams with an incomplete deletion. */
@@ -63,6 +100,7 @@ final class StreamCache {
     if (--stream.operations > 0 || stream.mustBeRemembered()) {
       return;
     }
+    hasReleasedOwned |= stream.epoch > 0;
     pinned.remove(stream.persistenceId);
     idle.put(stream.persistenceId, stream);
     if (idle.size() > maxIdle) {

@@ -7,7 +7,6 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -22,19 +21,15 @@ import org.jspecify.annotations.Nullable;
 final class StreamChange {
   private final FenceStorage<?> storage;
   private final UUID writer;
-  private final Creation creation;
+  private final Bidding bidding;
   private final Fence fence;
   private final WriterListener listener;
 
   StreamChange(
-      FenceStorage<?> storage,
-      UUID writer,
-      Creation creation,
-      Fence fence,
-      WriterListener listener) {
+      FenceStorage<?> storage, UUID writer, Bidding bidding, Fence fence, WriterListener listener) {
     this.storage = storage;
     this.writer = writer;
-    this.creation = creation;
+    this.bidding = bidding;
     this.fence = fence;
     this.listener = listener;
   }
@@ -116,9 +111,9 @@ final class StreamChange {
             skipped -> skipped.become(skipped.epoch, sequenceNr, sequenceNr, skipped.properties));
   }
 
-  /** Claims a stream that this writer has created: its row has no place for anything else yet. */
+  /** Claims a stream that this writer owns by a bid, because conditions see only claims. */
   CompletionStage<CachedStream> claimed(CachedStream stream) {
-    return stream.epoch > 0 && stream.claimed
+    return stream.epoch > 0 && stream.wonRow == null
         ? completedFuture(stream)
         : record(stream, stream.highestSequenceNr, stream.deletedTo, stream.properties);
   }
@@ -130,33 +125,34 @@ final class StreamChange {
       CachedStream stream, long highest, long deleteTo, @Nullable String properties) {
     stream.inDoubt = true;
     CompletionStage<Long> owned =
-        stream.epoch == 0 ? creation.create(stream) : completedFuture(stream.epoch);
+        stream.epoch == 0 ? bidding.create(stream) : completedFuture(stream.epoch);
     return owned.thenCompose(
         epoch ->
             store(stream, epoch, deleteTo, properties)
                 .thenCompose(
                     recorded -> {
                       if (!recorded) {
-                        return Writer.lost(stream, listener);
+                        return StreamLoader.lost(stream, listener);
                       }
-                      stream.claimed = true;
+                      stream.wonRow = null;
                       return completedFuture(stream.change(epoch, highest, deleteTo, properties));
                     }));
   }
 
   /**
-   * Stores a change. The first change of a stream that this writer has created claims the stream,
+   * Stores a change. The first change of a stream that this writer owns by a bid claims the stream,
    * in the same epoch.
    */
   private CompletionStage<Boolean> store(
       CachedStream stream, long epoch, long deleteTo, @Nullable String properties) {
     String persistenceId = stream.persistenceId;
-    return stream.claimed
+    StreamOwnership won = stream.wonRow;
+    return won == null
         ? storage.recordChange(persistenceId, deleteTo, properties, epoch)
         : storage.takeOwnership(
             persistenceId,
-            new StreamOwnership(writer, epoch, 0, deleteTo, properties),
-            StreamOwnership.unclaimed(List.of(new Owner(writer, epoch))));
+            new StreamOwnership(writer, epoch, won.head(), deleteTo, properties),
+            won);
   }
 
   /**

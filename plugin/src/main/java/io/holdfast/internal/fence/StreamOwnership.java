@@ -3,8 +3,11 @@ package io.holdfast.internal.fence;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -12,20 +15,21 @@ import org.jspecify.annotations.Nullable;
  * The row of a stream in {@code streams}: its owner, the owner's epoch, and the stream's head when
  * that epoch began.
  *
- * <p>A new stream is not claimed, since a claim takes a conditional write. Its row has births
- * instead: all writers that have ever begun to create the stream. At most one of them does create
- * it, and owns the stream until somebody claims it. From then on the births have no meaning.
+ * <p>A stream is <em>claimed</em> if a conditional write has stored its present owner. Otherwise
+ * its row has {@linkplain Bidding bids}, of which at most one has won. The next conditional write
+ * ends their meaning.
  *
- * @param owner the writer that owns the stream; if there are several births, the writer of the
- *     latest one
+ * @param owner the writer that owns the stream; if there are several bids, that of the latest one
  * @param epoch the owner's epoch, in microseconds since 1970
  * @param head the highest sequence number when the epoch began; always the end of a batch
  * @param deletedTo events up to this sequence number are deleted; 0 for none
  * @param properties the data that the stream's actor keeps with the stream, opaque to the protocol;
  *     {@code null} for nothing
- * @param births ascending; empty once the stream is claimed
+ * @param bids those for the latest ended epoch, ascending; empty if the stream is claimed
  * @param checkedBy the last transaction that checked the stream's version without appending; {@code
  *     null} for none. Until it is decided, nobody may change the stream
+ * @param claimedEpoch the epoch that the last conditional write has stored; 0 if there was none
+ * @param isContested whether a full claim has begun since that write, so that no bid can win
  */
 public record StreamOwnership(
     UUID owner,
@@ -33,46 +37,106 @@ public record StreamOwnership(
     long head,
     long deletedTo,
     @Nullable String properties,
-    List<Owner> births,
-    @Nullable UUID checkedBy) {
+    List<Bid> bids,
+    @Nullable UUID checkedBy,
+    long claimedEpoch,
+    boolean isContested) {
+  /** Stands for a missing cell {@code contested}. */
+  public static final long NEVER_CONTESTED = -1;
+
+  private static final Comparator<Bid> ORDER =
+      Comparator.comparingLong(Bid::endedEpoch).thenComparing(Bid::owner);
+
   public StreamOwnership {
     requireNonNull(owner, "owner");
-    births = births.stream().sorted().distinct().toList();
+    bids = List.copyOf(bids);
   }
 
   /** The row of a stream that its owner has claimed. */
   public StreamOwnership(
       UUID owner, long epoch, long head, long deletedTo, @Nullable String properties) {
-    this(owner, epoch, head, deletedTo, properties, List.of(), null);
+    this(owner, epoch, head, deletedTo, properties, List.of(), null, epoch, false);
   }
 
   /**
-   * The row of a stream that nobody has claimed.
+   * Interprets the stored cells. Empty if nobody has begun to create the stream.
    *
-   * @param births at least one
+   * @param claimed the cells of conditional writes; {@code null} if there are none
+   * @param stored the births and other bids, including outdated ones
+   * @param contested the latest {@link #claimedEpoch} in which a full claim has begun
    */
-  public static StreamOwnership unclaimed(Collection<Owner> births) {
-    Owner latest = births.stream().max(Owner::compareTo).orElseThrow();
-    return new StreamOwnership(
-        latest.writer(), latest.epoch(), 0, 0, null, List.copyOf(births), null);
+  public static Optional<StreamOwnership> of(
+      @Nullable StreamOwnership claimed, Collection<Bid> stored, long contested) {
+    long claimedEpoch = claimed == null ? 0 : claimed.epoch;
+    long ended = claimedEpoch;
+    for (Bid bid : stored) {
+      ended = Math.max(ended, bid.endedEpoch());
+    }
+    List<Bid> bids = new ArrayList<>(stored.size());
+    for (Bid bid : stored) {
+      if (bid.endedEpoch() == ended && !bids.contains(bid)) {
+        bids.add(bid);
+      }
+    }
+    bids.sort(ORDER);
+    StreamOwnership row = bids.isEmpty() ? claimed : afterBids(claimed, bids);
+    return Optional.ofNullable(row).map(found -> found.withContest(contested >= claimedEpoch));
   }
 
-  /** Whether a writer has ever claimed the stream. */
-  public boolean isClaimed() {
-    return births.isEmpty();
+  /** The row of a stream that one writer has created. */
+  public static StreamOwnership createdBy(Owner owner) {
+    return afterBids(null, List.of(Bid.birth(owner)));
   }
 
   /**
-   * The owner of a claimed stream. For other streams, all writers that may write until one claims
-   * it.
+   * The row after bids, if no full claim has begun.
+   *
+   * @param before {@code null} for a new stream
+   * @param bids at least one, ascending
    */
+  static StreamOwnership afterBids(@Nullable StreamOwnership before, List<Bid> bids) {
+    Bid last = bids.get(bids.size() - 1);
+    UUID writer = last.owner().writer();
+    long epoch = last.owner().epoch();
+    return before == null
+        ? new StreamOwnership(writer, epoch, last.head(), 0, null, bids, null, 0, false)
+        : new StreamOwnership(
+            writer,
+            epoch,
+            last.head(),
+            before.deletedTo,
+            before.properties,
+            bids,
+            before.checkedBy,
+            before.claimedEpoch,
+            false);
+  }
+
+  /** Whether a conditional write has stored the present owner. */
+  public boolean isClaimed() {
+    return bids.isEmpty();
+  }
+
+  /** Whether nobody has taken the stream from its creator, who has stored nothing but events. */
+  public boolean hasOnlyBirths() {
+    return !bids.isEmpty() && bids.get(0).isBirth();
+  }
+
+  /** The owner of a claimed stream. For other streams, all writers whose bids may have won. */
   public List<Owner> owners() {
-    return isClaimed() ? List.of(new Owner(owner, epoch)) : births;
+    return bids.size() <= 1
+        ? List.of(new Owner(owner, epoch))
+        : bids.stream().map(Bid::owner).toList();
   }
 
   /** Whether that writer owns the stream, and no other writer can. */
   boolean isOwnedBy(UUID writer) {
-    return owner.equals(writer) && births.size() <= 1;
+    return owner.equals(writer) && bids.size() <= 1;
+  }
+
+  /** Whether that writer is among the {@link #owners}. */
+  boolean names(UUID writer) {
+    return owners().stream().anyMatch(one -> one.writer().equals(writer));
   }
 
   /** Whether an owner writes rows with that epoch. */
@@ -80,19 +144,27 @@ public record StreamOwnership(
     return owners().stream().anyMatch(one -> one.epoch() == written);
   }
 
-  /** The row after another writer has taken the stream. */
+  /** The row after another writer has claimed the stream. */
   StreamOwnership takenBy(UUID nextOwner, long nextEpoch, long nextHead) {
-    return new StreamOwnership(
-        nextOwner, nextEpoch, nextHead, deletedTo, properties, List.of(), checkedBy);
+    return new StreamOwnership(nextOwner, nextEpoch, nextHead, deletedTo, properties)
+        .withCheckBy(checkedBy);
   }
 
   /** The row after a transaction has checked the stream. */
-  StreamOwnership withCheckBy(@Nullable UUID transaction) {
-    return new StreamOwnership(owner, epoch, head, deletedTo, properties, births, transaction);
+  public StreamOwnership withCheckBy(@Nullable UUID transaction) {
+    return new StreamOwnership(
+        owner, epoch, head, deletedTo, properties, bids, transaction, claimedEpoch, isContested);
   }
 
-  /** Whether a later row of the stream differs in nothing but who has checked it. */
+  private StreamOwnership withContest(boolean contested) {
+    return contested == isContested
+        ? this
+        : new StreamOwnership(
+            owner, epoch, head, deletedTo, properties, bids, checkedBy, claimedEpoch, contested);
+  }
+
+  /** Whether a later row differs at most in who has checked the stream, or begun to claim it. */
   boolean isUnchangedIn(StreamOwnership later) {
-    return equals(later.withCheckBy(checkedBy));
+    return equals(later.withCheckBy(checkedBy).withContest(isContested));
   }
 }

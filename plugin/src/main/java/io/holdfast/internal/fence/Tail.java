@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.writerlog.StoredBatch;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The last batch of a stream, as one of its rows describes it. The other rows of the batch may be
  * missing.
@@ -9,13 +12,15 @@ package io.holdfast.internal.fence;
  * @param sequenceNr the last sequence number of the batch; 0 if no row was found
  * @param headerlessTo the highest sequence number of a row without a header that was passed over; 0
  *     for none
+ * @param single the batch, if the row that was read is all of it and complete; else {@code null}
  */
-public record Tail(long batchFirstSequenceNr, long sequenceNr, long headerlessTo) {
+public record Tail(
+    long batchFirstSequenceNr, long sequenceNr, long headerlessTo, @Nullable StoredBatch single) {
   /** No row follows the head. */
   public static final Tail NONE = new Tail(0, 0);
 
   public Tail(long batchFirstSequenceNr, long sequenceNr) {
-    this(batchFirstSequenceNr, sequenceNr, 0);
+    this(batchFirstSequenceNr, sequenceNr, 0, null);
   }
 
   /** Whether the batch is followed by rows that do not say which batch they belong to. */

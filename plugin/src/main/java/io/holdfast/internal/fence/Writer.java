@@ -9,18 +9,14 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.StreamTakenException;
 import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogProof;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -49,17 +45,12 @@ public final class Writer<R> {
   private final WriterListener listener;
   private final StreamCache cache;
   private final CommitLog log;
-  private final Claim claim;
-  private final Creation creation;
+  private final StreamLoader loader;
+  private final Bidding bidding;
   private final Fence fence;
   private final BatchWrite<R> batchWrite;
   private final StreamChange streamChange;
-
-  /** The former writer. Its streams are taken over with the next request, without a recovery. */
-  private volatile @Nullable Writer<R> predecessor;
-
-  /** The state of a stream, and the epoch in which its owner knows that state. */
-  private record Standing(long epoch, RecoveredStream state) {}
+  private final Sealing sealing;
 
   /** The arguments of {@link #change(String, long, Optional)}. */
   public record Change(long deleteTo, Optional<String> properties) {}
@@ -91,10 +82,6 @@ public final class Writer<R> {
       WriterListener listener,
       @Nullable Writer<R> predecessor) {
     this.id = id;
-    this.predecessor = predecessor;
-    if (predecessor != null) {
-      predecessor.predecessor = null;
-    }
     this.storage = storage;
     this.listener = listener;
     this.cache = new StreamCache(settings.maxRememberedStreams());
@@ -102,11 +89,22 @@ public final class Writer<R> {
     this.log =
         new CommitLog(
             storage, id, clocks, settings.maxOpenLogRows(), listener::logged, fence::confirmLog);
-    this.claim = new Claim(storage, id, clocks, log, settings, listener);
-    this.creation = new Creation(storage, id, clocks, claim);
-
-    this.streamChange = new StreamChange(storage, id, creation, fence, listener);
-    this.batchWrite = new BatchWrite<>(storage, id, creation, streamChange, fence, log, settings);
+    this.bidding = new Bidding(storage, id, clocks);
+    ColdStreams cold = new ColdStreams(storage, settings);
+    Claim claim = new Claim(storage, id, clocks, log, cold, bidding, settings, listener);
+    this.loader =
+        new StreamLoader(
+            storage,
+            id,
+            cache,
+            fence,
+            cold,
+            claim,
+            listener,
+            predecessor == null ? null : predecessor.loader);
+    this.streamChange = new StreamChange(storage, id, bidding, fence, listener);
+    this.batchWrite = new BatchWrite<>(storage, id, bidding, streamChange, fence, log, settings);
+    this.sealing = new Sealing(storage, id, cache, log);
   }
 
   public UUID id() {
@@ -115,8 +113,7 @@ public final class Writer<R> {
 
   /** Whether a stream's row names this writer, or its predecessor. */
   public boolean isNamedIn(StreamOwnership row) {
-    Writer<R> former = predecessor;
-    return row.isOwnedBy(id) || (former != null && row.isOwnedBy(former.id));
+    return loader.isOwner(row);
   }
 
   /**
@@ -126,33 +123,33 @@ public final class Writer<R> {
    */
   public CompletionStage<RecoveredStream> recover(String persistenceId) {
     Moment asked = fence.now();
-    return inOrder(persistenceId, stream -> own(stream, asked).thenApply(CachedStream::recovered));
+    return inOrder(
+        persistenceId, stream -> loader.own(stream, asked).thenApply(CachedStream::recovered));
   }
 
   /**
    * Like {@link #recover}, for a caller that expects the stream to be new and will write to it
-   * next. If the stream is new, it may be {@linkplain Creation created} now, which saves a read.
+   * next. If the stream is new, it may be {@linkplain Bidding created} now, which saves a read.
    */
   public CompletionStage<RecoveredStream> recoverNew(String persistenceId) {
     Moment asked = fence.now();
     return inOrder(
         persistenceId,
         stream ->
-            creation
-                .recoverNew(stream, () -> own(stream, asked))
+            bidding
+                .recoverNew(
+                    stream, () -> loader.own(stream, asked), row -> loader.claim(stream, row))
                 .thenApply(CachedStream::recovered));
   }
 
   /**
-   * Uses the remembered state if a fence read finds that this writer still owns the stream.
-   * Otherwise loads the stream.
+   * A state that the stream had at some moment during the call; its events are settled. If another
+   * writer has the stream and its last batch is settled, this writes nothing. Otherwise it
+   * {@linkplain #recover recovers} the stream.
    */
-  private CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
-    CompletionStage<Boolean> owned =
-        stream.known && stream.epoch > 0 && !mustBeClaimed(stream)
-            ? fence.isOwned(stream, stream.epoch, asked)
-            : completedFuture(false);
-    return owned.thenCompose(mine -> mine ? completedFuture(stream) : load(stream, true));
+  public CompletionStage<FoundStream> read(String persistenceId) {
+    Moment asked = fence.now();
+    return inOrder(persistenceId, stream -> loader.read(stream, asked));
   }
 
   /**
@@ -160,12 +157,12 @@ public final class Writer<R> {
    * lost since, so a replay need not fail for that.
    */
   public CompletionStage<RecoveredStream> current(String persistenceId) {
-    return inOrder(
+    return cache.inOrder(
         persistenceId,
         stream ->
             stream.known && !stream.inDoubt
                 ? completedFuture(stream.recovered())
-                : loaded(stream).thenApply(CachedStream::recovered));
+                : sealing.admit(stream, loader::loaded).thenApply(CachedStream::recovered));
   }
 
   /**
@@ -177,7 +174,7 @@ public final class Writer<R> {
     Moment asked = fence.now();
     CachedStream stream = cache.acquire(persistenceId);
     return stream
-        .enqueue(() -> reloaded(stream).thenApply(s -> s.epoch))
+        .enqueue(() -> sealing.admit(stream, loader::reloaded).thenApply(s -> s.epoch))
         .thenCompose(epoch -> epoch == 0 ? completedFuture(null) : fence.pass(stream, epoch, asked))
         .whenComplete((result, failure) -> cache.release(stream));
   }
@@ -202,7 +199,9 @@ public final class Writer<R> {
       return completedFuture(null);
     }
     CompletionStage<Void> written =
-        loadedForWrite(stream).thenCompose(known -> batchWrite.run(known, batches.get(next)));
+        loader
+            .loadedForWrite(stream)
+            .thenCompose(known -> batchWrite.run(known, batches.get(next)));
     if (next > 0) {
       // The batches before this one are stored, so the request as a whole has had an effect.
       written = StorageException.ofUnknownEffect(written);
@@ -231,7 +230,8 @@ public final class Writer<R> {
     return inOrder(
         part.persistenceId(),
         stream ->
-            loadedForWrite(stream)
+            loader
+                .loadedForWrite(stream)
                 .thenCompose(
                     known ->
                         batchWrite.prepare(known, part, () -> decision(transaction, prepared))));
@@ -252,7 +252,8 @@ public final class Writer<R> {
     return inOrder(
         persistenceId,
         stream ->
-            loaded(stream)
+            loader
+                .loaded(stream)
                 .thenCompose(
                     known ->
                         known.highestSequenceNr == sequenceNr
@@ -277,7 +278,8 @@ public final class Writer<R> {
     return storage
         .recordCheck(stream.persistenceId, transaction, stream.epoch)
         .thenCompose(
-            recorded -> recorded ? decision(transaction, prepared) : lost(stream, listener))
+            recorded ->
+                recorded ? decision(transaction, prepared) : StreamLoader.lost(stream, listener))
         .thenAccept(decided -> stream.inDoubt = false);
   }
 
@@ -314,7 +316,8 @@ public final class Writer<R> {
     return inOrder(
         persistenceId,
         stream ->
-            reloaded(stream)
+            loader
+                .reloaded(stream)
                 .thenCompose(known -> streamChange.delete(known, toSequenceNr, asked))
                 .thenApply(deleted -> null));
   }
@@ -340,7 +343,8 @@ public final class Writer<R> {
     return inOrder(
         persistenceId,
         stream ->
-            reloaded(stream)
+            loader
+                .reloaded(stream)
                 .thenCompose(
                     known ->
                         decide
@@ -363,7 +367,8 @@ public final class Writer<R> {
     return inOrder(
         persistenceId,
         stream ->
-            loadedForWrite(stream)
+            loader
+                .loadedForWrite(stream)
                 .thenCompose(known -> streamChange.skipTo(known, sequenceNr))
                 .thenApply(CachedStream::recovered));
   }
@@ -395,20 +400,16 @@ public final class Writer<R> {
    * @param settle gets the streams in doubt, when this writer can store no more batches
    */
   public CompletionStage<Void> end(Function<List<String>, CompletionStage<Void>> settle) {
-    return log.end(
-        () -> {
-          Queue<String> inDoubt = new ConcurrentLinkedQueue<>();
-          return CompletableFuture.allOf(
-                  cache.pinned().stream()
-                      .map(
-                          stream ->
-                              stream.enqueue(
-                                  () ->
-                                      completedFuture(
-                                          stream.inDoubt && inDoubt.add(stream.persistenceId))))
-                      .toArray(CompletableFuture<?>[]::new))
-              .thenCompose(idle -> settle.apply(List.copyOf(inDoubt)));
-        });
+    return log.end(() -> cache.awaitDoubts().thenCompose(settle));
+  }
+
+  /**
+   * May follow {@link #end}, and makes claims from this writer {@linkplain Sealing cheap}. Later
+   * operations fail with effect {@code NONE}. The stage never fails: claims are safe without a
+   * seal.
+   */
+  public CompletionStage<Void> seal() {
+    return sealing.run();
   }
 
   /** The streams in doubt that nobody is recovering. The feed may lack their last batches. */
@@ -460,8 +461,8 @@ public final class Writer<R> {
   }
 
   /** For tests. */
-  Creation creation() {
-    return creation;
+  Bidding bidding() {
+    return bidding;
   }
 
   /** For tests. */
@@ -479,149 +480,6 @@ public final class Writer<R> {
     return fence.openRevocations();
   }
 
-  /**
-   * Returns the stream, and reads it again if it was forgotten. Only a recovery takes over a
-   * stream.
-   */
-  private CompletionStage<CachedStream> loaded(CachedStream stream) {
-    if (mustBeClaimed(stream)) {
-      return refuse(stream);
-    }
-    return stream.known ? completedFuture(stream) : load(stream, false);
-  }
-
-  /**
-   * Like {@link #loaded}, but reads a stream again that was new. No revocation says that another
-   * writer has created it. A doubt stays: the row of a stream that this writer has begun to create
-   * may be stored later.
-   */
-  private CompletionStage<CachedStream> reloaded(CachedStream stream) {
-    return StorageException.withoutEffect(
-        stream.epoch == 0 && !stream.inDoubt ? load(stream, false) : loaded(stream));
-  }
-
-  private CompletionStage<CachedStream> loadedForWrite(CachedStream stream) {
-    return StorageException.withoutEffect(loaded(stream));
-  }
-
-  private static boolean mustBeClaimed(CachedStream stream) {
-    return stream.inDoubt || (stream.known && stream.isLost(stream.epoch));
-  }
-
-  private CompletionStage<CachedStream> load(CachedStream stream, boolean mayClaim) {
-    return storage
-        .readOwnership(stream.persistenceId)
-        .thenCompose(
-            row -> {
-              if (row.isEmpty()) {
-                return completedFuture(stream.becomeNew());
-              }
-              StreamOwnership current = row.get();
-              if (current.isOwnedBy(id) && !stream.inDoubt && !stream.isLost(current.epoch())) {
-                return goOn(stream, current, mayClaim);
-              }
-              return mayClaim ? claim.run(stream, current) : follow(stream, current);
-            });
-  }
-
-  /**
-   * Claims a stream that the predecessor owns and knows. The stream's actor needs no recovery if
-   * nothing has happened to the stream meanwhile. Fails for all other streams.
-   */
-  private CompletionStage<CachedStream> follow(CachedStream stream, StreamOwnership current) {
-    Writer<R> former = predecessor;
-    return former == null || stream.inDoubt || !current.isOwnedBy(former.id)
-        ? refuse(stream)
-        : former
-            .standing(stream.persistenceId)
-            .thenCompose(
-                known ->
-                    known.epoch() == current.epoch()
-                        ? claim
-                            .run(stream, current)
-                            .thenCompose(claimed -> unchanged(claimed, known))
-                        : refuse(stream));
-  }
-
-  /**
-   * The state of a stream after all operations that are in flight on it. Fails if the stream must
-   * be recovered.
-   */
-  private CompletionStage<Standing> standing(String persistenceId) {
-    return inOrder(
-        persistenceId,
-        stream -> loaded(stream).thenApply(known -> new Standing(known.epoch, known.recovered())));
-  }
-
-  /** An owner in between may have given answers without changing the stream. */
-  private CompletionStage<CachedStream> unchanged(CachedStream stream, Standing known) {
-    if (stream.replacedEpoch == known.epoch() && stream.recovered().equals(known.state())) {
-      return completedFuture(stream);
-    }
-    stream.inDoubt = true;
-    return lost(stream, listener);
-  }
-
-  private <T> CompletionStage<T> refuse(CachedStream stream) {
-    return stream.inDoubt
-        ? failedFuture(
-            new StorageException(
-                "an earlier request to stream '%s' has an unknown outcome; recover the stream first"
-                    .formatted(stream.persistenceId),
-                Effect.NONE))
-        : lost(stream, listener);
-  }
-
-  /** Fails, because another writer has taken the stream. */
-  static <T> CompletionStage<T> lost(CachedStream stream, WriterListener listener) {
-    listener.lost(stream.persistenceId);
-    return failedFuture(
-        new StreamTakenException(
-            "stream '%s' was taken by another writer; recover it first"
-                .formatted(stream.persistenceId),
-            Effect.NONE));
-  }
-
-  /**
-   * Reads the state of a forgotten stream. The ownership is read again after the tail: if another
-   * writer has claimed the stream in between, its events may not be settled, and are left to a
-   * claim.
-   */
-  private CompletionStage<CachedStream> goOn(
-      CachedStream stream, StreamOwnership current, boolean mayClaim) {
-    String persistenceId = stream.persistenceId;
-    if (stream.known && stream.epoch == current.epoch()) {
-      return completedFuture(stream);
-    }
-    return storage
-        .readTail(persistenceId, current.head(), current.deletedTo())
-        .thenCompose(
-            tail ->
-                storage
-                    .readOwnership(persistenceId)
-                    .thenCompose(
-                        still -> {
-                          if (!still.equals(Optional.of(current))) {
-                            return load(stream, mayClaim);
-                          }
-                          if (tail.hasHeaderlessRows()) {
-                            // The next batch would merge with them in this epoch.
-                            return mayClaim ? claim.run(stream, current) : refuse(stream);
-                          }
-                          return completedFuture(remember(stream, current, tail));
-                        }));
-  }
-
-  private static CachedStream remember(CachedStream stream, StreamOwnership current, Tail tail) {
-    long settled = Math.max(current.head(), current.deletedTo());
-    long highest = Math.max(tail.sequenceNr(), settled);
-    stream.claimed = current.isClaimed();
-    // A stream with an incomplete deletion is never forgotten.
-    return stream.isErased()
-        ? stream.become(current.epoch(), highest, current.deletedTo(), current.properties())
-        : stream.change(current.epoch(), highest, current.deletedTo(), current.properties());
-  }
-
   private CompletionStage<Void> eraseHalfDeleted() {
     CompletionStage<Void> all = completedFuture(null);
     for (String persistenceId : cache.halfDeleted()) {
@@ -634,9 +492,6 @@ public final class Writer<R> {
 
   private <T> CompletionStage<T> inOrder(
       String persistenceId, Function<CachedStream, CompletionStage<T>> operation) {
-    CachedStream stream = cache.acquire(persistenceId);
-    return stream
-        .enqueue(() -> operation.apply(stream))
-        .whenComplete((result, failure) -> cache.release(stream));
+    return cache.inOrder(persistenceId, stream -> sealing.admit(stream, operation));
   }
 }

@@ -9,11 +9,25 @@ package io.holdfast.internal.fence;
  *     of their batches, at a time; 0 for no log
  * @param maxBatchSize the most sequence numbers in a batch, including filled ones
  * @param maxRememberedStreams how many idle streams to remember, so that their next use costs less
+ * @param trustsSeals whether claims rely on the seals of other writers
  */
 public record WriterSettings(
-    int maxOverlappingFenceReads, int maxOpenLogRows, int maxBatchSize, int maxRememberedStreams) {
+    int maxOverlappingFenceReads,
+    int maxOpenLogRows,
+    int maxBatchSize,
+    int maxRememberedStreams,
+    boolean trustsSeals) {
   /**
    * The highest value of {@code maxOpenLogRows}. A log may lack as many rows when its writer dies.
    */
   public static final int MOST_OPEN_LOG_ROWS = 100;
+
+  /** The settings of a writer that relies on seals. */
+  public WriterSettings(
+      int maxOverlappingFenceReads,
+      int maxOpenLogRows,
+      int maxBatchSize,
+      int maxRememberedStreams) {
+    this(maxOverlappingFenceReads, maxOpenLogRows, maxBatchSize, maxRememberedStreams, true);
+  }
 }

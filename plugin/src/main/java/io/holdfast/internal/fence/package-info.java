@@ -7,7 +7,7 @@
  * <p>A <em>writer</em> ({@link Writer}) is one journal instance in one actor system. An
  * <em>epoch</em> ({@link Epochs}) is one writer's uninterrupted ownership of one stream, and the
  * write timestamp of all rows that it writes there. A new stream begins with a <em>birth</em>
- * ({@link Creation}). A <em>claim</em> ({@link Claim}) takes over a stream, and begins with a
+ * ({@link Bidding}). A <em>claim</em> ({@link Claim}) takes over a stream, and begins with a
  * <em>revocation</em> ({@link Revocation}, {@link Revoker}) in the previous owner's {@link
  * RevocationInbox}. A <em>write</em> ({@link BatchWrite}) stores its rows and then passes the
  * <em>fence</em> ({@link Fence}): one read of the writer's own inbox, which all waiting operations
@@ -17,7 +17,10 @@
  * owner.
  *
  * <p>The writer also has a {@link CommitLog}, in which it logs every batch before it acknowledges
- * the batch. A claim logs those batches again that may be in no log.
+ * the batch. A claim logs those batches again that may be in no log. A writer that ends in order
+ * stores a <em>seal</em> ({@link Sealing}), so that a <em>bid</em> ({@link Bidding}) takes its
+ * streams like new ones. {@link StreamLoader} decides what a stream needs; {@link ColdStreams}
+ * reads it without taking it.
  *
  * <p>Why it holds: a fence read that does not find the revocation began before the revocation was
  * stored. So the rows that were written before this read were stored before the claimer read the
@@ -31,6 +34,5 @@
 package io.holdfast.internal.fence;
 
 import io.holdfast.internal.Clocks;
-import io.holdfast.internal.fence.Claim.Revoker;
 import io.holdfast.internal.writerlog.CommitLog;
 import org.jspecify.annotations.NullMarked;

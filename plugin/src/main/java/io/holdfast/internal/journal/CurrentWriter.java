@@ -118,8 +118,7 @@ public final class CurrentWriter {
 
   private void endIfIdle(ActiveWriter used) {
     if (used.replaced && used.underWay == 0) {
-      doubts
-          .end(used.writer)
+      end(used.writer)
           .whenComplete(
               (done, failure) -> {
                 if (failure != null) {
@@ -169,10 +168,14 @@ public final class CurrentWriter {
                 .thenCombine(doubts.maintain(writer), (maintained, settled) -> null));
   }
 
+  private CompletionStage<Void> end(Writer<?> writer) {
+    return doubts.end(writer).thenCompose(ended -> writer.seal());
+  }
+
   private CompletionStage<Void> end() {
     return CompletableFuture.allOf(
         all().stream()
-            .map(one -> doubts.end(one.writer).toCompletableFuture())
+            .map(one -> end(one.writer).toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
 

@@ -31,6 +31,14 @@ public sealed interface OwnerAnswer extends NoSerializationVerificationNeeded {
       long correlation, long highestSequenceNr, long deletedTo, @Nullable String properties)
       implements OwnerAnswer {}
 
+  /** The stream had this state after the request was sent. This actor system does not own it. */
+  record Seen(State state) implements OwnerAnswer {
+    @Override
+    public long correlation() {
+      return state.correlation();
+    }
+  }
+
   /**
    * Another writer has taken the stream over, or the owner is not known. The actor must recover. A
    * {@link StorageException} tells whether a change may have taken effect.

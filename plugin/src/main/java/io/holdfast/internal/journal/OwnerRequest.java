@@ -44,6 +44,12 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
   }
 
   /**
+   * Asks for the stream's present state. The answer is {@link OwnerAnswer.Seen} if that needs no
+   * ownership; otherwise this works like {@link Recover}.
+   */
+  record Look(String persistenceId, long correlation, ActorRef replyTo) implements OwnerRequest {}
+
+  /**
    * Asks whether this actor system still owned the stream after the request was sent. An actor may
    * then answer from its memory as if it had asked all nodes. Any number of these requests may be
    * in flight. They share their cost with each other and with the writes. The answer is {@link

@@ -83,6 +83,15 @@ public final class OwnerRequests {
           .use(w -> w.confirm(persistenceId))
           .thenApply(done -> new OwnerAnswer.Confirmed(request.correlation()));
     }
+    if (request instanceof OwnerRequest.Look) {
+      return Stopwatch.start(measurements, TimedOperation.RECOVERY)
+          .stopAfter(writer.use(w -> w.read(persistenceId)))
+          .thenApply(
+              found -> {
+                OwnerAnswer.State state = stateOf(request, found.state());
+                return found.isRecovered() ? state : new OwnerAnswer.Seen(state);
+              });
+    }
     boolean expectsNew = request instanceof OwnerRequest.Recover recover && recover.expectsNew();
     CompletionStage<RecoveredStream> state =
         request instanceof OwnerRequest.Change change
@@ -93,15 +102,13 @@ public final class OwnerRequests {
                 .stopAfter(
                     writer.use(
                         w -> expectsNew ? w.recoverNew(persistenceId) : w.recover(persistenceId)));
-    return state
-        .thenApply(KeptDeletions::applyTo)
-        .thenApply(
-            now ->
-                new OwnerAnswer.State(
-                    request.correlation(),
-                    now.highestSequenceNr(),
-                    now.deletedTo(),
-                    now.properties()));
+    return state.thenApply(stream -> stateOf(request, stream));
+  }
+
+  private static OwnerAnswer.State stateOf(OwnerRequest request, RecoveredStream stream) {
+    RecoveredStream now = KeptDeletions.applyTo(stream);
+    return new OwnerAnswer.State(
+        request.correlation(), now.highestSequenceNr(), now.deletedTo(), now.properties());
   }
 
   /** The event store keeps no deleted events, even in a stream that an actor has written. */

@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -483,6 +484,16 @@ public final class CommitLog {
     endIfQuiet();
     return over.thenCompose(quiet -> beforeRetirement.get())
         .thenCompose(done -> registration.retire(nextPosition()));
+  }
+
+  /** The seal for this log; empty unless it has {@linkplain #end ended} with all rows stored. */
+  public synchronized Optional<Seal> seal(Set<Integer> doubts) {
+    return ending == null || !ending.isDone() || abandoned || isExpired()
+        ? Optional.empty()
+        : Optional.of(
+            enabled
+                ? new Seal(next.position(), next.dependencies(), doubts)
+                : new Seal(StoredBatch.UNLOGGED, Map.of(), doubts));
   }
 
   private synchronized long nextPosition() {

@@ -36,9 +36,10 @@ public final class LogProof {
    * @param after the position that a reader must have reached in each of these logs to have read
    *     all proved batches
    * @param unproved the unproved batches, oldest first
-   * @param beyond an acknowledged batch after the last one, if the rows that were read show one
+   * @param last the entry of the last batch, if it was found and proves that batch
    */
-  public record Result(Map<UUID, Long> after, List<LogEntry> unproved, Optional<LogEntry> beyond) {
+  public record Result(
+      Map<UUID, Long> after, List<LogEntry> unproved, Optional<LogSearch.Found> last) {
     public static final Result NOTHING = new Result(Map.of(), List.of());
 
     Result(Map<UUID, Long> after, List<LogEntry> unproved) {
@@ -105,7 +106,7 @@ public final class LogProof {
         new Result(
             Map.of(batch.writer(), found.position() + 1),
             unproved,
-            unproved.isEmpty() ? found.successor() : Optional.empty());
+            unproved.isEmpty() ? Optional.of(found) : Optional.empty());
     return batch.entry().lastSequenceNr() > previous.head()
         ? completedFuture(proved)
         : storage
@@ -150,7 +151,7 @@ public final class LogProof {
   /** Reads the row, because a restored keyspace may have the record without it. */
   private CompletionStage<Boolean> isAdoptedAt(AdoptionPlace place, LogEntry batch) {
     return storage
-        .readLog(place.writer(), place.position())
+        .readLog(place.writer(), place.position(), 1)
         .thenCompose(
             rows ->
                 rows.isEmpty()

@@ -15,6 +15,9 @@ public interface LogReads {
    */
   CompletionStage<List<LogRow>> readLog(UUID writer, long from);
 
+  /** Like {@link #readLog(UUID, long)}, but reads at most this many rows, from 1. */
+  CompletionStage<List<LogRow>> readLog(UUID writer, long from, int maxRows);
+
   /** Where a log begins. Rows from there on are never deleted. */
   CompletionStage<LogBegin> readLogBegin(UUID writer);
 

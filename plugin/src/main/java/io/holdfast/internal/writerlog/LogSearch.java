@@ -9,15 +9,28 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the entry of a batch in a writer log, and its outcome. Thread-safe. */
+/**
+ * Finds the entry of a batch in a writer log, and its outcome. A row of a busy writer has
+ * kilobytes, so the pages begin small, and grow to half of the rows that were read. Thread-safe.
+ */
 public final class LogSearch {
   /**
    * The most rows of a log that are searched for one batch. Its entry is at its log position or
    * soon after.
    */
   private static final int MAX_ROWS = 1_000;
+
+  /** The fewest rows that can show an outcome: one with the entry, and one that settles it. */
+  private static final int FIRST_PAGE_ROWS = 2;
+
+  /** The further rows that are read to find a successor. */
+  private static final int LOOK_AHEAD_ROWS = 8;
+
+  /** The look ahead is left out after a row with more bytes of entries. */
+  private static final int SMALL_ROW_BYTES = 512;
 
   /** The outcome of an entry, as far as the log shows it. */
   public enum Outcome {
@@ -30,7 +43,7 @@ public final class LogSearch {
   /**
    * An entry and its place.
    *
-   * @param page the rows that were read last
+   * @param page the rows that were read from the entry's page on, until its outcome was known
    */
   public record Found(
       LogEntry entry, long position, int index, Outcome outcome, List<LogRow> page) {
@@ -38,16 +51,33 @@ public final class LogSearch {
       return outcome == Outcome.ACKNOWLEDGED;
     }
 
-    /** The stream's next batch of the same epoch, if the page shows it as acknowledged. */
-    Optional<LogEntry> successor() {
-      Predicate<LogEntry> follows =
-          next ->
-              next.epoch() == entry.epoch()
-                  && next.firstSequenceNr() == entry.lastSequenceNr() + 1
-                  && next.persistenceId().equals(entry.persistenceId());
-      return Optional.ofNullable(scan(page, follows, null))
-          .filter(Found::isAcknowledged)
-          .map(Found::entry);
+    private Found with(List<LogRow> more) {
+      return new Found(
+          entry, position, index, outcome, Stream.concat(page.stream(), more.stream()).toList());
+    }
+  }
+
+  /**
+   * One search.
+   *
+   * @param issuedAt the log position of the wanted batch; the highest number if it is unknown
+   */
+  private record Query(UUID writer, long from, long to, long issuedAt, Predicate<LogEntry> wanted) {
+    int pageRows(long position) {
+      return position == from
+          ? FIRST_PAGE_ROWS
+          : (int) Math.min(MAX_ROWS, Math.max(1, (position - from) / 2));
+    }
+
+    /** Once a row says that the batch needs the log no more, no entry of it follows. */
+    boolean endsWith(LogRow last, @Nullable Found found) {
+      if (last.position() + 1 >= to) {
+        return true;
+      }
+      if (found == null || found.outcome() == Outcome.VOID) {
+        return last.deletableTo() > issuedAt;
+      }
+      return found.isAcknowledged();
     }
   }
 
@@ -62,7 +92,10 @@ public final class LogSearch {
     long from = batch.logPosition();
     return from == StoredBatch.UNLOGGED
         ? completedFuture(Optional.empty())
-        : find(batch.writer(), from, from + MAX_ROWS, batch.entry()::isSame);
+        : find(
+            new Query(batch.writer(), from, from + MAX_ROWS, from, batch.entry()::isSame),
+            from,
+            null);
   }
 
   /**
@@ -71,26 +104,56 @@ public final class LogSearch {
    */
   public CompletionStage<Optional<Found>> find(
       UUID writer, long from, long to, Predicate<LogEntry> wanted) {
-    return find(writer, from, to, wanted, null);
+    return find(new Query(writer, from, to, Long.MAX_VALUE, wanted), from, null);
   }
 
-  private CompletionStage<Optional<Found>> find(
-      UUID writer, long from, long to, Predicate<LogEntry> wanted, @Nullable Found open) {
+  private CompletionStage<Optional<Found>> find(Query query, long position, @Nullable Found open) {
     return storage
-        .readLog(writer, from)
+        .readLog(query.writer(), position, query.pageRows(position))
         .thenCompose(
             rows -> {
-              Found found = scan(rows, wanted, open);
-              long next = from + rows.size();
-              return rows.isEmpty() || next >= to || (found != null && found.isAcknowledged())
+              Found found = scan(rows, query.wanted(), open);
+              return rows.isEmpty() || query.endsWith(rows.get(rows.size() - 1), found)
                   ? completedFuture(Optional.ofNullable(found))
-                  : find(writer, next, to, wanted, found);
+                  : find(query, position + rows.size(), found);
             });
+  }
+
+  /**
+   * The stream's next batch of the same epoch, if the rows near an entry show it as acknowledged.
+   * Reads a few more rows if they are likely to be small.
+   */
+  public CompletionStage<Optional<LogEntry>> findSuccessor(UUID writer, Found found) {
+    LogEntry entry = found.entry();
+    List<LogRow> page = found.page();
+    Predicate<LogEntry> follows =
+        next ->
+            next.epoch() == entry.epoch()
+                && next.firstSequenceNr() == entry.lastSequenceNr() + 1
+                && next.persistenceId().equals(entry.persistenceId());
+    Found seen = scan(page, follows, null);
+    if (seen != null && seen.isAcknowledged()) {
+      return completedFuture(Optional.of(seen.entry()));
+    }
+    if (seen == null && !page.stream().allMatch(LogSearch::isSmall)) {
+      return completedFuture(Optional.empty());
+    }
+    return storage
+        .readLog(writer, page.get(page.size() - 1).position() + 1, LOOK_AHEAD_ROWS)
+        .thenApply(
+            rows ->
+                Optional.ofNullable(scan(rows, follows, seen))
+                    .filter(Found::isAcknowledged)
+                    .map(Found::entry));
+  }
+
+  private static boolean isSmall(LogRow row) {
+    return row.entries().stream().mapToInt(LogEntry::sizeInBytes).sum() <= SMALL_ROW_BYTES;
   }
 
   private static @Nullable Found scan(
       List<LogRow> rows, Predicate<LogEntry> wanted, @Nullable Found open) {
-    Found found = open;
+    Found found = open != null && open.outcome() == Outcome.OPEN ? open.with(rows) : open;
     for (LogRow row : rows) {
       if (found != null && found.outcome() == Outcome.OPEN && row.settledTo() > found.position()) {
         boolean isVoid =
@@ -101,7 +164,7 @@ public final class LogSearch {
                 found.position(),
                 found.index(),
                 isVoid ? Outcome.VOID : Outcome.ACKNOWLEDGED,
-                rows);
+                found.page());
         if (!isVoid) {
           return found;
         }

@@ -35,6 +35,12 @@ public interface LogStorage extends WriterStorage, LogReads {
    */
   CompletionStage<Long> readLogLimit(UUID writer);
 
+  /** Stores a writer's seal, for ever. Only the writer itself may do so. */
+  CompletionStage<Void> insertSeal(UUID writer, Seal seal);
+
+  /** A writer's seal; empty if it is running, or has ended without one. */
+  CompletionStage<Optional<Seal>> readSeal(UUID writer);
+
   /** Where the last batch of that batch's epoch was adopted, if this is recorded. */
   default CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
     return completedFuture(Optional.empty());

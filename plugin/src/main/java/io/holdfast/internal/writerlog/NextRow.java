@@ -39,6 +39,11 @@ final class NextRow {
     after.merge(log, reached, Math::max);
   }
 
+  /** The dependencies that no row has published. */
+  Map<UUID, Long> dependencies() {
+    return Map.copyOf(after);
+  }
+
   /** Whether the row can name all dependencies. Otherwise it must have no batches. */
   boolean namesAllDependencies() {
     return after.size() <= MAX_AFTER;

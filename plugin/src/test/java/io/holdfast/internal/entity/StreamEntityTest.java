@@ -145,7 +145,7 @@ class StreamEntityTest {
     request.replyTo().tell(answer, Adapter.toClassic(journal));
   }
 
-  private void answerWithVersion(OwnerRequest.Recover recover, long version) {
+  private void answerWithVersion(OwnerRequest recover, long version) {
     answer(recover, new OwnerAnswer.State(recover.correlation(), version, 0, null));
   }
 
@@ -191,6 +191,43 @@ class StreamEntityTest {
     assertThat(reply(StreamReply.Appended.class).currentVersion()).isEqualTo(11);
     answerWithVersion(request(OwnerRequest.Recover.class), 11);
     assertThat(request(OwnerRequest.Append.class).highestSequenceNr()).isEqualTo(11);
+  }
+
+  private void askForVersion(ReadConsistency consistency) {
+    stream.tell(new StreamCommand.GetVersion(consistency, client.unsafeUpcast()));
+  }
+
+  private void answerLook(long version) throws InterruptedException {
+    OwnerRequest.Look look = request(OwnerRequest.Look.class);
+    answer(look, new OwnerAnswer.Seen(new OwnerAnswer.State(look.correlation(), version, 0, null)));
+    assertThat(reply(StreamReply.Version.class).version()).isEqualTo(version);
+  }
+
+  @Test
+  void looksForEachLinearizableQueryAndClaimsForTheFirstCommand() throws Exception {
+    for (long version : List.of(10L, 11L)) {
+      askForVersion(ReadConsistency.LINEARIZABLE);
+      answerLook(version);
+    }
+    askForVersion(ReadConsistency.OWNER);
+    assertThat(reply(StreamReply.Version.class).version()).isEqualTo(11);
+
+    append("a", ExpectedVersion.any());
+    answerWithVersion(request(OwnerRequest.Recover.class), 12);
+    assertThat(request(OwnerRequest.Append.class).highestSequenceNr()).isEqualTo(12);
+  }
+
+  @Test
+  void aQueryOutlivesTheFailedClaimOfACommand() throws Exception {
+    append("a", ExpectedVersion.any());
+    askForVersion(ReadConsistency.LINEARIZABLE);
+    OwnerRequest.Recover claim = request(OwnerRequest.Recover.class);
+    answer(
+        claim,
+        new OwnerAnswer.Failed(claim.correlation(), new StorageException("full", Effect.NONE)));
+
+    reply(StreamReply.Unavailable.class);
+    answerLook(10);
   }
 
   private void answerTaken(OwnerRequest request, Effect effect) {
@@ -455,12 +492,12 @@ class StreamEntityTest {
     StreamCommand.GetVersion question =
         new StreamCommand.GetVersion(ReadConsistency.LINEARIZABLE, client.unsafeUpcast());
     stream.tell(question);
-    OwnerRequest.Recover first = request(OwnerRequest.Recover.class);
+    OwnerRequest.Look first = request(OwnerRequest.Look.class);
     replyToSilence(StreamReply.Unavailable.class);
     answerWithVersion(first, 10);
 
     stream.tell(question);
-    answerWithVersion(request(OwnerRequest.Recover.class), 10);
+    answerWithVersion(request(OwnerRequest.Look.class), 10);
     assertThat(reply(StreamReply.Version.class).version()).isEqualTo(10);
   }
 }

@@ -10,8 +10,8 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.fence.Batch;
+import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.FenceStorage;
-import io.holdfast.internal.fence.Owner;
 import io.holdfast.internal.fence.Revocation;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
@@ -336,6 +336,9 @@ final class CopiesWorld {
         case "copyOf" -> ByteBuffer.allocate(0);
         // Copies arrive at any later time here, so delaying them would add no case.
         case "logsEarly" -> false;
+        // No writer ends here.
+        case "hasBids" -> false;
+        case "contest" -> completedFuture(null);
         case "insertCopies" -> copiesInFlight.add((List<BatchCopy>) a[0]);
         case "insert" -> insert((long) a[1], (long) a[2], (long) a[4]);
         case "readRevocations" -> later("fence read", () -> List.copyOf(inbox));
@@ -419,7 +422,7 @@ final class CopiesWorld {
         case "readAdoption" -> Optional.empty();
         case "readOwnership" -> Optional.ofNullable(owner);
         case "announce" -> {
-          owner = owner == null ? StreamOwnership.unclaimed(List.of((Owner) a[1])) : owner;
+          owner = owner == null ? StreamOwnership.createdBy(((Bid) a[1]).owner()) : owner;
           yield false;
         }
         case "epochAfter" ->

@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.fence.Batch;
+import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.FenceStorage;
-import io.holdfast.internal.fence.Owner;
 import io.holdfast.internal.fence.Revocation;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Adds streams to the logs. An event is known by its place and its epoch. */
@@ -37,6 +36,9 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   private final List<Tombstone> tombstones = new ArrayList<>();
   private final Map<UUID, List<Revocation>> revocations = new HashMap<>();
   private final Set<UUID> removedRevocations = new HashSet<>();
+  private final Map<String, StreamOwnership> claims = new HashMap<>();
+  private final Map<String, List<Bid>> bids = new HashMap<>();
+  private final Map<String, Long> contested = new HashMap<>();
   private long lastRevocation;
 
   /** For each sequence number, the batch of its row. */
@@ -87,37 +89,55 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   }
 
   @Override
-  public CompletionStage<Boolean> announce(String id, Owner birth) {
-    streams.merge(
+  public boolean hasBids() {
+    return true;
+  }
+
+  private void interpret(String id) {
+    streams.put(
         id,
-        StreamOwnership.unclaimed(List.of(birth)),
-        (row, alone) ->
-            row.isClaimed()
-                ? row
-                : StreamOwnership.unclaimed(
-                    Stream.concat(row.births().stream(), Stream.of(birth)).toList()));
+        StreamOwnership.of(
+                claims.get(id),
+                bids.getOrDefault(id, List.of()),
+                contested.getOrDefault(id, StreamOwnership.NEVER_CONTESTED))
+            .orElseThrow());
+  }
+
+  @Override
+  public CompletionStage<Boolean> announce(String id, Bid bid) {
+    bids.computeIfAbsent(id, first -> new ArrayList<>()).add(bid);
+    interpret(id);
     return completedFuture(false);
+  }
+
+  @Override
+  public CompletionStage<Void> contest(String id, long claimedEpoch) {
+    contested.merge(id, claimedEpoch, Math::max);
+    interpret(id);
+    return completedFuture(null);
   }
 
   @Override
   public CompletionStage<Boolean> takeOwnership(
       String id, StreamOwnership next, StreamOwnership previous) {
     StreamOwnership row = requireNonNull(streams.get(id));
-    return completedFuture(
-        (previous.isClaimed() || !row.isClaimed())
-            && streams.replace(id, previous.isClaimed() ? previous : row, next));
+    boolean applies =
+        row.claimedEpoch() == previous.claimedEpoch() && row.deletedTo() == previous.deletedTo();
+    if (applies) {
+      claims.put(id, next);
+      interpret(id);
+    }
+    return completedFuture(applies);
   }
 
   @Override
   public CompletionStage<Boolean> recordChange(
       String id, long deletedTo, @Nullable String properties, long epoch) {
-    StreamOwnership row = requireNonNull(streams.get(id));
-    return completedFuture(
-        row.epoch() == epoch
-            && streams.replace(
-                id,
-                row,
-                new StreamOwnership(row.owner(), epoch, row.head(), deletedTo, properties)));
+    StreamOwnership row = requireNonNull(claims.get(id));
+    return row.epoch() == epoch
+        ? takeOwnership(
+            id, new StreamOwnership(row.owner(), epoch, row.head(), deletedTo, properties), row)
+        : completedFuture(false);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.LogStorage;
 import io.holdfast.internal.writerlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.Seal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ abstract class ModelLogs implements LogStorage, LogPages {
     long begin = LogRow.FIRST_POSITION;
     long deletedTo = LogRow.FIRST_POSITION;
     long limit = Long.MAX_VALUE;
+    Optional<Seal> seal = Optional.empty();
   }
 
   final List<RegisteredWriter> writers = new ArrayList<>();
@@ -109,6 +111,22 @@ abstract class ModelLogs implements LogStorage, LogPages {
   @Override
   public CompletionStage<List<LogRow>> readLog(UUID writer, long from) {
     return completedFuture(page(writer, from, PAGE_ROWS));
+  }
+
+  @Override
+  public CompletionStage<List<LogRow>> readLog(UUID writer, long from, int maxRows) {
+    return completedFuture(page(writer, from, Math.min(maxRows, PAGE_ROWS)));
+  }
+
+  @Override
+  public CompletionStage<Void> insertSeal(UUID writer, Seal seal) {
+    log(writer).seal = Optional.of(seal);
+    return completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<Optional<Seal>> readSeal(UUID writer) {
+    return completedFuture(log(writer).seal);
   }
 
   @Override

@@ -81,6 +81,8 @@ final class SimulatedWriter {
         0,
         () ->
             world.tolerate(
-                writer.end(doubts -> own.inspectDoubts(doubts).thenCompose(done -> own.finish()))));
+                writer
+                    .end(doubts -> own.inspectDoubts(doubts).thenCompose(done -> own.finish()))
+                    .thenCompose(ended -> writer.seal())));
   }
 }

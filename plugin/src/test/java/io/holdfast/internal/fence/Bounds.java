@@ -51,6 +51,11 @@ final class Bounds {
   private boolean snapshots;
   private int failures = UNLIMITED;
   private boolean takeover;
+  private boolean seals;
+  private boolean restarts;
+  private int rivalsFrom;
+  private boolean fullClaimer;
+  private int coldReads;
 
   private Bounds(int writers, int activations, int writes, String description) {
     this.writers = writers;
@@ -109,6 +114,11 @@ final class Bounds {
     copy.amnesia = amnesia;
     copy.failures = failures;
     copy.takeover = takeover;
+    copy.seals = seals;
+    copy.restarts = restarts;
+    copy.rivalsFrom = rivalsFrom;
+    copy.fullClaimer = fullClaimer;
+    copy.coldReads = coldReads;
     change.accept(copy);
     return copy;
   }
@@ -323,6 +333,64 @@ final class Bounds {
 
   boolean takeover() {
     return takeover;
+  }
+
+  /** Each writer but the last may end and seal itself at any time. Its actor does not notice. */
+  Bounds withSeals() {
+    return with("seals", copy -> copy.seals = true);
+  }
+
+  /** The same, but the last writer starts only when the one before has stored its seal. */
+  Bounds withRestart() {
+    return with("a restart", copy -> copy.seals = copy.restarts = true);
+  }
+
+  boolean seals() {
+    return seals;
+  }
+
+  /** So many of the first writers may end. All others start when the first has stored its seal. */
+  Bounds withRivals(int ending) {
+    return with(
+        "rivals after " + ending + " seals",
+        copy -> {
+          copy.seals = true;
+          copy.rivalsFrom = ending;
+        });
+  }
+
+  /** The last writer makes only full claims, as if it had missed each seal. */
+  Bounds withFullClaimer() {
+    return with("a full claimer", copy -> copy.fullClaimer = true);
+  }
+
+  /** The last actor may read the stream without recovering it. */
+  Bounds withColdReads(int count) {
+    return with(count + " cold reads", copy -> copy.coldReads = count);
+  }
+
+  int coldReadsOf(int writer) {
+    return writer == writers - 1 ? coldReads : 0;
+  }
+
+  boolean trustsSeals(int writer) {
+    return !fullClaimer || writer < writers - 1;
+  }
+
+  /** With a restart, only the writer before the last one ends. */
+  boolean maySeal(int writer) {
+    return rivalsFrom > 0
+        ? writer < rivalsFrom
+        : seals && (restarts ? writer == writers - 2 : writer < writers - 1);
+  }
+
+  boolean awaitsSeal(int writer) {
+    return rivalsFrom > 0 ? writer > 0 : restarts && writer == writers - 1;
+  }
+
+  /** Whether a writer only prepares the stream for rivals: it writes all its events, and ends. */
+  boolean prepares(int writer) {
+    return rivalsFrom > 0 && writer == 0;
   }
 
   /** Writers record their adoptions after a recovery, as imports do. */

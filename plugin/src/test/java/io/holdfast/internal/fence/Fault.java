@@ -139,6 +139,30 @@ enum Fault {
   NO_DEPENDENCY_ON_ADOPTER,
   /** A writer removes a revocation while it may still acknowledge a batch of that epoch. */
   REVOCATION_REMOVED_DURING_BATCH,
+  /** A seal does not name the streams in doubt. */
+  SEAL_WITHOUT_DOUBTS,
+  /** A seal does not say where its log ends. */
+  SEAL_WITHOUT_LOG_END,
+  /** A seal lacks the dependencies that no log row has published. */
+  SEAL_WITHOUT_DEPENDENCIES,
+  /** A writer stores its seal while an operation is in flight. */
+  SEALED_DURING_OPERATION,
+  /** A writer begins operations after its seal. */
+  SEALED_WRITER_GOES_ON,
+  /** A claim relies on a tail that it has read before the seal. */
+  TAIL_READ_BEFORE_SEAL,
+  /** A claim takes the end of a log that others have closed for a seal. */
+  CLOSED_TAKEN_FOR_SEALED,
+  /** A full claim does not mark the stream's row, so that a bid can win meanwhile. */
+  CLAIM_WITHOUT_MARK,
+  /** A full claim revokes only the owners that it has read before its mark. */
+  CLAIM_READS_BEFORE_MARK,
+  /** A bid for an epoch that is long over replaces the present owner. */
+  LATE_BID_COUNTS,
+  /** The row of a cold stream is not read again after its tail. */
+  COLD_ROW_READ_ONCE,
+  /** A read without a claim shows a last batch that a claim may clear. */
+  COLD_READ_WITHOUT_REVOCATIONS,
   /** An incomplete last batch is cleared without a look at the log. */
   DAMAGE_TAKEN_FOR_UNACKNOWLEDGED,
   /** Nobody asks the log about last rows that have lost their headers. */

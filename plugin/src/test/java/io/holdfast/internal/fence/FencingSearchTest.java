@@ -33,19 +33,23 @@ class FencingSearchTest {
         Bounds.of(2, 1, 0).withParts(2),
         Bounds.of(2, 1, 0).withParts(1).withDeletions(1),
         Bounds.of(2, 1, 0).withParts(1).withFeed(1),
-        Bounds.of(2, 1, 1).withSkips(1),
+        Bounds.of(2, 1, 2).withSkips(1),
         Bounds.of(1, 3, 2).withEarlyBirths().withStoppedClocks().forgetful());
   }
 
   @ParameterizedTest
   @MethodSource("bounds")
   void findsNoViolation(Bounds bounds) {
+    assertNoViolation(bounds, 1_000);
+  }
+
+  private static void assertNoViolation(Bounds bounds, int leastStates) {
     long start = System.nanoTime();
     Search.Result result = Search.dive(bounds, Fault.NONE);
     long seconds = (System.nanoTime() - start) / 1_000_000_000;
     System.out.printf(Locale.ROOT, "%s: %,d states, %d s%n", bounds, result.states(), seconds);
     assertThat(result.violation()).isEmpty();
-    assertThat(result.states()).as("states, or the search saw nothing").isGreaterThan(1_000);
+    assertThat(result.states()).as("states, or the search saw nothing").isGreaterThan(leastStates);
   }
 
   static List<Bounds> mediumBounds() {
@@ -191,6 +195,105 @@ class FencingSearchTest {
     findsNoViolation(takeover(imports(2)));
   }
 
+  /** The second of three writers claims the stream, writes nothing, and ends. */
+  private static Bounds idleOwner() {
+    return takeover(Bounds.of(3, 1, 1).withFeed(1).withQuietWriter().withRestart());
+  }
+
+  static List<Bounds> sealBounds() {
+    Bounds once = Bounds.of(2, 1, 1);
+    Bounds restart = once.withFeed(1).withRestart();
+    return List.of(
+        restart,
+        Bounds.of(2, 1, 2).withSeals().withTakeover(),
+        once.withRestart().withQuestions(1),
+        once.withSeals().withDeletions(1).withTakeover(),
+        once.withRestart().withReader(),
+        once.withRestart().withReplicas().withHints(),
+        once.withRestart().withParts(1),
+        once.withRestart().withChecks(1),
+        once.withSeals().withEarlyBirths(),
+        Bounds.of(2, 2, 1).withRestart(),
+        Bounds.of(2, 1, 2).withRestart().forgetful().withPartitionSize(2),
+        once.withRestart().withSuccessions(1),
+        Bounds.of(3, 1, 1).withRestart().withQuietWriter(),
+        once.withFeed(1).withSeals().withTakeover().withFailures(1),
+        restart.withDeletions(1).withFailures(1),
+        restart.withLogDeletions(1).withFailures(0),
+        restart.withEarlyEntries().withFailures(1),
+        restart.withClosing().withFailures(0),
+        restart.withNewcomer().withFailures(0),
+        restart.withSweep(),
+        damaged().withRestart().withFailures(0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("sealBounds")
+  @Tag("slow")
+  void aSealedWriterLeavesNothingToRevokeOrClear(Bounds bounds) {
+    assertNoViolation(bounds, 100);
+  }
+
+  @Test
+  void aRestartKeepsTheHistoryAndTheOrderOfTheFeed() {
+    assertNoViolation(Bounds.of(2, 1, 1).withSeals(), 500);
+    assertNoViolation(idleOwner(), 500);
+assertNoViolation(rivals().withFullClaimer(), 500);
+  }
+
+  private static Bounds rivals() {
+    return Bounds.of(3, 1, 1).withRivals(1).withFailures(0);
+  }
+
+  /** The second writer may win, write and seal itself while the bid of the third is on its way. */
+  private static Bounds twoRestarts() {
+    return Bounds.of(3, 1, 1).withRivals(2).withFailures(0);
+  }
+
+  static List<Bounds> bidBounds() {
+    return List.of(
+        rivals().withFailures(1),
+        rivals().withFullClaimer().withFailures(1),
+        rivals().withClaimingWriter().withFullClaimer(),
+        rivals().withDeletions(1),
+        
+        rivals().withQuestions(1),
+        rivals().withEarlyBirths(),
+        rivals().forgetful().withCleanUps(1),
+        rivals().withFeed(1),
+        twoRestarts(),
+        twoRestarts().withFullClaimer());
+  }
+
+  @ParameterizedTest
+  @MethodSource("bidBounds")
+  @Tag("slow")
+  void atMostOneWriterTakesASealedStream(Bounds bounds) {
+    assertNoViolation(bounds, 100);
+  }
+
+  private static Bounds coldReads(int writers, int writes) {
+    return takeover(Bounds.of(writers, 1, writes).withColdReads(1));
+  }
+
+  static List<Bounds> coldReadBounds() {
+    return List.of(
+        coldReads(2, 2).withQuietWriter().withColdReads(2).withQuestions(1).withFailures(1),
+        coldReads(2, 2).withQuietWriter().withDeletions(1),
+        coldReads(2, 2).withQuietWriter().withReplicas().withFailures(1),
+        coldReads(2, 0).withQuietWriter().withParts(1),
+        coldReads(2, 1).withSeals().withColdReads(2),
+        coldReads(3, 1).withQuietWriter(),
+        rivals().withColdReads(2));
+  }
+
+  @ParameterizedTest
+  @MethodSource("coldReadBounds")
+  @Tag("slow")
+  void aReadWithoutAClaimIsLinearizable(Bounds bounds) {
+    assertNoViolation(bounds, 100);
+  }
+
   /** The fence needs replicas that keep what they have acknowledged. */
   @Test
   void aClaimClearsTheLastCopyOfAnEventThatAReplicaHasForgotten() {
@@ -202,8 +305,8 @@ class FencingSearchTest {
 
   static List<Bounds> largerBounds() {
     return List.of(
-        imports(1),
-        early(2, 1, 1),
+        rivals().withChecks(1), rivals().withReader().withQuietWriter(), rivals().withFeed(1).withFailures(1), twoRestarts().withFeed(1), twoRestarts().withDeletions(1), twoRestarts().withFailures(2), rivals().withReplicas().withFailures(1),
+imports(1), early(2, 1, 1),
         early(2, 1, 1).withQuietWriter().withClosing().withTakeover(),
         early(1, 1, 2).withDeletions(1),
         early(1, 2, 1),
@@ -374,6 +477,27 @@ class FencingSearchTest {
         Arguments.of(Fault.REVOCATION_REMOVED_DURING_BATCH, closing(2, 1, 1).withQuietWriter()),
         Arguments.of(Fault.CLAIM_IGNORES_LIMIT, closing(2, 1, 1)),
         Arguments.of(Fault.DELETION_IGNORES_LIMIT, closing(1, 1, 1).withLogDeletions(1)),
+        Arguments.of(
+            Fault.SEAL_WITHOUT_DOUBTS,
+            Bounds.of(2, 1, 2).withRestart().withClaimingWriter().withReader().withFailures(1)),
+        Arguments.of(Fault.SEAL_WITHOUT_DOUBTS, once.withRestart().withFeed(1)),
+        Arguments.of(Fault.SEAL_WITHOUT_DOUBTS, once.withRestart().withChecks(1)),
+        Arguments.of(Fault.SEAL_WITHOUT_LOG_END, once.withRestart().withFeed(1)),
+        Arguments.of(Fault.SEAL_WITHOUT_DEPENDENCIES, idleOwner()),
+        Arguments.of(Fault.SEALED_DURING_OPERATION, Bounds.of(2, 1, 2).withRestart()),
+        Arguments.of(Fault.SEALED_WRITER_GOES_ON, Bounds.of(2, 1, 2).withRestart()),
+        Arguments.of(Fault.SEALED_WRITER_GOES_ON, once.withRestart().withQuestions(1)),
+        Arguments.of(Fault.TAIL_READ_BEFORE_SEAL, takeover(Bounds.of(2, 1, 2).withSeals())),
+        Arguments.of(
+            Fault.CLOSED_TAKEN_FOR_SEALED,
+            takeover(closing(2, 1, 1).withQuietWriter().withSeals())),
+        Arguments.of(Fault.CLAIM_WITHOUT_MARK, rivals().withFullClaimer()),
+        Arguments.of(Fault.CLAIM_READS_BEFORE_MARK, rivals().withFullClaimer()),
+        Arguments.of(Fault.LOOK_BEFORE_BIRTH, rivals()),
+        Arguments.of(Fault.NO_REVOCATION_OF_BIRTHS, rivals()),
+        Arguments.of(Fault.LATE_BID_COUNTS, rivals().withFullClaimer()),
+        Arguments.of(Fault.COLD_ROW_READ_ONCE, coldReads(2, 1).withQuietWriter().withDeletions(1)),
+        Arguments.of(Fault.COLD_READ_WITHOUT_REVOCATIONS, coldReads(3, 1).withQuietWriter()),
         Arguments.of(Fault.DAMAGE_TAKEN_FOR_UNACKNOWLEDGED, damaged()),
         Arguments.of(Fault.HEADERLESS_ROWS_IGNORED, damaged()),
         Arguments.of(Fault.LATE_BATCH_TAKEN_FOR_DAMAGED, damaged()),
@@ -418,6 +542,7 @@ class FencingSearchTest {
         once.withWeek(),
         once.forgetful().withPartitionSize(1),
         once.withSuccessions(1),
+        once.withSeals(),
         once.withEarlyBirths(),
         Bounds.of(1, 2, 1).withEarlyBirths().forgetful(),
         Bounds.of(1, 1, 2).withReplicas().withHints().withReplacement().withPartReads(1),

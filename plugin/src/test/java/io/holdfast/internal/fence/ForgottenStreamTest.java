@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,7 +26,7 @@ class ForgottenStreamTest {
   private final List<Revocation> inbox = new ArrayList<>();
   private StreamOwnership ownership = new StreamOwnership(WRITER, 7, 2, 0, null);
 
-  private CompletionStage<?> answer(String request) {
+  private Object answer(String request) {
     requests.add(request);
     return switch (request) {
       case "readOwnership" -> completedFuture(Optional.of(ownership));
@@ -36,14 +35,15 @@ class ForgottenStreamTest {
         yield completedFuture(new Tail(3, 4));
       }
       // Not all of the batch is there.
-      case "settleTail", "readRemains" -> completedFuture(Optional.empty());
+      case "settleTail", "readRemains", "readSeal" -> completedFuture(Optional.empty());
       case "epochAfter" -> completedFuture(8L);
       case "takeOwnership" -> {
         ownership = new StreamOwnership(WRITER, 9, 2, 0, null);
         yield completedFuture(true);
       }
       case "readRevocations" -> completedFuture(inbox);
-      case "revoke", "clearAfter" -> completedFuture(null);
+      case "hasBids" -> true;
+      case "contest", "revoke", "clearAfter" -> completedFuture(null);
       default -> throw new AssertionError(request);
     };
   }

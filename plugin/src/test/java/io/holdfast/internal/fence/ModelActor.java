@@ -40,6 +40,7 @@ final class ModelActor {
   private final List<Object> answers = new ArrayList<>();
   private final ModelStorage.View view;
 
+  private final ModelEnding ending;
   private Writer<String> writer;
   private int identities;
   private State state = State.IDLE;
@@ -53,6 +54,7 @@ final class ModelActor {
   private int parts;
   private int checks;
   private int skips;
+  private int coldReads;
   private @Nullable Writer<String> predecessor;
   private boolean asking;
   private int eventsIssued;
@@ -81,13 +83,20 @@ final class ModelActor {
     this.parts = bounds.partsOf(index);
     this.checks = bounds.checksOf(index);
     this.skips = bounds.skips();
+    this.coldReads = bounds.coldReadsOf(index);
     this.writer = newWriter();
+    this.ending = new ModelEnding(writer, view, bounds.maySeal(index), fault);
   }
 
   private Writer<String> newWriter() {
     int batchSize = bounds.snapshots() ? 1 : 10;
     WriterSettings settings =
-        new WriterSettings(2, bounds.openLogRows(), batchSize, bounds.remember() ? 10 : 0);
+        new WriterSettings(
+            2,
+            bounds.openLogRows(),
+            batchSize,
+            bounds.remember() ? 10 : 0,
+            bounds.trustsSeals(index));
     return new Writer<>(
         new UUID(index, identities++),
         view,
@@ -119,6 +128,21 @@ final class ModelActor {
   }
 
   void addChoices(List<World.Choice> choices) {
+    if (bounds.awaitsSeal(index) && !world.storage.hasSeal()) {
+      return;
+    }
+    if (bounds.prepares(index) && writes == 0) {
+      if (state == State.ACTIVE && ending.mayBegin()) {
+        choices.add(choice("ends", ending::begin));
+      }
+      return;
+    }
+    if (state == State.IDLE && activations > 0 && coldReads > 0) {
+      choices.add(choice("reads", this::readCold));
+    }
+    if (hasStarted() && ending.mayBegin() && !bounds.prepares(index)) {
+      choices.add(choice("ends", ending::begin));
+    }
     if (state == State.IDLE && activations > 0) {
       choices.add(choice("recovers", () -> recover(false)));
       if (bounds.earlyBirthsOf(index)) {
@@ -204,10 +228,11 @@ final class ModelActor {
   private void recover(boolean expectsNew) {
     activations--;
     state = State.RECOVERING;
-    toRecover = world.acknowledged();
+    toRecover = world.answered();
     answers.add("recover");
     Writer<String> recovering = writer();
-    view.recovering = !asking && bounds.weeks() == 0 && bounds.logDeletions() == 0;
+    view.recovering =
+        !asking && !bounds.seals() && bounds.weeks() == 0 && bounds.logDeletions() == 0;
     begin(
         () -> expectsNew ? recovering.recoverNew(World.STREAM) : recovering.recover(World.STREAM),
         (recovered, failure) -> {
@@ -216,6 +241,28 @@ final class ModelActor {
             activate(recovering, recovered);
           } else {
             stop();
+          }
+        });
+  }
+
+  /** Uses up the activation if the read has to recover the stream. */
+  private void readCold() {
+    coldReads--;
+    state = State.RECOVERING;
+    toRecover = world.answered();
+    answers.add("read");
+    Writer<String> reading = writer();
+    begin(
+        () -> reading.read(World.STREAM),
+        (found, failure) -> {
+          stop();
+          if (failure != null || found.isRecovered()) {
+            activations--;
+          }
+          if (failure == null && found.isRecovered()) {
+            activate(reading, found.state());
+          } else if (failure == null) {
+            world.show(found.state().highestSequenceNr(), toRecover);
           }
         });
   }
@@ -484,7 +531,7 @@ final class ModelActor {
     questions--;
     asking = true;
     int known = history.size();
-    long acknowledged = world.acknowledged();
+    long acknowledged = world.answered();
     answers.add(label + " at " + known + " of " + acknowledged);
     begin(
         () -> question.apply(writer()),
@@ -593,6 +640,7 @@ final class ModelActor {
       String log = writer.log().toString();
       text.append("|L").append(log, 0, bounds.logDeletions() > 0 ? log.length() : log.indexOf('#'));
     }
+    ending.describe(text);
     if (state == State.IDLE && activations == 0 && !asking && bounds.cleanUps() == 0) {
       text.append("|gone");
       return;
@@ -605,15 +653,20 @@ final class ModelActor {
         .append(parts)
         .append(checks)
         .append(skips)
+        .append(coldReads)
         .append(asking)
         .append(eventsIssued)
         .append(history)
         .append(epoch);
     text.append(state == State.RECOVERING ? toRecover : 0);
+    if (bounds.seals()
+        && (activations > 0 || state == State.RECOVERING || bounds.successions() > 0)) {
+      text.append(view.claimState());
+    }
     text.append(answers).append(identities).append(writer.isExpired());
     text.append(writer.isLogClosed() ? "closed" : "");
     if (bounds.earlyBirthsOf(index) && (activations > 0 || state == State.RECOVERING)) {
-      text.append(writer.creation());
+      text.append(writer.bidding());
     }
     Writer<String> former = predecessor;
     if (former != null) {

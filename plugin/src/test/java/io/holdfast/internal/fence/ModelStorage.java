@@ -18,10 +18,12 @@ import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.LoneWriterStorage;
 import io.holdfast.internal.writerlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,9 +53,9 @@ import org.jspecify.annotations.Nullable;
  * read that sees it. Without replicas, the reader of a tail may still see the last row of a batch
  * that has not taken effect, and make that one readable to all.
  *
- * <p>Births are as a quorum shows them: one that is on its way may be seen by a read and missed by
- * a later one, until its write, or a read that has seen it, has ended. So a read that sees such a
- * birth takes two steps, and is answered with the second.
+ * <p>Bids are as a quorum shows them: one that is on its way may be seen by a read and missed by a
+ * later one, until its write, or a read that has seen it, has ended. So a read that sees such a bid
+ * takes two steps, and is answered with the second.
  *
  * <p>That an answer may arrive long after the effect needs no steps of its own: whatever happens
  * meanwhile could as well happen before what the answer sets off. The exception is the insert of an
@@ -228,15 +230,15 @@ final class ModelStorage {
       future.completeExceptionally(new StorageException("not sent", Effect.NONE));
     }
 
-    /** Which births on their way it may see: any, if it reads the row of an unclaimed stream. */
-    List<List<Owner>> sightings() {
+    /** Which bids on their way it may see: any, if it reads the stream's row. */
+    List<List<Bid>> sightings() {
       return writer < writers && effect instanceof Look look && look.seen == null
-          ? someOf(birthsOnTheWay())
+          ? someOf(bidsOnTheWay())
           : List.of();
     }
 
-    /** Takes the first step of a read that sees births on their way. */
-    void see(List<Owner> some) {
+    /** Takes the first step of a read that sees bids on their way. */
+    void see(List<Bid> some) {
       ((Look) effect).see(some);
     }
 
@@ -283,17 +285,17 @@ final class ModelStorage {
   private final boolean closing;
   private final boolean damage;
   private final boolean imports;
+  private final boolean sealing;
   private final boolean earlyEntries;
   private final Fault fault;
 
-  /** The stream's row once it is claimed. */
+  /** The cells of the stream's row that conditional writes set. */
   private @Nullable StreamOwnership ownership;
 
-  /** The entries of the row before it is claimed. */
-  private final TreeSet<Owner> births = new TreeSet<>();
+  /** The whole row, with the bids that still count. */
+  private @Nullable StreamOwnership shown;
 
-  /** The row that {@link #births} last made. They only grow until the stream is claimed. */
-  private @Nullable StreamOwnership unclaimed;
+  private long contested = StreamOwnership.NEVER_CONTESTED;
 
   private final TreeMap<UUID, TreeMap<UUID, Map<String, Long>>> inboxes = new TreeMap<>();
   private final TreeMap<UUID, TreeMap<Long, LogRow>> logs = new TreeMap<>();
@@ -316,6 +318,7 @@ final class ModelStorage {
 
   private final TreeMap<UUID, Long> limits = new TreeMap<>();
   private final TreeMap<UUID, Long> closedAt = new TreeMap<>();
+  private final TreeMap<UUID, Seal> seals = new TreeMap<>();
   private final List<Request> requests = new ArrayList<>();
   private final List<Request> orphans = new ArrayList<>();
   private boolean hasGotInsert;
@@ -332,6 +335,7 @@ final class ModelStorage {
     this.closing = bounds.closing();
     this.damage = bounds.damage();
     this.imports = bounds.imports();
+    this.sealing = bounds.seals();
     this.earlyEntries = bounds.earlyEntries();
     this.cleanUps = bounds.cleanUps() > 0;
     this.fault = fault;
@@ -339,21 +343,27 @@ final class ModelStorage {
 
   /** The stream's row as all can see it. */
   @Nullable StreamOwnership ownership() {
-    if (ownership != null || births.isEmpty()) {
-      return ownership;
-    }
-    if (unclaimed == null || unclaimed.births().size() != births.size()) {
-      unclaimed = StreamOwnership.unclaimed(births);
-    }
-    return unclaimed;
+    return shown;
   }
 
-  private Set<Owner> birthsOnTheWay() {
-    Set<Owner> all = new TreeSet<>();
+  /** The row if it had these bids, too. */
+  private @Nullable StreamOwnership rowWith(List<Bid> more) {
+    List<Bid> all = new ArrayList<>(shown == null ? List.of() : shown.bids());
+    all.addAll(more);
+    return StreamOwnership.of(ownership, all, contested).orElse(null);
+  }
+
+  private void claimRow(StreamOwnership claimed) {
+    ownership = claimed;
+    shown = rowWith(List.of());
+  }
+
+  private Set<Bid> bidsOnTheWay() {
+    Set<Bid> all = new TreeSet<>(Comparator.comparing(Bid::owner));
     for (List<Request> some : List.of(requests, orphans)) {
       for (Request request : some) {
         if (request.effect instanceof Announce announce && !announce.isSpent()) {
-          all.add(announce.birth);
+          all.add(announce.bid);
         }
       }
     }
@@ -361,11 +371,11 @@ final class ModelStorage {
   }
 
   /** All parts of a set but the empty one. */
-  private static List<List<Owner>> someOf(Set<Owner> all) {
-    List<List<Owner>> parts = new ArrayList<>(List.of(List.of()));
-    for (Owner one : all) {
-      for (List<Owner> part : List.copyOf(parts)) {
-        List<Owner> longer = new ArrayList<>(part);
+  private static List<List<Bid>> someOf(Set<Bid> all) {
+    List<List<Bid>> parts = new ArrayList<>(List.of(List.of()));
+    for (Bid one : all) {
+      for (List<Bid> part : List.copyOf(parts)) {
+        List<Bid> longer = new ArrayList<>(part);
         longer.add(one);
         parts.add(longer);
       }
@@ -589,23 +599,52 @@ final class ModelStorage {
     }
   }
 
-  /** Adds a birth to the row, without a condition. */
+  /** Adds a bid to the row, without a condition. */
   private final class Announce implements Effectful<Boolean> {
-    private final Owner birth;
+    private final Bid bid;
 
-    Announce(Owner birth) {
-      this.birth = birth;
+    Announce(Bid bid) {
+      this.bid = bid;
     }
 
     @Override
     public Boolean takeEffect() {
-      return !isSpent() && births.add(birth);
+      shown = after();
+      return true;
     }
 
-    /** Births of a claimed stream mean nothing. */
+    private @Nullable StreamOwnership after() {
+      boolean replaces =
+          fault == Fault.LATE_BID_COUNTS
+              && shown != null
+              && shown.bids().stream().noneMatch(other -> other.endedEpoch() == bid.endedEpoch());
+      return replaces ? StreamOwnership.afterBids(ownership, List.of(bid)) : rowWith(List.of(bid));
+    }
+
     @Override
     public boolean isSpent() {
-      return ownership != null || births.contains(birth);
+      return Objects.equals(shown, after());
+    }
+  }
+
+  /** Marks the row for a full claim, without a condition. */
+  private final class Contest implements Effectful<Boolean> {
+    private final long claimedEpoch;
+
+    Contest(long claimedEpoch) {
+      this.claimedEpoch = claimedEpoch;
+    }
+
+    @Override
+    public Boolean takeEffect() {
+      contested = Math.max(contested, claimedEpoch);
+      shown = rowWith(List.of());
+      return true;
+    }
+
+    @Override
+    public boolean isSpent() {
+      return claimedEpoch <= contested || claimedEpoch < epoch(ownership);
     }
   }
 
@@ -635,10 +674,8 @@ final class ModelStorage {
   private final class Look implements Effectful<Optional<StreamOwnership>> {
     private @Nullable StreamOwnership seen;
 
-    void see(List<Owner> some) {
-      List<Owner> all = new ArrayList<>(births);
-      all.addAll(some);
-      seen = StreamOwnership.unclaimed(all);
+    void see(List<Bid> some) {
+      seen = rowWith(some);
     }
 
     @Override
@@ -647,9 +684,7 @@ final class ModelStorage {
       if (before == null) {
         return Optional.ofNullable(ownership());
       }
-      if (ownership == null) {
-        births.addAll(before.births());
-      }
+      shown = rowWith(before.bids());
       return Optional.of(before);
     }
   }
@@ -668,21 +703,23 @@ final class ModelStorage {
     public Boolean takeEffect() {
       StreamOwnership now = ownership;
       if (isApplied(now)) {
-        ownership = now == null ? next : now.takenBy(next.owner(), next.epoch(), next.head());
-        births.clear();
+        claimRow(
+            now != null && fault == Fault.CLAIM_MISSES_DELETION
+                ? now.takenBy(next.owner(), next.epoch(), next.head())
+                : next.withCheckBy(now == null ? null : now.checkedBy()));
         return true;
       }
       return false;
     }
 
     private boolean isApplied(@Nullable StreamOwnership now) {
-      return switch (fault) {
-        case CLAIM_MISSES_DELETION -> !isSpent();
-        case CLAIM_MISSES_CHECK ->
-            Objects.equals(now, previous)
-                || (now != null && previous != null && previous.isUnchangedIn(now));
-        default -> Objects.equals(now, previous);
-      };
+      if (now == null || previous == null || isSpent() || fault == Fault.CLAIM_MISSES_DELETION) {
+        return !isSpent();
+      }
+      return now.deletedTo() == previous.deletedTo()
+          && Objects.equals(now.properties(), previous.properties())
+          && (fault == Fault.CLAIM_MISSES_CHECK
+              || Objects.equals(now.checkedBy(), previous.checkedBy()));
     }
 
     @Override
@@ -692,7 +729,7 @@ final class ModelStorage {
   }
 
   private static long epoch(@Nullable StreamOwnership row) {
-    return row == null ? 0 : row.epoch();
+    return row == null ? 0 : row.claimedEpoch();
   }
 
   /** A conditional update of {@code streams} by the owner. */
@@ -713,9 +750,9 @@ final class ModelStorage {
       if (row == null || isSpent()) {
         return false;
       }
-      ownership =
+      claimRow(
           new StreamOwnership(row.owner(), row.epoch(), row.head(), deletedTo, properties)
-              .withCheckBy(row.checkedBy());
+              .withCheckBy(row.checkedBy()));
       return true;
     }
 
@@ -741,7 +778,7 @@ final class ModelStorage {
       if (row == null || isSpent()) {
         return false;
       }
-      ownership = fault == Fault.CHECK_NOT_RECORDED ? row : row.withCheckBy(transaction);
+      claimRow(fault == Fault.CHECK_NOT_RECORDED ? row : row.withCheckBy(transaction));
       return true;
     }
 
@@ -868,6 +905,10 @@ final class ModelStorage {
     return closedAt.getOrDefault(writer, Long.MAX_VALUE);
   }
 
+  boolean hasSeal() {
+    return !seals.isEmpty();
+  }
+
   boolean isListed(UUID writer) {
     return fault == Fault.LISTED_WITH_FIRST_ROW
         ? !logs.getOrDefault(writer, new TreeMap<>()).isEmpty()
@@ -986,6 +1027,7 @@ final class ModelStorage {
           state.append(']');
         });
     listed.forEach(writer -> state.append(shortened(writer)).append('!'));
+    seals.forEach((writer, seal) -> state.append(shortened(writer)).append(shortened(seal)));
     if (imports) {
       state.append(adoptions);
     }
@@ -1011,21 +1053,26 @@ final class ModelStorage {
   }
 
   private static String shortened(StreamOwnership row) {
-    if (!row.isClaimed()) {
-      return row.births().stream()
-          .map(birth -> shortened(birth.writer()) + " e" + birth.epoch())
-          .collect(Collectors.joining(", ", "births ", ""));
-    }
+    String owners =
+        row.isClaimed()
+            ? shortened(row.owner()) + " e" + row.epoch()
+            : row.bids().stream()
+                .map(ModelStorage::shortened)
+                .collect(Collectors.joining(", ", "bids ", " on e" + row.claimedEpoch()));
     String deleted = row.deletedTo() == 0 ? "" : " deleted to " + row.deletedTo();
     String properties = row.properties() == null ? "" : " " + row.properties();
-    return shortened(row.owner())
-        + " e"
-        + row.epoch()
+    return owners
+        + (row.isContested() ? " contested" : "")
         + " head "
         + row.head()
         + deleted
         + properties
         + (row.checkedBy() == null ? "" : " checked by " + shortened(row.checkedBy()));
+  }
+
+  private static String shortened(Bid bid) {
+    String owner = shortened(bid.owner().writer()) + " e" + bid.owner().epoch();
+    return bid.isBirth() ? owner : owner + " after e" + bid.endedEpoch() + " at " + bid.head();
   }
 
   private static String shortened(LogRow row) {
@@ -1041,6 +1088,10 @@ final class ModelStorage {
       text.append('^').append(row.deletableTo());
     }
     return text.toString();
+  }
+
+  private static String shortened(Seal seal) {
+    return " sealed at " + seal.logEnd() + new TreeMap<>(seal.after()) + seal.doubts();
   }
 
   private static String shortened(LogEntry entry) {
@@ -1071,7 +1122,7 @@ final class ModelStorage {
     private boolean suspecting;
 
     /** A birth that goes with the first events. */
-    private @Nullable Owner unannounced;
+    private @Nullable Bid unannounced;
 
     /** The owners on which a claim depends that knows no prover. */
     private final Map<UUID, Long> previousOwners = new TreeMap<>();
@@ -1104,6 +1155,15 @@ final class ModelStorage {
 
     /** The acknowledged batches whose entries were deleted before the last claim began. */
     private Set<String> deletedBefore = Set.of();
+
+    /** The writers whose seals this one remembers. */
+    private final Set<UUID> knownSeals = new TreeSet<>();
+
+    /** Whether the next read of the row is answered like the last one. */
+    private boolean repeatsRow;
+
+    /** The answer to the next read of the tail, if a planted bug has read it already. */
+    private @Nullable Tail earlyTail;
 
     /**
      * @param answers gets a note of every answer
@@ -1169,13 +1229,14 @@ final class ModelStorage {
         return completedFuture(
             Optional.of(new StreamOwnership(NOBODY, Long.MAX_VALUE, 0, 0, null)));
       }
-      if (!beginning && isLookPlanted()) {
+      if (repeatsRow || (!beginning && isLookPlanted())) {
+        repeatsRow = false;
         return completedFuture(row);
       }
       if (recovering && (beginning || !suspecting)) {
         answers.clear();
       }
-      if (beginning && birthsOnTheWay().isEmpty()) {
+      if (beginning && bidsOnTheWay().isEmpty()) {
         Optional<StreamOwnership> now = Optional.ofNullable(ownership());
         answers.add(new Answer(OWNER, now));
         last = OWNER;
@@ -1210,6 +1271,7 @@ final class ModelStorage {
         case CLAIM_LOOKS_ONCE ->
             last.startsWith(OWNER) && row.filter(found -> !found.isClaimed()).isPresent();
         case DELETION_TAKEN_FOR_DAMAGE -> suspecting;
+        case COLD_ROW_READ_ONCE -> last.equals(TAIL);
         case LOOK_BEFORE_BIRTH -> last.startsWith("announce");
         case EVENTS_BEFORE_LOOK -> unannounced != null;
         case OWN_BIRTHS_TAKEN_FOR_ONE -> last.startsWith("announce") && hasOnlyOwnBirths();
@@ -1218,30 +1280,45 @@ final class ModelStorage {
     }
 
     private boolean hasOnlyOwnBirths() {
-      return ownership == null
-          && births.size() > 1
-          && births.stream().map(Owner::writer).distinct().count() == 1;
+      return shown != null
+          && shown.hasOnlyBirths()
+          && shown.bids().size() > 1
+          && shown.owners().stream().map(Owner::writer).distinct().count() == 1;
     }
 
     @Override
-    public CompletionStage<Boolean> announce(String persistenceId, Owner birth) {
-      String label = "announce " + shortened(birth.writer()) + " e" + birth.epoch();
+    public boolean hasBids() {
+      return sealing;
+    }
+
+    /**
+     * Where nobody seals, only births could see the mark, and they need none. So it takes no step,
+     * and the second read of a claimed row is like a later first one.
+     */
+    @Override
+    public CompletionStage<Void> contest(String persistenceId, long claimedEpoch) {
+      repeatsRow = sealing ? fault == Fault.CLAIM_READS_BEFORE_MARK : claimedEpoch > 0;
+      return sealing && fault != Fault.CLAIM_WITHOUT_MARK
+          ? done(write("contest e" + claimedEpoch, new Contest(claimedEpoch)))
+          : completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<Boolean> announce(String persistenceId, Bid birth) {
+      String label = "announce " + shortened(birth);
       beginning = false;
       if (isOfEarlierBuild()) {
         last = label;
-        row = Optional.of(StreamOwnership.unclaimed(List.of(birth)));
+        row = Optional.of(StreamOwnership.createdBy(birth.owner()));
         return completedFuture(true);
       } else if (fault == Fault.EVENTS_BEFORE_LOOK) {
         unannounced = birth;
-        row = Optional.of(StreamOwnership.unclaimed(List.of(birth)));
+        row = Optional.of(StreamOwnership.createdBy(birth.owner()));
         return completedFuture(false);
       } else if (fault == Fault.OWN_BIRTHS_TAKEN_FOR_ONE) {
-        row = Optional.of(StreamOwnership.unclaimed(List.of(birth)));
+        row = Optional.of(StreamOwnership.createdBy(birth.owner()));
       } else if (fault == Fault.LOOK_BEFORE_BIRTH) {
-        TreeSet<Owner> all = new TreeSet<>(births);
-        all.add(birth);
-        StreamOwnership early = StreamOwnership.unclaimed(all);
-        row = Optional.of(ownership == null ? early : ownership);
+        row = Optional.ofNullable(rowWith(List.of(birth)));
         label += " after a look at " + row;
       }
       return write(label, new Announce(birth))
@@ -1259,7 +1336,7 @@ final class ModelStorage {
     public CompletionStage<Boolean> takeOwnership(
         String persistenceId, StreamOwnership next, StreamOwnership previous) {
       takenEpoch = next.epoch();
-      if (!previous.isClaimed()) {
+      if (previous.claimedEpoch() == 0) {
         remember(0);
         return afterwards(
             previous.epoch(),
@@ -1270,7 +1347,7 @@ final class ModelStorage {
         long rows = last.entries().isEmpty() ? last.position() + 1 : last.position();
         previousOwners.merge(previous.owner(), rows, Math::max);
       }
-      long expectedEpoch = previous.epoch();
+      long expectedEpoch = previous.claimedEpoch();
       String label = "take " + shortened(next) + " if e" + expectedEpoch;
       remember(0);
       return afterwards(expectedEpoch, request(label, true, true, new Take(next, previous)));
@@ -1331,6 +1408,11 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<Tail> readTail(String persistenceId, long head, long deletedTo) {
+      Tail early = earlyTail;
+      if (early != null) {
+        earlyTail = null;
+        return completedFuture(early);
+      }
       remember(answers.size() > 1 && answers.get(1).equals(CLAIM) ? 2 : 1);
       return readEvents(
           TAIL,
@@ -1349,12 +1431,13 @@ final class ModelStorage {
             long headerless =
                 damage && fault != Fault.HEADERLESS_ROWS_IGNORED ? events.headerlessTo(pair) : 0;
             if (last == null || last.sequenceNr() <= head) {
-              return new Tail(0, 0, headerless);
+              return new Tail(0, 0, headerless, null);
             }
             return new Tail(
                 last.batchFirst(),
                 fault == Fault.EPOCH_READ_REPAIRS_ONE_ROW ? last.sequenceNr() : last.batchLast(),
-                headerless);
+                headerless,
+                null);
           },
           tailPart());
     }
@@ -1448,6 +1531,54 @@ final class ModelStorage {
     @Override
     public CompletionStage<List<LogRow>> readLog(UUID logger, long from) {
       return atOnce("log from " + from, log(logger, from));
+    }
+
+    @Override
+    public CompletionStage<List<LogRow>> readLog(UUID logger, long from, int maxRows) {
+      return atOnce("log from " + from, log(logger, from).stream().limit(maxRows).toList());
+    }
+
+    /** Nothing follows this write, so a lost answer is like one that never comes. */
+    @Override
+    public CompletionStage<Void> insertSeal(UUID logger, Seal seal) {
+      Seal stored =
+          new Seal(
+              fault == Fault.SEAL_WITHOUT_LOG_END ? LogRow.FIRST_POSITION : seal.logEnd(),
+              fault == Fault.SEAL_WITHOUT_DEPENDENCIES ? Map.of() : seal.after(),
+              fault == Fault.SEAL_WITHOUT_DOUBTS ? Set.of() : seal.doubts());
+      return done(
+          unnoted(
+              LOG + shortened(logger) + shortened(stored),
+              false,
+              () -> seals.putIfAbsent(logger, stored) == null));
+    }
+
+    @Override
+    public CompletionStage<Optional<Seal>> readSeal(UUID logger) {
+      if (!sealing) {
+        return completedFuture(Optional.empty());
+      }
+      CompletionStage<?> before =
+          fault == Fault.TAIL_READ_BEFORE_SEAL
+              ? readTail(World.STREAM, 0, 0).thenAccept(tail -> earlyTail = tail)
+              : completedFuture(null);
+      return before.thenCompose(done -> read("seal of " + shortened(logger), () -> sealOf(logger)));
+    }
+
+    private Optional<Seal> sealOf(UUID logger) {
+      Seal seal =
+          fault == Fault.CLOSED_TAKEN_FOR_SEALED && closedAt.containsKey(logger)
+              ? new Seal(closedAt(logger), Map.of(), Set.of())
+              : seals.get(logger);
+      if (seal != null) {
+        knownSeals.add(logger);
+      }
+      return Optional.ofNullable(seal);
+    }
+
+    /** The state of a claim that its answers do not show. */
+    String claimState() {
+      return knownSeals.toString();
     }
 
     @Override
@@ -1725,19 +1856,19 @@ final class ModelStorage {
       // Not formatted: that took a twentieth of the whole search.
       String label =
           "insert " + batch.rows() + " at " + batch.firstSequenceNr() + " in e" + epoch + log;
-      Owner birth = unannounced;
+      Bid birth = unannounced;
       unannounced = null;
       return birth == null
           ? done(write(label, new Insert(inserted)))
           : insertWithBirth(label, new Insert(inserted), birth);
     }
 
-    private CompletionStage<Void> insertWithBirth(String label, Insert insert, Owner birth) {
+    private CompletionStage<Void> insertWithBirth(String label, Insert insert, Bid birth) {
       return write(label + ", announced", new AnnounceWithEvents(new Announce(birth), insert))
           .thenCompose(stored -> readOwnership(World.STREAM))
           .thenAccept(
               found -> {
-                if (!found.equals(Optional.of(StreamOwnership.unclaimed(List.of(birth))))) {
+                if (!found.equals(Optional.of(StreamOwnership.createdBy(birth.owner())))) {
                   throw new StorageException("not alone", Effect.UNKNOWN);
                 }
               });
@@ -1776,6 +1907,8 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams) {
+
+      earlyTail = null;
       deletedBefore = Set.copyOf(deletedEntries);
       if (logDeletions) {
         answers.add("after deletion of " + deletedEntries);
@@ -1824,7 +1957,9 @@ final class ModelStorage {
     /** There is one stream. */
     @Override
     public CompletionStage<List<Revocation>> readRevocations(UUID writerId, String persistenceId) {
-      return readRevocations(writerId);
+      return fault == Fault.COLD_READ_WITHOUT_REVOCATIONS
+          ? completedFuture(List.of())
+          : readRevocations(writerId);
     }
 
     /** The complete rows of the first partition after a sequence number, whatever their state. */

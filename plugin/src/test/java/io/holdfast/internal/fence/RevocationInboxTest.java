@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** When a revocation has served, and is removed. */
@@ -17,7 +18,8 @@ class RevocationInboxTest {
   private static final Owner CREATOR = new Owner(new UUID(0, 1), 9);
   private static final Owner OTHER = new Owner(new UUID(0, 2), 11);
 
-  private StreamOwnership row = StreamOwnership.unclaimed(List.of(CREATOR, OTHER));
+  private StreamOwnership row =
+      StreamOwnership.afterBids(null, Stream.of(CREATOR, OTHER).sorted().map(Bid::birth).toList());
 
   private CompletionStage<?> answer(String request) {
     return switch (request) {

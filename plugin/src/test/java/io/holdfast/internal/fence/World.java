@@ -45,6 +45,9 @@ final class World {
   /** The sequence numbers of rejected events at which snapshots were saved. */
   private final Set<Long> snapshots = new TreeSet<>();
 
+  /** The events that a read without a claim has shown. They need not be acknowledged. */
+  private final List<String> shown = new ArrayList<>();
+
   private long requestedDeletion;
   private long acknowledgedDeletion;
   private int weeks;
@@ -211,7 +214,7 @@ final class World {
         choices.add(new Choice(() -> who + request.label + pair, () -> request.succeed(pair)));
       }
     }
-    for (List<Owner> some : request.sightings()) {
+    for (List<Bid> some : request.sightings()) {
       choices.add(
           new Choice(
               () -> who + request.label + " sees on the way " + some, () -> request.see(some)));
@@ -334,6 +337,22 @@ final class World {
     return acknowledged.size();
   }
 
+  /** The lowest version that a linearizable answer may have from now on. */
+  long answered() {
+    return Math.max(acknowledged.size(), shown.size());
+  }
+
+  /** A read without a claim has ended. */
+  void show(long version, long answeredBefore) {
+    List<ModelEvents.Row> rows = storage.history();
+    if (version < answeredBefore || version > rows.size()) {
+      violate(
+          "a read shows %s after %s, and the history is %s"
+              .formatted(version, answeredBefore, rows));
+    }
+    rows.stream().limit(version).skip(shown.size()).forEach(row -> shown.add(row.event()));
+  }
+
   /** Something that must not happen has happened, where an exception would be caught. */
   void violate(String what) {
     violation = violation == null ? what : violation;
@@ -422,6 +441,8 @@ final class World {
         check(actor, known, history);
       }
     }
+    checkBatches(shown);
+    checkEmitted(shown, history);
     if (reader != null) {
       checkBatches(reader.emitted);
       checkEmitted(reader.emitted, history);
@@ -493,7 +514,7 @@ final class World {
     StringBuilder state = new StringBuilder(512);
     storage.describe(state);
     state.append(acknowledged).append(refused).append(weeks).append(replacements).append(partReads);
-    state.append(requestedDeletion).append(acknowledgedDeletion).append(snapshots);
+    state.append(requestedDeletion).append(acknowledgedDeletion).append(snapshots).append(shown);
     state.append(hasForgotten ? "forgotten" : "").append(failures).append(awaitsEvents());
     transactions.describe(state);
     if (closer != null) {

@@ -7,6 +7,7 @@ import io.holdfast.it.fixtures.CqlRequest;
 /** The requests of a claim, in their order. */
 enum ClaimStep {
   OWNERSHIP_READ(CqlRequest.OWNERSHIP_READ, 1, Previous.CREATOR),
+  CONTEST(CqlRequest.CONTEST, 1, Previous.CREATOR),
   SECOND_LOOK(CqlRequest.OWNERSHIP_READ, 2, Previous.CREATOR),
   REVOCATION(CqlRequest.REVOCATION, 1, Previous.CREATOR),
   EPOCH_READ(CqlRequest.EPOCH_READ, 1, Previous.CLAIMER),

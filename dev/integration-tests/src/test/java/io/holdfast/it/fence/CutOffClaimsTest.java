@@ -9,6 +9,7 @@ import io.holdfast.it.fixtures.CqlGate.Side;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.EnumMap;
@@ -50,7 +51,10 @@ class CutOffClaimsTest {
     cutOffAndQuery(feed, ClaimStep.values());
   }
 
-  /** The owner has ended in good order, so no sweep looks at its streams. */
+  /**
+   * The owner has ended in good order, so no sweep looks at its streams. It has no seal, so claims
+   * revoke it.
+   */
   private void cutOffAndQuery(String feed, ClaimStep... steps) throws InterruptedException {
     String settings = "holdfast.journal.feed = " + feed + "\n";
     try (JournalSystem survivor = JournalSystem.start(CASSANDRA, keyspace, settings)) {
@@ -61,6 +65,10 @@ class CutOffClaimsTest {
         }
       }
       for (ClaimStep step : steps) {
+        WriterLogs.removeSeal(
+            CASSANDRA.session(),
+            keyspace,
+            StoredOwner.of(CASSANDRA.session(), keyspace, step.name()).writer());
         claimAndDie(step, settings);
       }
       HoldfastReadJournal queries =

@@ -146,6 +146,7 @@ class CommitLogTest {
       last = lastWithEntries(settledLog(journal, first));
       assertThat(last.position()).isGreaterThanOrEqualTo(event(id, 3).logPosition());
     }
+    WriterLogs.removeSeal(CASSANDRA.session(), KEYSPACE, first);
     try (JournalSystem journal = start()) {
       assertThat(journal.replay(id).texts()).containsExactly("1", "2", "3");
       journal.store(id, 4, "4");

@@ -13,6 +13,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.Owner;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.it.fixtures.JournalSystem;
@@ -89,7 +90,9 @@ class GroupedWritesTest {
       get(
           CompletableFuture.allOf(
               IntStream.range(0, 2_000)
-                  .mapToObj(stream -> storage.announce(id(stream), birth).toCompletableFuture())
+                  .mapToObj(
+                      stream ->
+                          storage.announce(id(stream), Bid.birth(birth)).toCompletableFuture())
                   .toArray(CompletableFuture[]::new)));
       assertThat(QueryLog.BATCH_SIZES).isNotEmpty().allMatch(size -> size <= 20);
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.journal;
 
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.test.Patience;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -69,21 +71,22 @@ class HandOverTest {
 
     try (JournalSystem second = start("")) {
       assertThat(second.replay(id).texts()).containsExactly("1", "2", "3");
-      Row claimed = stream();
-      assertThat(claimed.getUuid("owner")).isNotEqualTo(before.writer());
-      assertThat(claimed.getLong("epoch")).isGreaterThan(before.epoch());
-      assertThat(claimed.getLong("head")).isEqualTo(3);
+      StoredOwner claimed = owner();
+      assertThat(claimed.writer()).isNotEqualTo(before.writer());
+      assertThat(claimed.epoch()).isGreaterThan(before.epoch());
+      assertThat(Patience.get(new CassandraStorage(second.system()).readOwnership(id)).orElseThrow().head()).isEqualTo(3);
 
       second.store(id, 4, "4");
-      assertThat(StoredHeader.of(event(4)).writer()).isEqualTo(claimed.getUuid("owner"));
-      assertThat(event(4).getLong("epoch")).isEqualTo(claimed.getLong("epoch"));
+
+      assertThat(StoredHeader.of(event(4)).writer()).isEqualTo(claimed.writer());
+      assertThat(event(4).getLong("epoch")).isEqualTo(claimed.epoch());
       assertThat(event(3).getLong("epoch")).isEqualTo(before.epoch());
       assertThat(second.replay(id).texts()).containsExactly("1", "2", "3", "4");
-      assertThat(stream().getLong("epoch")).isEqualTo(claimed.getLong("epoch"));
+      assertThat(owner()).isEqualTo(claimed);
     }
   }
 
-  @Test
+@Test
   void keepsTheStreamOfTheSameSystemWithoutAClaim() {
     try (JournalSystem journal = start(FORGETFUL)) {
       journal.store(id, 1, "1");

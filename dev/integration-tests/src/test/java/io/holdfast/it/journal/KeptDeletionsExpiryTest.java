@@ -168,7 +168,7 @@ class KeptDeletionsExpiryTest {
           .hasMessageContainingAll("keep-deleted-events", "schema migrate");
       assertThat(run(node, "a")).isEqualTo("ab at 2");
 
-      CASSANDRA.session().execute(setVersion, "9");
+      CASSANDRA.session().execute(setVersion, "10");
       node.deleteTo("a", 1);
       assertThat(run(node, "a")).isEqualTo("b at 2");
     }

@@ -109,16 +109,16 @@ class SchemaSettingsTest {
     try (JournalSystem journal = start("")) {
       journal.store("a", 1, "1");
     }
-    assertThat(storedVersion()).isEqualTo("9");
-    setVersion("10");
+    assertThat(storedVersion()).isEqualTo("10");
+    setVersion("11");
     CASSANDRA.session().execute("DROP TABLE %s.snapshot_chunks".formatted(keyspace));
     try (JournalSystem journal = start("")) {
       assertThat(journal.recoveryFailure("a"))
-          .hasMessageContainingAll("schema version 10", "versions 1 to 9", keyspace);
+          .hasMessageContainingAll("schema version 11", "versions 1 to 10", keyspace);
     }
     // A node creates nothing in a keyspace of a later version.
     assertThat(tables()).doesNotContain("snapshot_chunks").hasSize(17);
-    setVersion("9");
+    setVersion("10");
     try (JournalSystem journal = start("")) {
       assertThat(journal.replay("a").texts()).containsExactly("1");
     }
@@ -135,7 +135,7 @@ class SchemaSettingsTest {
     try (JournalSystem journal = start("")) {
       assertThat(journal.replay("a").texts()).containsExactly("1");
     }
-    assertThat(storedVersion()).isEqualTo("9");
+    assertThat(storedVersion()).isEqualTo("10");
   }
 
   /**

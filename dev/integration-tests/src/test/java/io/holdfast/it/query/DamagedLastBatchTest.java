@@ -97,11 +97,15 @@ class DamagedLastBatchTest {
 
   private void assertClaimsFail() {
     List<String> before = rows();
-    EventStore store = cluster.store(0);
-    assertThat(failure(store.getStreamVersion(id), DamagedDataException.class))
+    assertThat(failure(cluster.store(0).getStreamVersion(id), DamagedDataException.class))
         .hasMessageContainingAll(id, "nodetool repair", "--give-up-events");
+    assertChangesFail(before);
+  }
+
+  private void assertChangesFail(List<String> before) {
+    EventStore store = cluster.store(0);
     failure(store.append(AppendEventInput.of(id, "Counted", "4")), DamagedDataException.class);
-    failure(store.deleteStream(id), DamagedDataException.class);
+failure(store.deleteStream(id), DamagedDataException.class);
     assertThat(rows()).isEqualTo(before);
   }
 
@@ -154,7 +158,8 @@ class DamagedLastBatchTest {
   void failsClaimsIfNoRowIsLeft() {
     storeTwoBatches();
     lose("", "2,3");
-    assertClaimsFail();
+
+assertChangesFail(rows());
   }
 
   @Test

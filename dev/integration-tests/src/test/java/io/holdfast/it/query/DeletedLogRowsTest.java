@@ -167,6 +167,7 @@ class DeletedLogRowsTest {
     deleteSettled(first);
     long end = get(storage.readLogEnd(first));
     restart();
+    WriterLogs.removeSeal(CASSANDRA.session(), keyspace, first);
     journal.replay("a");
     journal.store("a", 2, "x");
 
@@ -190,6 +191,7 @@ class DeletedLogRowsTest {
     get(storage.recordUnlogged(failed));
     deleteSettled(first);
     restart();
+    WriterLogs.removeSeal(CASSANDRA.session(), keyspace, first);
     journal.replay("a");
     assertThat(events(current(all.get(0).offset()))).containsExactly("a:1");
   }

@@ -327,7 +327,7 @@ class EventCopiesTest {
     execute(version, "7");
     try (JournalSystem earlier = JournalSystem.start(CASSANDRA, keyspace, SETTINGS)) {
       earlier.store("seven-1", 1, "one");
-      execute(version, "9");
+      execute(version, "10");
       node.replay("seven-1");
       node.store("seven-1", 2, "two");
       awaitCopies("seven-1", 1);
@@ -346,7 +346,7 @@ class EventCopiesTest {
     try (JournalSystem earlier = JournalSystem.start(CASSANDRA, keyspace, SETTINGS)) {
       earlier.store("eight-1", 1, "one");
       assertThat(copies(awaitCopies("eight-1", 1).get(0))).isEmpty();
-      execute(version, "9");
+      execute(version, "10");
       node.replay("eight-1");
       node.store("eight-1", 2, "two");
       awaitCopies("eight-1", 2);

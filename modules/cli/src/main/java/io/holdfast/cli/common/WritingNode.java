@@ -44,7 +44,8 @@ public final class WritingNode implements AutoCloseable {
   private final SnapshotStorage snapshots;
   private final Writer<EventRow> writer;
 
-  private WritingNode(LocalNode node, Reads reads, UUID writerId, WriterListener listener) {
+  private WritingNode(
+      LocalNode node, Reads reads, UUID writerId, WriterListener listener, boolean trustsSeals) {
     this.node = node;
     this.reads = reads;
     this.storage = node.storage();
@@ -55,7 +56,11 @@ public final class WritingNode implements AutoCloseable {
             storage,
             Clocks.system(),
             new WriterSettings(
-                2, reads.keyspace().hasFeed() ? 2 : 0, maxBatchSize(reads.keyspace()), STREAMS),
+                2,
+                reads.keyspace().hasFeed() ? 2 : 0,
+                maxBatchSize(reads.keyspace()),
+                STREAMS,
+                trustsSeals),
             listener);
   }
 
@@ -65,7 +70,17 @@ public final class WritingNode implements AutoCloseable {
 
   /** Starts a node whose writer has the given id, a fresh time UUID. */
   public static WritingNode start(Reads reads, UUID writerId, WriterListener listener) {
-    return new WritingNode(LocalNode.start(reads.keyspace()), reads, writerId, listener);
+    return new WritingNode(LocalNode.start(reads.keyspace()), reads, writerId, listener, true);
+  }
+
+  /** Starts a node that makes only full claims: a damaged keyspace may contradict its seals. */
+  public static WritingNode startForRepair(Reads reads) {
+    return new WritingNode(
+        LocalNode.start(reads.keyspace()),
+        reads,
+        CassandraStorage.newWriterId(),
+        WriterListener.NONE,
+        false);
   }
 
   /** The most sequence numbers that the writer takes in a batch. */
@@ -134,7 +149,7 @@ public final class WritingNode implements AutoCloseable {
   @Override
   public void close() {
     try (node) {
-      Answers.get(writer.end(), LOG_END);
+      Answers.get(writer.end().thenCompose(ended -> writer.seal()), LOG_END);
     } finally {
       writer.close(); // retries nothing any more
     }

@@ -231,6 +231,7 @@ final class Target implements AutoCloseable {
   void end() {
     adoptions.finish(node);
     Answers.get(node.writer().end());
+    Answers.get(node.writer().seal());
   }
 
   /** The end of the feed; empty if the keyspace has no feed. */

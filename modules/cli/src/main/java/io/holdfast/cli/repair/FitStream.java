@@ -62,16 +62,10 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
                 last.map(batch -> new Owner(batch.writer(), batch.entry().epoch())).stream())
             .max(Comparator.naturalOrder())
             .orElseThrow();
-    StreamOwnership before = found.orElseGet(() -> StreamOwnership.unclaimed(List.of(owner)));
+    StreamOwnership before = found.orElseGet(() -> StreamOwnership.createdBy(owner));
     StreamOwnership fitting =
         new StreamOwnership(owner.writer(), owner.epoch(), head, begin, before.properties());
-    boolean stored = node.change(() -> storage.takeOwnership(persistenceId, fitting, before));
-    if (stored && before.isClaimed() && begin > before.deletedTo()) {
-      stored =
-          node.change(
-              () -> storage.recordChange(persistenceId, begin, before.properties(), owner.epoch()));
-    }
-    if (!stored) {
+    if (!node.change(() -> storage.takeOwnership(persistenceId, fitting, before))) {
       return Optional.of("the stream was used meanwhile");
     }
     // A take-over would go by the row that does not fit.

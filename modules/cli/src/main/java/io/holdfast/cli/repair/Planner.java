@@ -427,7 +427,7 @@ final class Planner {
     List<StoredEvent> rows =
         reads.get(
             keyspace -> keyspace.scanEvents(finding.subject(), partitionNr, first, first).all());
-    return owner.births().size() <= 1
+    return owner.owners().size() <= 1
         && first > Math.max(owner.head(), owner.deletedTo())
         && rows.size() == 1
         && rows.get(0).epoch() < owner.epoch();

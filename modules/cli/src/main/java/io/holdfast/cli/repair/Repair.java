@@ -44,7 +44,7 @@ final class Repair {
    */
   void run(int threads, Consumer<String> progress) {
     List<Result> planned = results();
-    try (WritingNode node = WritingNode.start(reads)) {
+    try (WritingNode node = WritingNode.startForRepair(reads)) {
       for (DerivedTable table : derived) {
         progress.accept("Emptying the table " + table.name());
         table.empty(node);

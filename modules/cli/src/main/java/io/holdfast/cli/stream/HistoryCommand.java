@@ -65,8 +65,8 @@ final class HistoryCommand extends StreamCommand {
                 isLast ? settled.sequenceNr() : begins.get(i + 1).sequenceNr() - 1));
       }
     }
-    // Of several births, only one has written events. Without events, nobody knows which one will.
-    if (present.epoch() > epoch && (present.isClaimed() || epoch == 0)) {
+    // Of several bids, only one has written events. Without events, nobody knows which one will.
+    if (present.epoch() > epoch && (present.owners().size() == 1 || epoch == 0)) {
       tenures.add(new Tenure(writers.owner(present.owner(), present.epoch()), null, null));
     }
     return tenures;

@@ -42,7 +42,12 @@ public final class BatchReads {
                 readLast(persistenceId, partitionNr, settled, Long.MAX_VALUE, headerless))
         .find(head, deletedTo)
         .thenApply(
-            tail -> new Tail(tail.batchFirstSequenceNr(), tail.sequenceNr(), headerless.get()));
+            tail ->
+                new Tail(
+                    tail.batchFirstSequenceNr(),
+                    tail.sequenceNr(),
+                    headerless.get(),
+                    tail.single()));
   }
 
   /**
@@ -69,12 +74,23 @@ public final class BatchReads {
               }
               Row row = rows.get(0);
               if (HeaderColumns.isIn(row)) {
-                return CompletableFuture.completedFuture(batchOf(row, persistenceId));
+                return CompletableFuture.completedFuture(tailOf(row, persistenceId));
               }
               headerless.accumulate(EventRows.sequenceNr(row));
               return readLast(
                   persistenceId, partitionNr, after, EventRows.sequenceNr(row), headerless);
             });
+  }
+
+  private static Tail tailOf(Row last, String persistenceId) {
+    Tail tail = batchOf(last, persistenceId);
+    long first = tail.batchFirstSequenceNr();
+    if (first < tail.sequenceNr()) {
+      return tail;
+    }
+    BatchRows batch = new BatchRows(persistenceId, tail);
+    batch.add(last);
+    return new Tail(first, first, 0, batch.stored().orElse(null));
   }
 
   /**

@@ -118,7 +118,7 @@ public final class EventsTable {
               + " AND seq_nr >= ? AND seq_nr <= ? ORDER BY seq_nr DESC");
   static final TableStatement SELECT_LAST =
       DEFINITION.statement(
-          SELECT_ROWS + " AND seq_nr > ? AND seq_nr < ? ORDER BY seq_nr DESC LIMIT 1");
+          SELECT_ROWS_WITH_EPOCHS + " AND seq_nr > ? AND seq_nr < ? ORDER BY seq_nr DESC LIMIT 1");
   static final TableStatement SELECT_LAST_ROWS =
       DEFINITION.statement(
           "SELECT "

@@ -6,11 +6,6 @@ import static java.util.Objects.requireNonNull;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.data.TupleValue;
-import com.datastax.oss.driver.api.core.type.DataTypes;
-import com.datastax.oss.driver.api.core.type.TupleType;
-import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
-import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.GroupedReads;
 import io.holdfast.internal.cassandra.session.GroupedWrites;
@@ -23,20 +18,19 @@ import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.cassandra.table.TokenRange;
-import io.holdfast.internal.fence.Owner;
+import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code streams}. All columns except the births are written by conditional statements.
+ * The table {@code streams}. All columns except {@code births}, {@code bids} and {@code contested}
+ * are written by conditional statements.
  */
 public final class StreamsTable {
   public static final TableDefinition DEFINITION =
@@ -51,15 +45,19 @@ public final class StreamsTable {
             deleted_to bigint,
             properties text,
             births set<frozen<tuple<timeuuid, bigint>>>,
-            checked_by uuid)
+            checked_by uuid,
+            bids set<frozen<tuple<timeuuid, bigint, bigint, bigint>>>,
+            contested bigint)
           WITH read_repair = 'BLOCKING'"""
               + TableDefinition.COMPACTION,
           "properties text",
           "births set<frozen<tuple<timeuuid, bigint>>>",
-          "checked_by uuid");
+          "checked_by uuid",
+          "bids set<frozen<tuple<timeuuid, bigint, bigint, bigint>>>",
+          "contested bigint");
 
   private static final String COLUMNS =
-      "persistence_id, owner, epoch, head, deleted_to, properties, births, checked_by";
+      "persistence_id, owner, epoch, head, deleted_to, properties, births, checked_by, bids, contested";
 
   private static final TableStatement SELECT =
       DEFINITION.statement(
@@ -73,11 +71,13 @@ public final class StreamsTable {
   private static final int PROPERTIES = Columns.indexOf("properties", COLUMNS);
   private static final int BIRTHS = Columns.indexOf("births", COLUMNS);
   private static final int CHECKED_BY = Columns.indexOf("checked_by", COLUMNS);
+  private static final int BIDS = Columns.indexOf("bids", COLUMNS);
+  private static final int CONTESTED = Columns.indexOf("contested", COLUMNS);
 
   // All columns here as well. Otherwise a read could leave a replica with a row without an owner.
   private static final String ID_COLUMNS =
       "persistence_id, token(persistence_id), owner, epoch, head, deleted_to, properties, births,"
-          + " checked_by";
+          + " checked_by, bids, contested";
 
   /**
    * Selects all rows: no token is below the smallest one, and the partitioner gives the smallest
@@ -113,9 +113,22 @@ public final class StreamsTable {
   private static final int LISTED_OWNER = Columns.indexOf("owner", ID_COLUMNS);
   private static final int LISTED_BIRTHS = Columns.indexOf("births", ID_COLUMNS);
 
-  /** The only write without a condition. No other statement writes this column. */
+  // The writes without a condition. No other statement writes their columns.
   private static final TableStatement ANNOUNCE =
       DEFINITION.statement("UPDATE %s.streams SET births = births + ? WHERE persistence_id = ?");
+
+  /**
+   * The write time is the ended epoch. Setting a collection deletes its older cells, so bids for
+   * one epoch add up, and hide those for earlier epochs, whenever these arrive.
+   */
+  private static final TableStatement BID =
+      DEFINITION.statement(
+          "UPDATE %s.streams USING TIMESTAMP ? SET bids = ? WHERE persistence_id = ?");
+
+  /** The write time grows with the value, so that a late write changes nothing. */
+  private static final TableStatement CONTEST =
+      DEFINITION.statement(
+          "UPDATE %s.streams USING TIMESTAMP ? SET contested = ? WHERE persistence_id = ?");
 
   private static final TableStatement CREATE =
       DEFINITION.statement(
@@ -123,7 +136,7 @@ public final class StreamsTable {
               + " WHERE persistence_id = ? IF owner = null");
   private static final TableStatement TAKE =
       DEFINITION.statement(
-          "UPDATE %s.streams SET owner = ?, epoch = ?, head = ? WHERE persistence_id = ?"
+          "UPDATE %s.streams SET owner = ?, epoch = ?, head = ?, deleted_to = ?, properties = ? WHERE persistence_id = ?"
               + " IF epoch = ? AND deleted_to = ? AND properties = ? AND checked_by = ?");
   private static final TableStatement RECORD_CHANGE =
       DEFINITION.statement(
@@ -140,7 +153,7 @@ public final class StreamsTable {
   private final boolean claiming;
 
   /**
-   * @param writes to add births with
+   * @param writes to add bids with
    * @param claiming whether there may be nodes that do not know births
    */
   public StreamsTable(
@@ -166,38 +179,57 @@ public final class StreamsTable {
    */
   static Optional<StreamOwnership> ownership(Row row) {
     UUID owner = row.getUuid(OWNER);
+    List<Bid> bids = BidColumns.read(row, BIDS, BidColumns.BIDS);
+    StreamOwnership claimed = null;
     if (owner != null) {
-      return Optional.of(
+      claimed =
           new StreamOwnership(
-              owner,
-              row.getLong(EPOCH),
-              row.getLong(HEAD),
-              row.getLong(DELETED_TO),
-              row.getString(PROPERTIES),
-              List.of(),
-              row.getUuid(CHECKED_BY)));
+                  owner,
+                  row.getLong(EPOCH),
+                  row.getLong(HEAD),
+                  row.getLong(DELETED_TO),
+                  row.getString(PROPERTIES))
+              .withCheckBy(row.getUuid(CHECKED_BY));
+    } else if (bids.isEmpty()) {
+      bids = BidColumns.read(row, BIRTHS, BidColumns.BIRTHS);
     }
-    List<Owner> births = BirthsColumn.read(row, BIRTHS);
-    return births.isEmpty() ? Optional.empty() : Optional.of(StreamOwnership.unclaimed(births));
+    return StreamOwnership.of(
+        claimed,
+        bids,
+        row.isNull(CONTESTED) ? StreamOwnership.NEVER_CONTESTED : row.getLong(CONTESTED));
   }
 
-  /** Adds a birth, and returns whether the stream must be claimed before it has events. */
-  public CompletionStage<Boolean> announce(String persistenceId, Owner birth) {
+  /** Adds a bid, and returns whether the stream must be claimed before it has events. */
+  public CompletionStage<Boolean> announce(String persistenceId, Bid bid) {
     BoundStatement row =
-        statements
-            .get(ANNOUNCE)
-            .boundStatementBuilder()
-            .set(0, BirthsColumn.of(birth), BirthsColumn.CODEC)
-            .setString(1, persistenceId)
-            .build();
+        bid.isBirth()
+            ? statements
+                .get(ANNOUNCE)
+                .boundStatementBuilder()
+                .set(0, BidColumns.of(bid), BidColumns.BIRTHS)
+                .setString(1, persistenceId)
+                .build()
+            : statements
+                .get(BID)
+                .boundStatementBuilder()
+                .setLong(0, bid.endedEpoch())
+                .set(1, BidColumns.of(bid), BidColumns.BIDS)
+                .setString(2, persistenceId)
+                .build();
     return writes
         .write(List.of(row), () -> "announce stream '%s'".formatted(persistenceId))
         .thenApply(done -> claiming);
   }
 
+  public CompletionStage<Void> contest(String persistenceId, long claimedEpoch) {
+    return writes.write(
+        List.of(statements.get(CONTEST).bind(claimedEpoch + 1, claimedEpoch, persistenceId)),
+        () -> "begin the claim of stream '%s'".formatted(persistenceId));
+  }
+
   public CompletionStage<Boolean> take(
       String persistenceId, StreamOwnership next, StreamOwnership previous) {
-    return previous.isClaimed()
+    return previous.claimedEpoch() != 0
         ? takeClaimed(persistenceId, next, previous)
         : send(
                 "create",
@@ -221,8 +253,10 @@ public final class StreamsTable {
             next.owner(),
             next.epoch(),
             next.head(),
+            next.deletedTo(),
+            next.properties(),
             persistenceId,
-            previous.epoch(),
+            previous.claimedEpoch(),
             previous.deletedTo(),
             previous.properties(),
             previous.checkedBy())
@@ -323,32 +357,5 @@ public final class StreamsTable {
       @Nullable Object... values) {
     return requests.send(
         statements.get(statement).bind(values), "%s stream '%s'", operation, persistenceId);
-  }
-
-  /** The column {@code births}: pairs of a writer and an epoch. */
-  private static final class BirthsColumn {
-    private static final TupleType PAIR = DataTypes.tupleOf(DataTypes.TIMEUUID, DataTypes.BIGINT);
-
-    /** The driver's search for the codec of a collection takes longer than the coding. */
-    static final TypeCodec<Set<TupleValue>> CODEC = TypeCodecs.setOf(TypeCodecs.tupleOf(PAIR));
-
-    private BirthsColumn() {}
-
-    static Set<TupleValue> of(Owner birth) {
-      return Set.of(PAIR.newValue(birth.writer(), birth.epoch()));
-    }
-
-    static List<Owner> read(Row row, int column) {
-      Set<TupleValue> pairs = row.get(column, CODEC);
-      return pairs == null
-          ? List.of()
-          : pairs.stream()
-              .map(
-                  pair ->
-                      new Owner(
-                          Objects.requireNonNull(pair.getUuid(0), "a birth's writer"),
-                          pair.getLong(1)))
-              .toList();
-    }
   }
 }

@@ -21,6 +21,7 @@ import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.SilentWriters.Silence;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -120,8 +121,11 @@ public final class CommitLogTable {
   /** From this row of a bucket on, the next bucket may have rows. */
   private static final long ALMOST_FULL = 9_000;
 
-  /** The position of the row with the limit of a closed log. It is alone in its partition. */
+  /** The position of the row with the limit of a closed log. Its partition has no entries. */
   private static final long LIMIT = -BUCKET_SIZE;
+
+  /** The position of the row with the writer's seal. Earlier builds never read it. */
+  private static final long SEAL = LIMIT - 1;
 
   private static final int MAX_PAGE_ROWS = 100;
   private static final int MAX_LOGS_BY_LANE = 1_000;
@@ -219,8 +223,7 @@ public final class CommitLogTable {
    * durable: use it only when it is final.
    */
   public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
-    long fitting = PAGE_BYTES / Math.max(1, largestRow.bytes());
-    int rows = (int) Math.max(1, Math.min(MAX_PAGE_ROWS, fitting));
+    int rows = pageRows();
     if (lanes.equals(Lanes.ALL) || !logsByLane.contains(writer)) {
       return readAllColumns(writer, from, rows, lanes);
     }
@@ -232,6 +235,17 @@ public final class CommitLogTable {
                   ? readAllColumns(writer, from, rows, lanes)
                   : completedFuture(pageOf(found, page.hasMorePages(), from, rows, 0));
             });
+  }
+
+  /** Like {@link #read(UUID, long)}, for a caller that needs few rows. */
+  public CompletionStage<List<LogRow>> readAtMost(UUID writer, long from, int maxRows) {
+    return readAllColumns(writer, from, Math.min(maxRows, pageRows()), Lanes.ALL)
+        .thenApply(LogPage::rows);
+  }
+
+  private int pageRows() {
+    long fitting = PAGE_BYTES / Math.max(1, largestRow.bytes());
+    return (int) Math.max(1, Math.min(MAX_PAGE_ROWS, fitting));
   }
 
   private CompletionStage<AsyncResultSet> select(
@@ -317,6 +331,30 @@ public final class CommitLogTable {
   public CompletionStage<Long> readLimit(UUID writer) {
     return readOne(writer, LIMIT)
         .thenApply(row -> row.map(LogRow::settledTo).orElse(Long.MAX_VALUE));
+  }
+
+  public CompletionStage<Void> insertSeal(UUID writer, Seal seal) {
+    return insert(
+        writer,
+        new LogRow(
+            SEAL,
+            List.of(),
+            seal.logEnd(),
+            Map.of(SEAL, seal.doubts()),
+            seal.after(),
+            List.of(),
+            0,
+            Instant.EPOCH));
+  }
+
+  /** A row that lacks its set of doubts is no seal. */
+  public CompletionStage<Optional<Seal>> readSeal(UUID writer) {
+    return readOne(writer, SEAL).thenApply(found -> found.flatMap(CommitLogTable::sealIn));
+  }
+
+  private static Optional<Seal> sealIn(LogRow row) {
+    return Optional.ofNullable(row.voided().get(SEAL))
+        .map(doubts -> new Seal(row.settledTo(), row.after(), doubts));
   }
 
   /** Each silence has a negative bucket of its own. */

@@ -76,7 +76,7 @@ public final class Schema {
   public static final String STORE_ID = "store-id";
 
   /** The version of the tables. Columns and tables may be added to a version. */
-  public static final int VERSION = 9;
+  public static final int VERSION = 10;
 
   /**
    * The version to which earlier tables are upgraded at start. The later versions differ only in

@@ -70,6 +70,11 @@ public record SchemaVersion(int number) {
     return number >= 9;
   }
 
+  /** A bid may take a sealed stream: every node reads bids, and every full claim stops them. */
+  public boolean hasBids() {
+    return number >= 10;
+  }
+
   /** The disadvantages of a version below {@link Schema#VERSION}, for people. */
   public String limits() {
     List<String> limits = new ArrayList<>();
@@ -99,6 +104,9 @@ public record SchemaVersion(int number) {
     }
     if (!hasEarlyEntries()) {
       limits.add("a durable append waits for two syncs");
+    }
+    if (!hasBids()) {
+      limits.add("the first write to each stream after a restart costs a full claim");
     }
     limits.add("nodes of earlier builds can still start");
     return String.join(", and ", limits);

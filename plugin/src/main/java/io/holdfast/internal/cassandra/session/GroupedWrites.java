@@ -180,13 +180,13 @@ public final class GroupedWrites {
 
   /**
    * An upper estimate of the row's size that Cassandra counts when it limits batches. The partition
-   * key of an event, which is the first two values, does not count. A birth has no more values, and
-   * its key is short.
+   * key of an event, which is the first two values, does not count. A write to {@code streams} has
+   * at most three values, which all count.
    */
   private static int sizeInBytes(BoundStatement row) {
     int size = 0;
     List<ByteBuffer> values = row.getValues();
-    for (int i = values.size() > 2 ? 2 : 0; i < values.size(); i++) {
+    for (int i = values.size() > 3 ? 2 : 0; i < values.size(); i++) {
       ByteBuffer value = values.get(i);
       if (value != null && row.isSet(i)) {
         size += CELL_BYTES + value.remaining();

@@ -56,6 +56,11 @@ record TableTailReads(Tables tables) implements TailReads {
   }
 
   @Override
+  public CompletionStage<List<LogRow>> readLog(UUID writer, long from, int maxRows) {
+    return tables.commitLog().readAtMost(writer, from, maxRows);
+  }
+
+  @Override
   public CompletionStage<LogBegin> readLogBegin(UUID writer) {
     return tables.commitLog().readBegin(writer);
   }

@@ -10,34 +10,38 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Creates streams without a conditional write. The writer adds its birth to the stream's row and,
- * once the birth is stored, reads whether there are others. If two writers do so at the same time,
- * the one that reads last finds the other. A writer that finds another birth, or an owner, must
- * claim the stream. Thread-safe.
+ * Takes streams that nobody owns without a conditional write: new ones, and those that their owner
+ * has {@linkplain Sealing sealed}. The writer adds its {@link Bid} to the stream's row and, once
+ * the bid is stored, reads the row. The bid has won if nothing else has changed. If two writers bid
+ * at the same time, the one that reads last finds the other. A full {@link Claim} marks the row
+ * before it reads the bids, so either it finds a bid, or the bidder finds the mark. A writer that
+ * loses must claim the stream in full. Thread-safe.
  *
- * <p>Usually a recovery has found that the stream has no row. An <em>early birth</em> saves that
- * read: it is added to a stream that the caller expects to be new. If the stream exists after all,
- * the birth stays in its row. It is never removed, because a read whose replicas answer before the
- * claim and after the removal would see neither. So early births pause after a wrong expectation.
+ * <p>The bid for a new stream is a <em>birth</em>. Usually a recovery has found that the stream has
+ * no row. An <em>early birth</em> saves that read: it is added to a stream that the caller expects
+ * to be new. If the stream exists after all, the birth stays in its row. It is never removed,
+ * because a read whose replicas answer before the claim and after the removal would see neither. So
+ * early births pause after a wrong expectation.
  */
-final class Creation {
+final class Bidding {
   /** The number of expectations in a row that must be right before early births resume. */
   private static final int PAUSE = 100;
 
   /**
-   * The writer's findings after it added a birth.
+   * The writer's findings after it added a bid.
    *
-   * @param isCreated whether the writer owns the stream in the epoch of that birth
+   * @param hasWon whether the writer owns the stream in the epoch of that bid
    */
-  private record Outcome(boolean isCreated, Optional<StreamOwnership> row) {}
+  record Outcome(boolean hasWon, Optional<StreamOwnership> row) {}
 
   private final FenceStorage<?> storage;
   private final UUID writer;
   private final Epochs epochs;
-  private final Claim claim;
 
   /** The highest epoch of this writer's births. Guarded by this object. */
   private long latestEpoch;
@@ -45,11 +49,10 @@ final class Creation {
   /** The remainder of the {@link #PAUSE}. Guarded by this object. */
   private int pause;
 
-  Creation(FenceStorage<?> storage, UUID writer, Clocks clocks, Claim claim) {
+  Bidding(FenceStorage<?> storage, UUID writer, Clocks clocks) {
     this.storage = storage;
     this.writer = writer;
     this.epochs = new Epochs(clocks.wall());
-    this.claim = claim;
   }
 
   /**
@@ -63,7 +66,7 @@ final class Creation {
     return addBirth(stream, epoch)
         .thenApply(
             outcome -> {
-              if (!outcome.isCreated()) {
+              if (!outcome.hasWon()) {
                 throw new StreamTakenException(
                     "stream '%s' was new, and another writer creates it too; recover it first"
                         .formatted(stream.persistenceId),
@@ -77,9 +80,12 @@ final class Creation {
    * Recovers a stream that is expected to be new, with an early birth if one is allowed.
    *
    * @param recovery recovers the stream in the usual way
+   * @param claim takes the stream with this row, if the birth has lost
    */
   CompletionStage<CachedStream> recoverNew(
-      CachedStream stream, Supplier<CompletionStage<CachedStream>> recovery) {
+      CachedStream stream,
+      Supplier<CompletionStage<CachedStream>> recovery,
+      Function<StreamOwnership, CompletionStage<CachedStream>> claim) {
     if (stream.epoch > 0 || stream.inDoubt) {
       return recovery.get();
     }
@@ -92,12 +98,12 @@ final class Creation {
     stream.inDoubt = true;
     return addBirth(stream, epoch)
         // Failures pause early births as well: each leaves a stream in doubt, and so in memory.
-        .whenComplete((outcome, failure) -> count(failure == null && outcome.isCreated()))
+        .whenComplete((outcome, failure) -> count(failure == null && outcome.hasWon()))
         .thenCompose(
             outcome ->
-                outcome.isCreated()
+                outcome.hasWon()
                     ? completedFuture(stream.become(epoch, 0, 0, null))
-                    : claim.run(stream, outcome.row().orElseThrow()));
+                    : claim.apply(outcome.row().orElseThrow()));
   }
 
   /**
@@ -120,26 +126,38 @@ final class Creation {
   }
 
   private CompletionStage<Outcome> addBirth(CachedStream stream, long epoch) {
-    Owner birth = new Owner(writer, epoch);
-    return storage
-        .announce(stream.persistenceId, birth)
-        .thenCompose(
-            mustBeClaimed -> {
-              stream.claimed = mustBeClaimed;
-              return storage.readOwnership(stream.persistenceId);
-            })
-        .thenCompose(
-            row -> isCreated(stream, birth, row).thenApply(created -> new Outcome(created, row)));
+    return bid(stream, Bid.birth(new Owner(writer, epoch)), null);
   }
 
-  private CompletionStage<Boolean> isCreated(
-      CachedStream stream, Owner birth, Optional<StreamOwnership> row) {
-    StreamOwnership alone = StreamOwnership.unclaimed(List.of(birth));
-    boolean isAlone = row.equals(Optional.of(alone));
-    return isAlone && stream.claimed
+  /**
+   * Bids for a stream, which the caller has put in doubt.
+   *
+   * @param before the row of the sealed stream; {@code null} for a birth
+   */
+  CompletionStage<Outcome> bid(CachedStream stream, Bid bid, @Nullable StreamOwnership before) {
+    String id = stream.persistenceId;
+    StreamOwnership alone = StreamOwnership.afterBids(before, List.of(bid));
+    return storage
+        .announce(id, bid)
+        .thenCompose(
+            mustBeClaimed ->
+                storage
+                    .readOwnership(id)
+                    .thenCompose(
+                        row ->
+                            row.equals(Optional.of(alone))
+                                ? win(stream, alone, mustBeClaimed)
+                                    .thenApply(won -> new Outcome(won, row))
+                                : completedFuture(new Outcome(false, row))));
+  }
+
+  private CompletionStage<Boolean> win(
+      CachedStream stream, StreamOwnership row, boolean mustBeClaimed) {
+    stream.wonRow = mustBeClaimed ? null : row;
+    return mustBeClaimed
         ? storage.takeOwnership(
-            stream.persistenceId, alone.takenBy(writer, birth.epoch(), 0), alone)
-        : completedFuture(isAlone);
+            stream.persistenceId, row.takenBy(writer, row.epoch(), row.head()), row)
+        : completedFuture(true);
   }
 
   @Override

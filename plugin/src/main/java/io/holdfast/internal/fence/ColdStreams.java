@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.fence;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.writerlog.Seal;
+import io.holdfast.internal.writerlog.StoredBatch;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the state of a stream that another writer owns, or has {@linkplain Sealing sealed}. Writes
+ * nothing. Thread-safe.
+ *
+ * <p>The reads have this order: the stream's row; the owner's seal; the whole last batch; without a
+ * seal, the revocations of that batch; the row again. If the row is unchanged and the batch is not
+ * revoked, every later owner keeps the batch, as for {@link SettledReads}. A sealed stream cannot
+ * change without a change of its row, so its state is remembered with that row.
+ *
+ * <p>Only this plain case is decided. A full {@link Claim} decides all others.
+ */
+final class ColdStreams {
+  /**
+   * The end of a sealed stream.
+   *
+   * @param after a reader that has reached these positions has got the stream up to the head
+   */
+  record SealedEnd(StreamOwnership row, long head, Map<UUID, Long> after) {}
+
+  private final FenceStorage<?> storage;
+  private final Seals seals;
+
+  ColdStreams(FenceStorage<?> storage, WriterSettings settings) {
+    this.storage = storage;
+    this.seals = new Seals(storage, settings);
+  }
+
+  /** A state that the stream had after the read of its row began; empty if it needs a claim. */
+  CompletionStage<Optional<RecoveredStream>> read(CachedStream stream, StreamOwnership row) {
+    return seals
+        .covering(stream.persistenceId, row)
+        .thenCompose(seal -> readHead(stream, row, seal.orElse(null)))
+        .thenApply(
+            head -> head.map(last -> new RecoveredStream(last, row.deletedTo(), row.properties())));
+  }
+
+  /** Empty unless the stream is sealed, and as its seal promises. */
+  CompletionStage<Optional<SealedEnd>> findSealedEnd(CachedStream stream, StreamOwnership row) {
+    return seals
+        .covering(stream.persistenceId, row)
+        .thenCompose(seal -> seal.isPresent() ? readHead(stream, row, seal.get()) : none())
+        .thenApply(head -> remembered(stream, row));
+  }
+
+  private static Optional<SealedEnd> remembered(CachedStream stream, StreamOwnership row) {
+    return Optional.ofNullable(stream.sealedEnd).filter(end -> end.row().equals(row));
+  }
+
+  private CompletionStage<Optional<Long>> readHead(
+      CachedStream stream, StreamOwnership row, @Nullable Seal seal) {
+    Optional<SealedEnd> known = remembered(stream, row);
+    if (known.isPresent()) {
+      return completedFuture(known.map(SealedEnd::head));
+    }
+    String id = stream.persistenceId;
+    return storage
+        .readTail(id, row.head(), row.deletedTo())
+        .thenCompose(
+            tail ->
+                isSettled(id, row, tail, seal != null)
+                    .thenCompose(settled -> settled ? isErased(id, row) : completedFuture(false)).thenCompose(plain -> plain ? storage.readOwnership(id) : none())
+                    .thenApply(
+                        now ->
+                            now.filter(row::isUnchangedIn)
+                                .map(same -> end(stream, row, tail, seal))));
+  }
+
+  private static long end(
+      CachedStream stream, StreamOwnership row, Tail tail, @Nullable Seal seal) {
+    long known = Math.max(row.head(), row.deletedTo());
+    long head = Math.max(known, tail.sequenceNr());
+    // A writer forgets a failed birth if it then finds no row. Only a batch shows that a birth won.
+    if (seal != null && (head > known || !row.hasOnlyBirths())) {
+      Map<UUID, Long> after = new HashMap<>(head > known ? Map.of() : seal.after());
+      if (seal.hasRows()) {
+        after.put(row.owner(), seal.logEnd());
+      }
+      stream.sealedEnd = new SealedEnd(row, head, Map.copyOf(after));
+    }
+    return head;
+  }
+
+  private CompletionStage<Boolean> isSettled(
+      String id, StreamOwnership row, Tail tail, boolean isSealed) {
+    if (tail.hasHeaderlessRows() || tail.sequenceNr() <= Math.max(row.head(), row.deletedTo())) {
+      return completedFuture(!tail.hasHeaderlessRows());
+    }
+    CompletionStage<Optional<StoredBatch>> whole =
+        tail.single() == null
+            ? storage.settleTail(id, tail, row.deletedTo())
+            : completedFuture(Optional.of(tail.single()));
+    return whole.thenCompose(
+        batch -> batch.isPresent() ? stays(batch.get(), row, isSealed) : completedFuture(false));
+  }
+
+  /** A claim must complete an interrupted deletion, because no write may ever follow it. */
+  private CompletionStage<Boolean> isErased(String id, StreamOwnership row) {
+    return row.deletedTo() == 0 ? completedFuture(true) : storage.firstUndeleted(id, row.deletedTo()).thenApply(first -> first == 0);
+  }
+
+  private CompletionStage<Boolean> stays(StoredBatch batch, StreamOwnership row, boolean isSealed) {
+    String id = batch.entry().persistenceId();
+    long epoch = batch.entry().epoch();
+    if (!row.owners().contains(new Owner(batch.writer(), epoch))) {
+      return completedFuture(false);
+    }
+    UUID transaction = batch.transaction();
+    if (transaction != null) {
+      // A part has passed the fence before its transaction is committed.
+      return storage.readDecision(transaction).thenApply(Optional.of(Decision.COMMIT)::equals);
+    }
+    return isSealed
+        ? completedFuture(true)
+        : storage
+            .readRevocations(batch.writer(), id)
+            .thenApply(all -> all.stream().noneMatch(one -> one.covers(id, epoch)));
+  }
+
+  private static <T> CompletionStage<Optional<T>> none() {
+    return completedFuture(Optional.empty());
+  }
+}

@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.fence;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.StreamTakenException;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a {@link Writer}'s memory of a stream up to date, in the cheapest way that an operation
+ * allows: with a fence read, by reading the stream, or by a {@link Claim}. Methods that get a
+ * stream must be called in that stream's queue. Thread-safe.
+ */
+final class StreamLoader {
+  private final FenceStorage<?> storage;
+  private final UUID id;
+  private final StreamCache cache;
+  private final Fence fence;
+  private final ColdStreams cold;
+  private final Claim claim;
+  private final WriterListener listener;
+
+  /** The former writer. Its streams are taken over with the next request, without a recovery. */
+  private volatile @Nullable StreamLoader predecessor;
+
+  /** The state of a stream, and the epoch in which its owner knows that state. */
+  private record Standing(long epoch, RecoveredStream state) {}
+
+  StreamLoader(
+      FenceStorage<?> storage,
+      UUID id,
+      StreamCache cache,
+      Fence fence,
+      ColdStreams cold,
+      Claim claim,
+      WriterListener listener,
+      @Nullable StreamLoader predecessor) {
+    this.storage = storage;
+    this.id = id;
+    this.cache = cache;
+    this.fence = fence;
+    this.cold = cold;
+    this.claim = claim;
+    this.listener = listener;
+    this.predecessor = predecessor;
+    if (predecessor != null) {
+      predecessor.predecessor = null;
+    }
+  }
+
+  /** Whether the row has no possible owner but this writer, or its predecessor. */
+  boolean isOwner(StreamOwnership row) {
+    return isOwnWriter(row::isOwnedBy);
+  }
+
+  private boolean isOwnWriter(Predicate<UUID> test) {
+    StreamLoader former = predecessor;
+    return test.test(id) || (former != null && test.test(former.id));
+  }
+
+  /** Makes this writer the stream's owner. */
+  CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
+    return isStillOwned(stream, asked)
+        .thenCompose(mine -> mine ? completedFuture(stream) : load(stream, true));
+  }
+
+  CompletionStage<CachedStream> claim(CachedStream stream, StreamOwnership row) {
+    return claim.run(stream, row);
+  }
+
+  /** See {@link Writer#read}. */
+  CompletionStage<FoundStream> read(CachedStream stream, Moment asked) {
+    return isStillOwned(stream, asked)
+        .thenCompose(
+            mine ->
+                mine
+                    ? completedFuture(asRecovered(stream))
+                    : storage
+                        .readOwnership(stream.persistenceId)
+                        .thenCompose(row -> read(stream, row)));
+  }
+
+  /**
+   * This node's own streams are recovered, so that a read decides the writes that it has in doubt.
+   */
+  private CompletionStage<FoundStream> read(CachedStream stream, Optional<StreamOwnership> row) {
+    CompletionStage<Optional<RecoveredStream>> settled =
+        row.isEmpty() || isOwnWriter(row.get()::names)
+            ? completedFuture(Optional.empty())
+            : cold.read(stream, row.get());
+    return settled.thenCompose(
+        state ->
+            state.isPresent()
+                ? completedFuture(new FoundStream(state.get(), false))
+                : load(stream, row, true).thenApply(StreamLoader::asRecovered));
+  }
+
+  private static FoundStream asRecovered(CachedStream stream) {
+    return new FoundStream(stream.recovered(), true);
+  }
+
+  /** Whether a fence read confirms the remembered state. */
+  private CompletionStage<Boolean> isStillOwned(CachedStream stream, Moment asked) {
+    return stream.known && stream.epoch > 0 && !mustBeClaimed(stream)
+        ? fence.isOwned(stream, stream.epoch, asked)
+        : completedFuture(false);
+  }
+
+  /**
+   * Returns the stream, and reads it again if it was forgotten. Only a recovery takes over a
+   * stream.
+   */
+  CompletionStage<CachedStream> loaded(CachedStream stream) {
+    if (mustBeClaimed(stream)) {
+      return refuse(stream);
+    }
+    return stream.known ? completedFuture(stream) : load(stream, false);
+  }
+
+  /**
+   * Like {@link #loaded}, but reads a stream again that was new. No revocation says that another
+   * writer has created it. A doubt stays: the row of a stream that this writer has begun to create
+   * may be stored later.
+   */
+  CompletionStage<CachedStream> reloaded(CachedStream stream) {
+    return StorageException.withoutEffect(
+        stream.epoch == 0 && !stream.inDoubt ? load(stream, false) : loaded(stream));
+  }
+
+  CompletionStage<CachedStream> loadedForWrite(CachedStream stream) {
+    return StorageException.withoutEffect(loaded(stream));
+  }
+
+  private static boolean mustBeClaimed(CachedStream stream) {
+    return stream.inDoubt || (stream.known && stream.isLost(stream.epoch));
+  }
+
+  private CompletionStage<CachedStream> load(CachedStream stream, boolean mayClaim) {
+    return storage
+        .readOwnership(stream.persistenceId)
+        .thenCompose(row -> load(stream, row, mayClaim));
+  }
+
+  private CompletionStage<CachedStream> load(
+      CachedStream stream, Optional<StreamOwnership> row, boolean mayClaim) {
+    if (row.isEmpty()) {
+      return completedFuture(stream.becomeNew());
+    }
+    StreamOwnership current = row.get();
+    if (current.isOwnedBy(id) && !stream.inDoubt && !stream.isLost(current.epoch())) {
+      return goOn(stream, current, mayClaim);
+    }
+    return mayClaim ? claim.run(stream, current) : follow(stream, current);
+  }
+
+  /**
+   * Claims a stream that the predecessor owns and knows. The stream's actor needs no recovery if
+   * nothing has happened to the stream meanwhile. Fails for all other streams.
+   */
+  private CompletionStage<CachedStream> follow(CachedStream stream, StreamOwnership current) {
+    StreamLoader former = predecessor;
+    return former == null || stream.inDoubt || !current.isOwnedBy(former.id)
+        ? refuse(stream)
+        : former
+            .standing(stream.persistenceId)
+            .thenCompose(
+                known ->
+                    known.epoch() == current.epoch()
+                        ? claim
+                            .run(stream, current)
+                            .thenCompose(claimed -> unchanged(claimed, known))
+                        : refuse(stream));
+  }
+
+  /**
+   * The state of a stream after all operations that are in flight on it. Fails if the stream must
+   * be recovered. A replaced writer only reads for this, so it may be sealed.
+   */
+  private CompletionStage<Standing> standing(String persistenceId) {
+    return cache.inOrder(
+        persistenceId,
+        stream -> loaded(stream).thenApply(known -> new Standing(known.epoch, known.recovered())));
+  }
+
+  /** An owner in between may have given answers without changing the stream. */
+  private CompletionStage<CachedStream> unchanged(CachedStream stream, Standing known) {
+    if (stream.replacedEpoch == known.epoch() && stream.recovered().equals(known.state())) {
+      return completedFuture(stream);
+    }
+    stream.inDoubt = true;
+    return lost(stream, listener);
+  }
+
+  private <T> CompletionStage<T> refuse(CachedStream stream) {
+    return stream.inDoubt
+        ? failedFuture(
+            new StorageException(
+                "an earlier request to stream '%s' has an unknown outcome; recover the stream first"
+                    .formatted(stream.persistenceId),
+                Effect.NONE))
+        : lost(stream, listener);
+  }
+
+  /** Fails, because another writer has taken the stream. */
+  static <T> CompletionStage<T> lost(CachedStream stream, WriterListener listener) {
+    listener.lost(stream.persistenceId);
+    return failedFuture(
+        new StreamTakenException(
+            "stream '%s' was taken by another writer; recover it first"
+                .formatted(stream.persistenceId),
+            Effect.NONE));
+  }
+
+  /**
+   * Reads the state of a forgotten stream. The ownership is read again after the tail: if another
+   * writer has claimed the stream in between, its events may not be settled, and are left to a
+   * claim.
+   */
+  private CompletionStage<CachedStream> goOn(
+      CachedStream stream, StreamOwnership current, boolean mayClaim) {
+    String persistenceId = stream.persistenceId;
+    if (stream.known && stream.epoch == current.epoch()) {
+      return completedFuture(stream);
+    }
+    return storage
+        .readTail(persistenceId, current.head(), current.deletedTo())
+        .thenCompose(
+            tail ->
+                storage
+                    .readOwnership(persistenceId)
+                    .thenCompose(
+                        still -> {
+                          if (!still.equals(Optional.of(current))) {
+                            return load(stream, mayClaim);
+                          }
+                          if (tail.hasHeaderlessRows()) {
+                            // The next batch would merge with them in this epoch.
+                            return mayClaim ? claim.run(stream, current) : refuse(stream);
+                          }
+                          return completedFuture(remember(stream, current, tail));
+                        }));
+  }
+
+  private static CachedStream remember(CachedStream stream, StreamOwnership current, Tail tail) {
+    long settled = Math.max(current.head(), current.deletedTo());
+    long highest = Math.max(tail.sequenceNr(), settled);
+    stream.wonRow = current.isClaimed() ? null : current;
+    // A stream with an incomplete deletion is never forgotten.
+    return stream.isErased()
+        ? stream.become(current.epoch(), highest, current.deletedTo(), current.properties())
+        : stream.change(current.epoch(), highest, current.deletedTo(), current.properties());
+  }
+}
