@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests that must be complete before a measurement begins. */
+/** Sends a fixed number of requests. */
 final class Bulk {
   private static final int IN_FLIGHT = 32;
   private static final long ANSWER_SECONDS = 120;
@@ -20,7 +20,13 @@ final class Bulk {
    * Returns when all are answered.
    */
   static void send(int requests, IntFunction<CompletionStage<?>> request) throws Exception {
-    Semaphore free = new Semaphore(IN_FLIGHT);
+    send(requests, IN_FLIGHT, request);
+  }
+
+  /** The same with this number in flight. */
+  static void send(int requests, int inFlight, IntFunction<CompletionStage<?>> request)
+      throws Exception {
+    Semaphore free = new Semaphore(inFlight);
     AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
     for (int i = 0; i < requests; i++) {
       acquire(free, 1, failed);
@@ -32,7 +38,7 @@ final class Bulk {
                 free.release();
               });
     }
-    acquire(free, IN_FLIGHT, failed);
+    acquire(free, inFlight, failed);
   }
 
   private static void acquire(

@@ -42,12 +42,16 @@ final class CassandraNodes implements AutoCloseable {
    * @param settings as in {@code cassandra.yaml}
    */
   CassandraNodes(int nodes, Duration roundTrip, Map<String, String> settings) {
-    this(nodes, roundTrip, settings, null);
+    this(nodes, roundTrip, settings, null, List.of());
   }
 
-  /** The same with another Java than the default one, if one is given. */
+  /** The same with another Java than the default one, if one is given, and more options for it. */
   CassandraNodes(
-      int nodes, Duration roundTrip, Map<String, String> settings, @Nullable Path javaHome) {
+      int nodes,
+      Duration roundTrip,
+      Map<String, String> settings,
+      @Nullable Path javaHome,
+      List<String> jvmOptions) {
     if (roundTrip.isNegative()) {
       throw new IllegalArgumentException(
           "the round trip is %s; it must not be negative".formatted(roundTrip));
@@ -59,6 +63,7 @@ final class CassandraNodes implements AutoCloseable {
       builder.commitLogSync(SYNC);
     }
     settings.forEach(builder::setting);
+    jvmOptions.forEach(builder::jvmOption);
     if (javaHome != null) {
       builder.javaHome(javaHome);
     }

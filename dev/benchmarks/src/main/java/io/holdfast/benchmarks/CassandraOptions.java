@@ -45,7 +45,7 @@ final class CassandraOptions {
    *
    * @param sync the {@code commitlog_sync}, unless a setting names another one that is as durable
    */
-  CassandraNodes start(String sync, @Nullable Path javaHome) {
+  CassandraNodes start(String sync, @Nullable Path javaHome, List<String> jvmOptions) {
     boolean isDurable = !sync.equals("periodic");
     String mode = settings.getOrDefault("commitlog_sync", sync);
     if (mode.equals("periodic") == isDurable) {
@@ -55,7 +55,7 @@ final class CassandraOptions {
     }
     Map<String, String> all = settingsOf(mode);
     all.putAll(settings);
-    return new CassandraNodes(replicas, Duration.ZERO, all, javaHome);
+    return new CassandraNodes(replicas, Duration.ZERO, all, javaHome, jvmOptions);
   }
 
   /** The manual's settings for a value of {@code commitlog_sync}. */

@@ -41,13 +41,24 @@ final class CassandraPeerJobStore extends PeerJobStore {
   }
 
   @Override
+  CassandraReadJournal queries() {
+    return PeerNode.queries(system());
+  }
+
+  @Override
+  public Source<Delivered, NotUsed> followFromNow(String name) {
+    return delivered(
+        queries().eventsByTag(name, queries().timeBasedUUIDFrom(System.currentTimeMillis())));
+  }
+
+  @Override
   public List<Source<Delivered, NotUsed>> follow(String name, int subscribers) {
-    return List.of(delivered(PeerNode.queries(system()).eventsByTag(name, Offset.noOffset())));
+    return List.of(delivered(queries().eventsByTag(name, Offset.noOffset())));
   }
 
   @Override
   public Source<Delivered, NotUsed> rebuild(String name) throws InterruptedException {
-    CassandraReadJournal queries = PeerNode.queries(system());
+    CassandraReadJournal queries = queries();
     TimeUnit.MILLISECONDS.sleep(DELAY_MILLIS);
     return delivered(queries.currentEventsByTag(name, Offset.noOffset()));
   }

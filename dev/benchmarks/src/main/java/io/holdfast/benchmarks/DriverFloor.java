@@ -69,6 +69,11 @@ final class DriverFloor implements AutoCloseable {
         });
   }
 
+  Latencies measureFixedRate(Protocol protocol, int perSecond, Duration window) throws Exception {
+    return FixedRate.measureAlone(
+        perSecond, window, stream -> append(protocol, "client-" + stream, EventWriter.EVENT_BYTES));
+  }
+
   private CompletionStage<Void> append(Protocol protocol, String stream, int bytes) {
     CompletionStage<Void> event = write(stream, bytes);
     if (protocol == Protocol.INSERT) {

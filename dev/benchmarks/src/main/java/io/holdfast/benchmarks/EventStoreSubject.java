@@ -38,7 +38,7 @@ final class EventStoreSubject implements Subject, Appends.Streams {
   private final AtomicInteger deleted = new AtomicInteger();
   private int occupations;
 
-  private EventStoreSubject(StoreCluster cluster) {
+  EventStoreSubject(StoreCluster cluster) {
     this.cluster = cluster;
     store = cluster.store();
     streams =
@@ -205,7 +205,7 @@ final class EventStoreSubject implements Subject, Appends.Streams {
   }
 
   /** Returns the number of events. */
-  private CompletionStage<Long> readFrom(String stream, long version) {
+  CompletionStage<Long> readFrom(String stream, long version) {
     return store
         .readStream(stream, ReadStreamOptions.all().fromVersion(version))
         .thenCompose(

@@ -7,6 +7,8 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 
@@ -33,7 +35,7 @@ final class FixedRate {
   Latencies measure(int perSecond, Duration window) throws Exception {
     Bulk.send(STREAMS, stream -> append(stream, () -> {}));
     Progress subscribed = new Progress(1);
-    int appends = (int) Math.max(1, perSecond * window.toMillis() / 1_000);
+    int appends = appends(perSecond, window);
     Progress acknowledged = new Progress(appends);
     Progress delivered = new Progress(appends);
     SharedKillSwitch end = KillSwitches.shared(NAME);
@@ -54,22 +56,12 @@ final class FixedRate {
 
       Measurement.Recorder answers = new Measurement.Recorder();
       Measurement.Recorder deliveries = new Measurement.Recorder();
-      Random random = new Random(StreamChooser.SEED);
-      long next = System.nanoTime();
-      for (int i = 0; i < appends; i++) {
-        next += (long) (random.nextExponential() * 1e9 / perSecond);
-        long due = next;
-        while (due - System.nanoTime() > 0) {
-          LockSupport.parkNanos(due - System.nanoTime());
-        }
-        append(i % STREAMS, () -> record(due, deliveries, delivered))
-            .thenRun(() -> record(due, answers, acknowledged))
-            .exceptionally(
-                failure -> {
-                  acknowledged.fail(failure);
-                  return null;
-                });
-      }
+      send(
+          appends,
+          perSecond,
+          (stream, due) -> append(stream, () -> record(due, deliveries, delivered)),
+          answers,
+          acknowledged);
       acknowledged.await("acknowledged");
       Latencies result = Latencies.of(appends + STREAMS + 1L, answers.close());
       delivered.await("delivered");
@@ -77,6 +69,47 @@ final class FixedRate {
     } finally {
       end.shutdown();
       onDelivery.clear();
+    }
+  }
+
+  /** The same load without a store and a consumer. */
+  static Latencies measureAlone(
+      int perSecond, Duration window, IntFunction<CompletionStage<?>> append) throws Exception {
+    int appends = appends(perSecond, window);
+    Progress acknowledged = new Progress(appends);
+    Measurement.Recorder answers = new Measurement.Recorder();
+    send(appends, perSecond, (stream, due) -> append.apply(stream), answers, acknowledged);
+    acknowledged.await("acknowledged");
+    return Latencies.of(appends, answers.close());
+  }
+
+  private static int appends(int perSecond, Duration window) {
+    return (int) Math.max(1, perSecond * window.toMillis() / 1_000);
+  }
+
+  /** Calls {@code append} with each stream in turn, and with the moment when the call was due. */
+  private static void send(
+      int appends,
+      int perSecond,
+      BiFunction<Integer, Long, CompletionStage<?>> append,
+      Measurement.Recorder answers,
+      Progress acknowledged) {
+    Random random = new Random(StreamChooser.SEED);
+    long next = System.nanoTime();
+    for (int i = 0; i < appends; i++) {
+      next += (long) (random.nextExponential() * 1e9 / perSecond);
+      long due = next;
+      while (due - System.nanoTime() > 0) {
+        LockSupport.parkNanos(due - System.nanoTime());
+      }
+      append
+          .apply(i % STREAMS, due)
+          .thenRun(() -> record(due, answers, acknowledged))
+          .exceptionally(
+              failure -> {
+                acknowledged.fail(failure);
+                return null;
+              });
     }
   }
 

@@ -84,7 +84,7 @@ final class FormerWriters implements AutoCloseable {
       store.session.execute(
           "DELETE log_end, retired_at FROM sweep.writers WHERE bucket = 0 AND number = 1");
       String parts =
-          "SELECT position FROM sweep.commit_log WHERE position < -10000 ALLOW FILTERING";
+          "SELECT position FROM sweep.commit_log WHERE position < -10001 ALLOW FILTERING";
       counts.atMost(
           "a crashed writer of 20,000 streams: requests of the first sweep",
           store.runUntil(() -> store.session.execute(parts).all().size() >= 16),

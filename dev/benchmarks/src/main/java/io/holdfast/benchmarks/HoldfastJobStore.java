@@ -7,10 +7,16 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
@@ -23,9 +29,25 @@ final class HoldfastJobStore implements JobStore {
   private final EventStore store;
 
   HoldfastJobStore(CassandraKeyspace keyspace) throws Exception {
+    this(keyspace, EventStoreSubject.start(keyspace.cassandra(), keyspace.name(), 1));
+  }
+
+  private HoldfastJobStore(CassandraKeyspace keyspace, EventStoreSubject streams) {
     this.keyspace = keyspace;
-    streams = EventStoreSubject.start(keyspace.cassandra(), keyspace.name(), 1);
+    this.streams = streams;
     store = streams.cluster().store();
+  }
+
+  /** A node with the serializers and settings that {@link #prepareUses} needs. */
+  static JobStore forAllUses(CassandraKeyspace keyspace) throws Exception {
+    EventSerializer events =
+        new VersionedDecider.Serializer(
+            JsonEventSerializer.builder().register(StreamEvent.Written.class).build());
+    return new HoldfastJobStore(
+        keyspace,
+        new EventStoreSubject(
+            StoreCluster.start(
+                keyspace.cassandra(), keyspace.name(), 1, events, PeerJobStore.SETTINGS)));
   }
 
   @Override
@@ -42,6 +64,26 @@ final class HoldfastJobStore implements JobStore {
                 .getStreamVersion("empty-" + number)
                 .thenRun(() -> streams.stop("empty-" + number)));
     return streams;
+  }
+
+  @Override
+  public Map<Use, Use.Streams> prepareUses(String name, Set<Use> uses) throws Exception {
+    prepareWriting(name);
+    Map<Use, Use.Streams> all = new EnumMap<>(Use.class);
+    Use.Streams direct = new StoreStreams(streams, null);
+    all.put(Use.READ, direct);
+    all.put(Use.APPEND, direct);
+    all.put(Use.COMMAND, new StoreStreams(streams, new VersionedDecider(store)));
+    if (uses.contains(Use.ACTOR)) {
+      WriterSystem node = streams.cluster().node();
+      Appends.Streams entities =
+          new EntitySubject(node, "", RetentionCriteria.disabled()).streams(name, Set.of(name));
+      all.put(
+          Use.ACTOR,
+          new EntityStreams(
+              name, PeerJobStore.startShards(entities), HoldfastNode.readJournal(node), system()));
+    }
+    return all;
   }
 
   @Override

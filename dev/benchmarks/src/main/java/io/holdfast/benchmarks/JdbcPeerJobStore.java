@@ -83,7 +83,8 @@ final class JdbcPeerJobStore extends PeerJobStore {
     return last;
   }
 
-  private JdbcReadJournal queries() {
+  @Override
+  JdbcReadJournal queries() {
     return PersistenceQuery.get(system())
         .getReadJournalFor(JdbcReadJournal.class, JdbcReadJournal.Identifier());
   }

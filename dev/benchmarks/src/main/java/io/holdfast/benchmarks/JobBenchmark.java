@@ -42,7 +42,7 @@ final class JobBenchmark {
   Results run(CassandraOptions options) throws Exception {
     for (Sync sync : plan.measuredSyncs()) {
       try (CassandraNodes nodes =
-          options.start(sync == Sync.DURABLE ? "batch" : "periodic", null)) {
+          options.start(sync == Sync.DURABLE ? "batch" : "periodic", null, List.of())) {
         Set<Order> orders = plan.measuredOrders(sync);
         Order first = orders.iterator().next();
         for (int round = 1; plan.warmUpEvents() > 0 && round <= WARM_UP_ROUNDS; round++) {

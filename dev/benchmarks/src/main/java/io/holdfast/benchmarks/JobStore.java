@@ -4,6 +4,8 @@ package io.holdfast.benchmarks;
 import io.holdfast.benchmarks.WorkloadConsumer.Delivered;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
@@ -21,6 +23,14 @@ interface JobStore extends AutoCloseable {
    * @param name of the case; it is used once in a store
    */
   Appends.Streams prepareWriting(String name) throws Exception;
+
+  /** Like {@link #prepareWriting}, with streams for at least these uses. */
+  Map<Use, Use.Streams> prepareUses(String name, Set<Use> uses) throws Exception;
+
+  /** One subscriber for the future events of a case that earlier nodes have written, too. */
+  default Source<Delivered, NotUsed> followFromNow(String name) throws Exception {
+    return follow(name, 1).get(0);
+  }
 
   /** Subscribers that share the future events of a prepared case. */
   List<Source<Delivered, NotUsed>> follow(String name, int subscribers) throws Exception;

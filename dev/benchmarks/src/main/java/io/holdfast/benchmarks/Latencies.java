@@ -10,18 +10,25 @@ import java.util.Map;
 /**
  * The result of one {@link LatencyCase}.
  *
- * @param appends all that were made, also outside the measured window
+ * @param appends all appends or reads that were made, also outside the measured window
  */
 record Latencies(long appends, Map<String, Double> figures) {
+  static final String MEAN = "mean ms";
   static final String P50 = "p50 ms";
   static final String P99 = "p99 ms";
   static final String CLIENT_CPU = "client CPU µs";
   static final String RATE = "appends/s";
+  static final String REQUEST_RATE = "requests/s";
 
   static Latencies of(long appends, Measurement measured) {
-    return new Latencies(appends, Map.of())
+    return of(appends, measured, RATE);
+  }
+
+  static Latencies of(long requests, Measurement measured, String rate) {
+    return new Latencies(requests, Map.of())
+        .with(MEAN, measured.mean() / 1e3)
         .withPercentiles("", measured)
-        .with(RATE, measured.perSecond())
+        .with(rate, measured.perSecond())
         .with(CLIENT_CPU, measured.cpu().clientNanos() / 1e3 / measured.count());
   }
 

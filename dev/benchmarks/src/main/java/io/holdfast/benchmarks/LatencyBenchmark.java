@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures cases with all subjects in turn, and counts the work of their databases. Not
@@ -15,21 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class LatencyBenchmark {
   private final Map<JobSubject, WorkerProcess> workers;
   private final DriverFloor floor;
-  private final Contact cassandra;
-  private final CassandraMeter meter;
-  private final @Nullable SyncShim shim;
+  private final DatabaseCosts costs;
 
-  LatencyBenchmark(
-      Map<JobSubject, WorkerProcess> workers,
-      DriverFloor floor,
-      Contact cassandra,
-      CassandraMeter meter,
-      @Nullable SyncShim shim) {
+  LatencyBenchmark(Map<JobSubject, WorkerProcess> workers, DriverFloor floor, DatabaseCosts costs) {
     this.workers = workers;
     this.floor = floor;
-    this.cassandra = cassandra;
-    this.meter = meter;
-    this.shim = shim;
+    this.costs = costs;
   }
 
   /** The figures of each subject, by its name. */
@@ -38,44 +28,24 @@ final class LatencyBenchmark {
     Map<String, Latencies> all = new LinkedHashMap<>();
     for (Map.Entry<JobSubject, WorkerProcess> worker : workers.entrySet()) {
       if (request.load() == LatencyCase.JOB) {
-        meter.settle();
+        costs.meter().settle();
       }
       Callable<Latencies> load =
           () -> worker.getValue().ask(LatencyWorker.Request.class, request, Latencies.class);
-      all.put(
-          worker.getKey().toString(),
-          worker.getKey() == JobSubject.PEER_JDBC ? withSyncs(load, 1) : onCassandra(load));
+      all.put(worker.getKey().toString(), costs.of(worker.getKey(), load));
     }
-    if (request.load().clients > 0) {
+    if (request.load() != LatencyCase.JOB) {
+      Duration window = Duration.ofMillis(request.millis());
       for (DriverFloor.Protocol protocol : floors) {
         all.put(
             protocol.toString(),
-            onCassandra(
+            costs.onCassandra(
                 () ->
-                    floor.measure(protocol, request.load(), Duration.ofMillis(request.millis()))));
+                    request.load() == LatencyCase.FIXED_RATE
+                        ? floor.measureFixedRate(protocol, request.perSecond(), window)
+                        : floor.measure(protocol, request.load(), window)));
       }
     }
     return all;
-  }
-
-  /** Adds the costs of one append on one replica. */
-  private Latencies onCassandra(Callable<Latencies> load) throws Exception {
-    long mutations = meter.mutations();
-    CpuTimes before = CpuTimes.now(cassandra.processes());
-    Latencies result = withSyncs(load, cassandra.replicas());
-    long nanos = CpuTimes.now(cassandra.processes()).minus(before).serverNanos();
-    double stored = (double) result.appends() * cassandra.replicas();
-    return result
-        .with("mutations", (meter.mutations() - mutations) / stored)
-        .with("Cassandra CPU µs", nanos / 1e3 / stored);
-  }
-
-  private Latencies withSyncs(Callable<Latencies> load, int replicas) throws Exception {
-    if (shim == null) {
-      return load.call();
-    }
-    long before = shim.syncs();
-    Latencies result = load.call();
-    return result.with("syncs", (double) (shim.syncs() - before) / result.appends() / replicas);
   }
 }

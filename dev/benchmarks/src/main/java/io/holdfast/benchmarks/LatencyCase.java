@@ -2,6 +2,7 @@
 package io.holdfast.benchmarks;
 
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The loads of {@link LatencyCommand}. Each client has its own stream, and waits for each answer.
@@ -19,12 +20,61 @@ enum LatencyCase {
   /** See {@link FixedRate}. */
   FIXED_RATE(0),
   /** {@link JobCase#FOLLOW} in scattered order, at its steady rate. */
-  JOB(0);
+  JOB(0),
+  /** The first use of streams that another node wrote. Each request has its own stream. */
+  STOP_READ_1(Handover.STOP, Use.READ, 1),
+  STOP_READ_64(Handover.STOP, Use.READ, 64),
+  STOP_APPEND_1(Handover.STOP, Use.APPEND, 1),
+  STOP_APPEND_64(Handover.STOP, Use.APPEND, 64),
+  STOP_COMMAND_1(Handover.STOP, Use.COMMAND, 1),
+  STOP_COMMAND_64(Handover.STOP, Use.COMMAND, 64),
+  STOP_ACTOR_1(Handover.STOP, Use.ACTOR, 1),
+  STOP_ACTOR_64(Handover.STOP, Use.ACTOR, 64),
+  CRASH_READ_1(Handover.CRASH, Use.READ, 1),
+  CRASH_READ_64(Handover.CRASH, Use.READ, 64),
+  CRASH_APPEND_1(Handover.CRASH, Use.APPEND, 1),
+  CRASH_APPEND_64(Handover.CRASH, Use.APPEND, 64),
+  CRASH_COMMAND_1(Handover.CRASH, Use.COMMAND, 1),
+  CRASH_COMMAND_64(Handover.CRASH, Use.COMMAND, 64),
+  CRASH_ACTOR_1(Handover.CRASH, Use.ACTOR, 1),
+  CRASH_ACTOR_64(Handover.CRASH, Use.ACTOR, 64),
+  LIVE_READ_1(Handover.LIVE, Use.READ, 1),
+  LIVE_READ_64(Handover.LIVE, Use.READ, 64),
+  LIVE_APPEND_1(Handover.LIVE, Use.APPEND, 1),
+  LIVE_APPEND_64(Handover.LIVE, Use.APPEND, 64),
+  LIVE_COMMAND_1(Handover.LIVE, Use.COMMAND, 1),
+  LIVE_COMMAND_64(Handover.LIVE, Use.COMMAND, 64),
+  LIVE_ACTOR_1(Handover.LIVE, Use.ACTOR, 1),
+  LIVE_ACTOR_64(Handover.LIVE, Use.ACTOR, 64),
+  /** See {@link Replay}. */
+  REPLAY(null, Use.COMMAND, 1);
 
+  final @Nullable Handover handover;
+  final Use use;
   final int clients;
 
   LatencyCase(int clients) {
+    this(null, Use.APPEND, clients);
+  }
+
+  LatencyCase(@Nullable Handover handover, Use use, int clients) {
+    this.handover = handover;
+    this.use = use;
     this.clients = clients;
+  }
+
+  /** Whether it needs several nodes, and so belongs to {@link ColdBenchmark}. */
+  boolean isCold() {
+    return handover != null || this == REPLAY;
+  }
+
+  /**
+   * The case with many clients that runs the code of this cold one. A killed node looks alive in
+   * the tables, and a live one needs no new process.
+   */
+  LatencyCase warmUp() {
+    Handover similar = this == REPLAY || handover == Handover.STOP ? Handover.STOP : Handover.LIVE;
+    return valueOf(similar + "_" + use + "_64");
   }
 
   boolean createsStreams() {

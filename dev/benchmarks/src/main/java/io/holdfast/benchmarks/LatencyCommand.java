@@ -4,11 +4,16 @@ package io.holdfast.benchmarks;
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
 import io.holdfast.test.Postgres;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -21,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "latency",
     description =
-        "The latency of durable appends, and the time until a handler has them, beside both peers and the bare driver. It starts a server of the installed PostgreSQL.",
+        "The latency of durable appends, of cold streams and of a replayed log, and the time until a handler has them, beside both peers and the bare driver. It starts a server of the installed PostgreSQL.",
     mixinStandardHelpOptions = true)
 final class LatencyCommand implements Callable<Integer> {
   @Mixin private final CassandraOptions cassandra = new CassandraOptions();
@@ -31,8 +36,8 @@ final class LatencyCommand implements Callable<Integer> {
       names = "--cases",
       paramLabel = "CASE",
       split = ",",
-      description = "Any of ${COMPLETION-CANDIDATES} (default: all).")
-  private Set<LatencyCase> cases = EnumSet.allOf(LatencyCase.class);
+      description = "Any of ${COMPLETION-CANDIDATES} (default: all; replay only with --log).")
+  private Set<LatencyCase> cases = EnumSet.noneOf(LatencyCase.class);
 
   @Option(
       names = "--only",
@@ -80,8 +85,37 @@ final class LatencyCommand implements Callable<Integer> {
   @Option(
       names = "--log",
       paramLabel = "FILE",
-      description = "The event log of the case job, as the benchmark job takes it.")
+      description = "The event log of the cases job and replay, as the benchmark job takes it.")
   private @Nullable Path log;
+
+  @Option(
+      names = "--streams",
+      paramLabel = "N",
+      defaultValue = "200",
+      description =
+          "Streams of a cold case with one client; 64 clients use five times as many (default: ${DEFAULT-VALUE}).")
+  private int streams;
+
+  @Option(
+      names = "--commands",
+      paramLabel = "N",
+      defaultValue = "1000",
+      description =
+          "Commands of the case replay, from the beginning of the log (default: ${DEFAULT-VALUE}).")
+  private int commands;
+
+  @Option(
+      names = "--jvm-option",
+      paramLabel = "OPTION",
+      description = "One more option for the JVMs of the subjects and of Cassandra.")
+  private List<String> jvmOptions = List.of();
+
+  private final Results results = new Results();
+
+  /** Measures cases once, with syncs that are this much slower. */
+  private interface Round {
+    void measure(int delayMillis) throws Exception;
+  }
 
   @Override
   public Integer call() throws Exception {
@@ -89,8 +123,12 @@ final class LatencyCommand implements Callable<Integer> {
     JobPlan.require("--events", events, 1, JobPlan.MAX_EVENTS);
     JobPlan.require("--rate", rate, 1, 100_000);
     delays.forEach(millis -> JobPlan.require("--slower-sync", millis, 0, 100));
+    JobPlan.require("--streams", streams, 1, 10_000);
+    JobPlan.require("--commands", commands, 1, 100_000);
+    List<LatencyCase> chosen = cases();
+    List<LatencyCase> warm = chosen.stream().filter(load -> !load.isCold()).toList();
+    List<LatencyCase> cold = chosen.stream().filter(LatencyCase::isCold).toList();
     Set<JobSubject> subjects = subjects();
-    Map<JobSubject, WorkerProcess> workers = new EnumMap<>(JobSubject.class);
     try (SyncShim shim = delays.isEmpty() ? null : new SyncShim();
         Postgres postgres =
             subjects.contains(JobSubject.PEER_JDBC)
@@ -99,41 +137,52 @@ final class LatencyCommand implements Callable<Integer> {
         CassandraNodes nodes =
             cassandra.start(
                 delays.stream().anyMatch(millis -> millis > 0) ? "group" : "batch",
-                shim == null ? null : shim.javaHome());
-        CassandraMeter meter = new CassandraMeter(nodes.direct());
-        DriverFloor floor = new DriverFloor(nodes.direct())) {
-      try {
-        for (JobSubject subject : subjects) {
-          LatencyWorker.Start start =
-              new LatencyWorker.Start(
-                  subject,
-                  nodes.keyspace("latency_" + workers.size()),
-                  postgres == null ? null : postgres.url(),
-                  log == null ? null : log.toString(),
-                  events);
-          WorkerProcess worker =
-              WorkerProcess.start(
-                  subject.toString(),
-                  JobCommand.classPath(subject, baseline),
-                  LatencyWorker.class,
-                  start,
-                  List.of());
-          workers.put(subject, worker);
-          warmUp(subject, worker, plan.warmUp());
-        }
-        for (DriverFloor.Protocol protocol : floors) {
-          floor.measure(protocol, LatencyCase.CLIENTS_64, plan.warmUp().dividedBy(4));
-        }
-        meter.settle();
-        Results results =
-            measure(new LatencyBenchmark(workers, floor, nodes.direct(), meter, shim), plan, shim);
-        run.report(
-            "latency", results, Tables.blocks(results), Map.of("replicas", cassandra.replicas()));
-      } finally {
-        workers.values().forEach(WorkerProcess::close);
+                shim == null ? null : shim.javaHome(),
+                jvmOptions);
+        CassandraMeter meter = new CassandraMeter(nodes.direct())) {
+      DatabaseCosts costs = new DatabaseCosts(nodes.direct(), meter, shim);
+      List<Site> sites =
+          subjects.stream()
+              .map(
+                  subject ->
+                      new Site(
+                          subject,
+                          nodes.keyspace("latency_" + subject.name().toLowerCase(Locale.ROOT)),
+                          postgres == null ? null : postgres.url()))
+              .toList();
+      if (!warm.isEmpty()) {
+        measureWarm(warm, sites, plan, costs);
       }
+      if (!cold.isEmpty()) {
+        measureCold(cold, sites, plan, costs);
+      }
+      run.report(
+          "latency",
+          results,
+          Tables.blocks(results),
+          Map.of(
+              "replicas",
+              cassandra.replicas(),
+              "streams",
+              streams,
+              "commands",
+              commands,
+              "jvmOptions",
+              jvmOptions));
     }
     return 0;
+  }
+
+  private List<LatencyCase> cases() throws IOException {
+    List<LatencyCase> chosen =
+        new ArrayList<>(cases.isEmpty() ? EnumSet.allOf(LatencyCase.class) : cases);
+    if (log != null) {
+      // Refuses an unsuitable file before any process starts.
+      EventLog.read(log);
+    } else if (chosen.remove(LatencyCase.REPLAY) && !cases.isEmpty()) {
+      throw new IllegalArgumentException("the case replay needs --log FILE");
+    }
+    return chosen;
   }
 
   private Set<JobSubject> subjects() {
@@ -149,7 +198,9 @@ final class LatencyCommand implements Callable<Integer> {
     return subjects;
   }
 
-  private void warmUp(JobSubject subject, WorkerProcess worker, Duration time) throws Exception {
+  private void warmUp(
+      JobSubject subject, WorkerProcess worker, List<LatencyCase> measured, Duration time)
+      throws Exception {
     System.err.println("Warm-up of " + subject);
 
     List<LatencyCase> loads =
@@ -165,7 +216,7 @@ final class LatencyCommand implements Callable<Integer> {
           Latencies.class);
     }
     // Last, because the reader of peer-jdbc begins after a stored event.
-    for (LatencyCase load : cases) {
+    for (LatencyCase load : measured) {
       if (load.clients == 0) {
         worker.ask(
             LatencyWorker.Request.class,
@@ -175,29 +226,99 @@ final class LatencyCommand implements Callable<Integer> {
     }
   }
 
-  private Results measure(LatencyBenchmark benchmark, Plan plan, @Nullable SyncShim shim)
-      throws Exception {
-    Results results = new Results();
-    for (int round = 1; round <= plan.rounds(); round++) {
-      for (int millis : delays.isEmpty() ? List.of(0) : delays) {
-        if (shim != null) {
+  private void measureWarm(
+      List<LatencyCase> loads, List<Site> sites, Plan plan, DatabaseCosts costs) throws Exception {
+    Map<JobSubject, WorkerProcess> workers = new EnumMap<>(JobSubject.class);
+    try (DriverFloor floor = new DriverFloor(costs.cassandra())) {
+      for (Site site : sites) {
+        JobSubject subject = site.subject();
+        LatencyWorker.Start start =
+            new LatencyWorker.Start(subject, site.keyspace(), site.postgresql(), logFile(), events);
+        WorkerProcess worker =
+            WorkerProcess.start(
+                subject.toString(),
+                JobCommand.classPath(subject, baseline),
+                LatencyWorker.class,
+                start,
+                jvmOptions);
+        workers.put(subject, worker);
+        warmUp(subject, worker, loads, plan.warmUp());
+      }
+      for (DriverFloor.Protocol protocol : floors) {
+        floor.measure(protocol, LatencyCase.CLIENTS_64, plan.warmUp().dividedBy(4));
+      }
+      costs.meter().settle();
+      LatencyBenchmark benchmark = new LatencyBenchmark(workers, floor, costs);
+      inRounds(
+          plan,
+          costs.shim(),
+          millis -> {
+            for (LatencyCase load : loads) {
+              benchmark
+                  .measure(new LatencyWorker.Request(load, plan.window().toMillis(), rate), floors)
+                  .forEach((subject, measured) -> add(millis, load, subject, measured));
+            }
+          });
+    } finally {
+      workers.values().forEach(WorkerProcess::close);
+    }
+  }
+
+  private void measureCold(
+      List<LatencyCase> loads, List<Site> sites, Plan plan, DatabaseCosts costs) throws Exception {
+    ColdBenchmark.Scope scope =
+        new ColdBenchmark.Scope(loads, streams, commands, logFile(), jvmOptions);
+    Map<String, ColdBenchmark> benchmarks = new LinkedHashMap<>();
+    try {
+      for (Site site : sites) {
+        // The nodes of the warm cases have not stopped in order, so their tables are not used.
+        ColdBenchmark benchmark =
+            new ColdBenchmark(
+                scope, site.another(0), JobCommand.classPath(site.subject(), baseline), costs);
+        benchmarks.put(site.subject().toString(), benchmark);
+        System.err.println("Warm-up of " + site.subject() + " for cold streams");
+        benchmark.warmUp(plan.warmUp());
+      }
+      List<Map.Entry<String, ColdBenchmark>> order = new ArrayList<>(benchmarks.entrySet());
+      inRounds(
+          plan,
+          costs.shim(),
+          millis -> {
+            for (Map.Entry<String, ColdBenchmark> subject : order) {
+              subject
+                  .getValue()
+                  .measure((load, measured) -> add(millis, load, subject.getKey(), measured));
+            }
+            // A change of speed over time then affects all subjects.
+            Collections.reverse(order);
+          });
+    } finally {
+      benchmarks.values().forEach(ColdBenchmark::close);
+    }
+  }
+
+  private @Nullable String logFile() {
+    return log == null ? null : log.toString();
+  }
+
+  private void inRounds(Plan plan, @Nullable SyncShim shim, Round round) throws Exception {
+    for (int number = 1; number <= plan.rounds(); number++) {
+      System.err.printf("Round %s of %s%n", number, plan.rounds());
+      if (shim == null) {
+        round.measure(0);
+      } else {
+        for (int millis : delays) {
           shim.delay(Duration.ofMillis(millis));
+          round.measure(millis);
         }
-        for (LatencyCase load : cases) {
-          String scenario = LatencyPage.scenario(millis, load);
-          System.err.printf("%s, round %s of %s%n", scenario, round, plan.rounds());
-          benchmark
-              .measure(new LatencyWorker.Request(load, plan.window().toMillis(), rate), floors)
-              .forEach(
-                  (subject, measured) -> {
-                    measured
-                        .figures()
-                        .forEach((figure, value) -> results.add(scenario, figure, subject, value));
-                    System.err.printf("  %s: %s%n", subject, measured);
-                  });
-        }
+        shim.delay(Duration.ZERO);
       }
     }
-    return results;
+  }
+
+  private void add(int delayMillis, LatencyCase load, String subject, Latencies measured) {
+    String scenario = LatencyPage.scenario(delayMillis, load);
+    measured.figures().forEach((figure, value) -> results.add(scenario, figure, subject, value));
+    System.err.printf("  %s, %s: %s%n", scenario, subject, measured);
   }
 }

@@ -51,6 +51,16 @@ final class LatencyPage {
                   name + ", until the handler",
                   columns,
                   figures -> percentiles(figures, "handler ")));
+          if (name.endsWith(LatencyCase.REPLAY.toString())) {
+            text.append(row(name + ", mean", columns, figures -> median(figures, Latencies.MEAN)));
+          }
+          if (name.endsWith("-64")) {
+            text.append(
+                row(
+                    name + ", " + Latencies.REQUEST_RATE,
+                    columns,
+                    figures -> median(figures, Latencies.REQUEST_RATE)));
+          }
           if (name.endsWith(LatencyCase.JOB.toString())
               || name.endsWith(LatencyCase.CLIENTS_200.toString())) {
             text.append(

@@ -43,6 +43,11 @@ final class Measurement {
     return count() == 0 ? Double.NaN : latencies.getValueAtPercentile(percent) / 1e3;
   }
 
+  /** The mean latency in microseconds. */
+  double mean() {
+    return count() == 0 ? Double.NaN : latencies.getMean() / 1e3;
+  }
+
   /** Adds the median and the 99th percentile. */
   void addLatencies(Results results, String scenario, String variant) {
     results.add(scenario, Figures.P50, variant, percentile(50));

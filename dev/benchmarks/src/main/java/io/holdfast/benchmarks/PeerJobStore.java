@@ -3,10 +3,13 @@ package io.holdfast.benchmarks;
 
 import io.holdfast.benchmarks.WorkloadConsumer.Delivered;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -38,6 +41,8 @@ abstract class PeerJobStore implements JobStore {
   /** The tag of a case's events. */
   abstract String tag(String name);
 
+  abstract CurrentEventsByPersistenceIdQuery queries();
+
   @Override
   public ActorSystem<?> system() {
     return node.system();
@@ -45,7 +50,16 @@ abstract class PeerJobStore implements JobStore {
 
   @Override
   public Appends.Streams prepareWriting(String name) throws Exception {
-    Appends.Streams streams = entities.streams(name, Set.of(tag(name)));
+    return startShards(entities.streams(name, Set.of(tag(name))));
+  }
+
+  @Override
+  public Map<Use, Use.Streams> prepareUses(String name, Set<Use> uses) throws Exception {
+    Use.Streams streams = new EntityStreams(name, prepareWriting(name), queries(), system());
+    return uses.stream().collect(Collectors.toMap(use -> use, use -> streams));
+  }
+
+  static Appends.Streams startShards(Appends.Streams streams) throws Exception {
     Bulk.send(
         PRIMED_STREAMS,
         number ->

@@ -13,19 +13,38 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 
-/** A new schema of PostgreSQL with the tables of pekko-persistence-jdbc. Closing drops it. */
+/** A schema of PostgreSQL with the tables of pekko-persistence-jdbc. */
 final class PostgresSchema implements JobStore.Database, AutoCloseable {
   private static final String TABLES = "/schema/postgres/postgres-create-schema.sql";
 
-  private final String name = "holdfast_benchmark_" + System.currentTimeMillis();
+  private final String name;
+  private final boolean isKept;
   private final Connection connection;
 
+  /** Creates a new schema. Closing drops it. */
   PostgresSchema(String url) throws IOException, SQLException {
+    this(url, "holdfast_benchmark_" + System.currentTimeMillis(), false);
+  }
+
+  /** Opens or creates a schema that stays for later nodes. */
+  static PostgresSchema kept(String url, String name) throws IOException, SQLException {
+    return new PostgresSchema(url, name, true);
+  }
+
+  private PostgresSchema(String url, String name, boolean isKept) throws IOException, SQLException {
+    this.name = name;
+    this.isKept = isKept;
     connection = DriverManager.getConnection(url);
+    execute("SET search_path = " + name);
+    if (!isKept || number("SELECT count(current_schema())") == 0) {
+      create();
+    }
+  }
+
+  private void create() throws IOException, SQLException {
     try (InputStream script = requireNonNull(PostgresSchema.class.getResourceAsStream(TABLES))) {
-      execute(String.format(Locale.ROOT, "CREATE SCHEMA %1$s; SET search_path = %1$s", name));
+      execute("CREATE SCHEMA " + name);
       String statements = new String(script.readAllBytes(), StandardCharsets.UTF_8);
       // One of them refuses to run in a request with others.
       for (String statement : statements.replace("public.", "").split(";", -1)) {
@@ -80,7 +99,9 @@ final class PostgresSchema implements JobStore.Database, AutoCloseable {
   @Override
   public void close() {
     try (connection) {
-      execute("DROP SCHEMA %s CASCADE".formatted(name));
+      if (!isKept) {
+        execute("DROP SCHEMA %s CASCADE".formatted(name));
+      }
     } catch (SQLException e) {
       throw new IllegalStateException("the schema %s is left; drop it".formatted(name), e);
     }

@@ -19,12 +19,22 @@ final class StoreCluster implements AutoCloseable {
 
   private StoreCluster() {}
 
-  /** Starts the nodes, and returns when all are members and can append. */
   static StoreCluster start(Contact cassandra, String keyspace, int nodes, EventSerializer events)
+      throws InterruptedException {
+    return start(cassandra, keyspace, nodes, events, "");
+  }
+
+  /**
+   * Starts the nodes, and returns when all are members and can append.
+   *
+   * @param more settings of each node
+   */
+  static StoreCluster start(
+      Contact cassandra, String keyspace, int nodes, EventSerializer events, String more)
       throws InterruptedException {
     StoreCluster cluster = new StoreCluster();
     // Streams stay in memory between the rounds, as the entities do with which they are compared.
-    String settings = WriterSystem.CLUSTER + "\nholdfast.event-store.passivate-after = 0\n";
+    String settings = WriterSystem.CLUSTER + "\nholdfast.event-store.passivate-after = 0\n" + more;
     for (int i = 0; i < nodes; i++) {
       cluster.nodes.add(HoldfastNode.start(cassandra, keyspace, settings));
       cluster.nodes.get(i).join(cluster.nodes.get(0));
@@ -38,6 +48,11 @@ final class StoreCluster implements AutoCloseable {
   /** The event store of the node that sends the load. */
   EventStore store() {
     return stores.get(0);
+  }
+
+  /** The node that sends the load. */
+  WriterSystem node() {
+    return nodes.get(0);
   }
 
   ActorSystem<?> system() {

@@ -95,6 +95,12 @@ final class WorkerProcess implements AutoCloseable {
     return json.treeToValue(parsed, answerType);
   }
 
+  /** Ends the process with SIGKILL, and waits until it is gone. */
+  void kill() {
+    process.kill();
+    close();
+  }
+
   @Override
   public void close() {
     process.close(END_TIMEOUT);

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+
+/** One of several nodes that use the same tables in turn. Each is a cluster of its own. */
+final class ColdNode implements AutoCloseable {
+  private static final String NAME = "cold";
+  private static final String PRIMER = "primer-";
+  private static final int PRIMERS = 64;
+  private static final int PRIMER_EVENTS = 3;
+
+  private final JobStore store;
+  private final Map<Use, Use.Streams> streams;
+
+  /** Returns when the shards run and the node has written, so that no request waits for a start. */
+  ColdNode(Site site, Set<Use> uses) throws Exception {
+    store = open(site);
+    streams = store.prepareUses(NAME, uses);
+    for (Use.Streams used : uses.stream().map(this::streams).distinct().toList()) {
+      write(used, PRIMER + UUID.randomUUID() + "-", PRIMERS, PRIMER_EVENTS);
+    }
+  }
+
+  private static JobStore open(Site site) throws Exception {
+    CassandraKeyspace keyspace = site.keyspace();
+    return switch (site.subject()) {
+      case HOLDFAST, BASELINE -> HoldfastJobStore.forAllUses(keyspace);
+      case PEER_CASSANDRA -> new CassandraPeerJobStore(keyspace);
+      case PEER_JDBC -> {
+        String url = requireNonNull(site.postgresql());
+        yield new JdbcPeerJobStore(
+            keyspace.cassandra(),
+            url,
+            PostgresSchema.kept(url, keyspace.name()),
+            JobPlan.Sync.DURABLE);
+      }
+    };
+  }
+
+  /** Creates numbered streams with one event in each append, and stops their actors. */
+  static void write(Use.Streams streams, String prefix, int count, int events) throws Exception {
+    for (int event = 0; event < events; event++) {
+      int version = event;
+      Bulk.send(
+          count,
+          WorkloadWriter.IN_FLIGHT,
+          stream -> streams.append(prefix + stream, version, StreamEvent.written(1)));
+    }
+    for (int stream = 0; stream < count; stream++) {
+      streams.stop(prefix + stream);
+    }
+  }
+
+  Use.Streams streams(Use use) {
+    return requireNonNull(streams.get(use));
+  }
+
+  /** Lets the database write its memory to disk, and waits until it is idle. */
+  void settle() throws Exception {
+    store.database().settle();
+  }
+
+  /** Passes all future events to a consumer, and counts them, until the switch is shut down. */
+  SharedKillSwitch follow(WorkloadConsumer consumer, Progress delivered) throws Exception {
+    SharedKillSwitch end = KillSwitches.shared(NAME);
+    store
+        .followFromNow(NAME)
+        .via(end.flow())
+        .filterNot(event -> event.stream().contains(PRIMER))
+        .runForeach(
+            event -> {
+              consumer.accept(event);
+              delivered.advance();
+            },
+            store.system())
+        .exceptionally(
+            failure -> {
+              delivered.fail(failure);
+              return null;
+            });
+    return end;
+  }
+
+  /** Stops the node in order. */
+  @Override
+  public void close() {
+    store.close();
+  }
+}
