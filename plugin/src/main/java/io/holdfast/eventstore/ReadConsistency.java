@@ -7,7 +7,9 @@ public enum ReadConsistency {
    * The answer includes every append that any node acknowledged before the call. To guarantee this,
    * the stream's owner checks that it is still the owner, with a small read of Cassandra. All
    * streams and appends of a node that wait at that moment share this read. A query that arrives
-   * while an append is being written needs no read of its own. A node that has not written to the stream reads its version from Cassandra instead, and does not take it over. This is the default.
+   * while an append is being written needs no read of its own. A node that has not written to the
+   * stream reads its version from Cassandra instead, and does not take it over. This is the
+   * default.
    */
   LINEARIZABLE,
   /**

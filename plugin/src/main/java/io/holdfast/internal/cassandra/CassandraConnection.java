@@ -386,7 +386,9 @@ final class CassandraConnection {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     Runnable end =
         () -> {
-          ended.complete(null);
+          if (!ended.complete(null)) {
+            return;
+          }
           syncWatch.cancel();
           stopListening.run();
           if (opened != shared) {

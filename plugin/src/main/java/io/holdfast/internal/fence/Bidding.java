@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StreamTakenException;
+import io.holdfast.internal.writerlog.CommitLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -42,6 +43,7 @@ final class Bidding {
   private final FenceStorage<?> storage;
   private final UUID writer;
   private final Epochs epochs;
+  private final CommitLog log;
 
   /** The highest epoch of this writer's births. Guarded by this object. */
   private long latestEpoch;
@@ -49,9 +51,10 @@ final class Bidding {
   /** The remainder of the {@link #PAUSE}. Guarded by this object. */
   private int pause;
 
-  Bidding(FenceStorage<?> storage, UUID writer, Clocks clocks) {
+  Bidding(FenceStorage<?> storage, UUID writer, Clocks clocks, CommitLog log) {
     this.storage = storage;
     this.writer = writer;
+    this.log = log;
     this.epochs = new Epochs(clocks.wall());
   }
 
@@ -135,6 +138,11 @@ final class Bidding {
    * @param before the row of the sealed stream; {@code null} for a birth
    */
   CompletionStage<Outcome> bid(CachedStream stream, Bid bid, @Nullable StreamOwnership before) {
+    return log.expectBatchAfter(announce(stream, bid, before));
+  }
+
+  private CompletionStage<Outcome> announce(
+      CachedStream stream, Bid bid, @Nullable StreamOwnership before) {
     String id = stream.persistenceId;
     StreamOwnership alone = StreamOwnership.afterBids(before, List.of(bid));
     return storage

@@ -125,8 +125,10 @@ final class Claim {
         .thenCompose(
             outcome ->
                 outcome.hasWon()
-                    ? completedFuture(stream.become(epoch, end.head(), previous.deletedTo(), previous.properties()))
-: attempt(stream, outcome.row().orElseThrow(), 1));
+                    ? completedFuture(
+                        stream.become(
+                            epoch, end.head(), previous.deletedTo(), previous.properties()))
+                    : attempt(stream, outcome.row().orElseThrow(), 1));
   }
 
   private CompletionStage<CachedStream> attempt(

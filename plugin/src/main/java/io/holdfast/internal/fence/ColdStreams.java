@@ -72,7 +72,8 @@ final class ColdStreams {
         .thenCompose(
             tail ->
                 isSettled(id, row, tail, seal != null)
-                    .thenCompose(settled -> settled ? isErased(id, row) : completedFuture(false)).thenCompose(plain -> plain ? storage.readOwnership(id) : none())
+                    .thenCompose(settled -> settled ? isErased(id, row) : completedFuture(false))
+                    .thenCompose(plain -> plain ? storage.readOwnership(id) : none())
                     .thenApply(
                         now ->
                             now.filter(row::isUnchangedIn)
@@ -109,7 +110,9 @@ final class ColdStreams {
 
   /** A claim must complete an interrupted deletion, because no write may ever follow it. */
   private CompletionStage<Boolean> isErased(String id, StreamOwnership row) {
-    return row.deletedTo() == 0 ? completedFuture(true) : storage.firstUndeleted(id, row.deletedTo()).thenApply(first -> first == 0);
+    return row.deletedTo() == 0
+        ? completedFuture(true)
+        : storage.firstUndeleted(id, row.deletedTo()).thenApply(first -> first == 0);
   }
 
   private CompletionStage<Boolean> stays(StoredBatch batch, StreamOwnership row, boolean isSealed) {

@@ -89,7 +89,7 @@ public final class Writer<R> {
     this.log =
         new CommitLog(
             storage, id, clocks, settings.maxOpenLogRows(), listener::logged, fence::confirmLog);
-    this.bidding = new Bidding(storage, id, clocks);
+    this.bidding = new Bidding(storage, id, clocks, log);
     ColdStreams cold = new ColdStreams(storage, settings);
     Claim claim = new Claim(storage, id, clocks, log, cold, bidding, settings, listener);
     this.loader =

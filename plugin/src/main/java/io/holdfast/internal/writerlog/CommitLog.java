@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -92,6 +93,8 @@ public final class CommitLog {
 
   /** The position that the awaited marker would have; 0 if no marker is awaited. */
   private long markerPosition;
+
+  private final AtomicInteger expectedBatches = new AtomicInteger();
 
   /**
    * Set when the log accepts no more batches; completes when everything that is to be logged is
@@ -595,12 +598,21 @@ public final class CommitLog {
     clocks.pause(MARKER_DELAY).thenCompose(paused -> yieldToBatches()).thenAccept(paused -> mark());
   }
 
+  /** Notes that a batch will probably follow a step. This affects only the timing of markers. */
+  public <T> CompletionStage<T> expectBatchAfter(CompletionStage<T> step) {
+    expectedBatches.incrementAndGet();
+    return step.whenComplete((result, failure) -> expectedBatches.decrementAndGet());
+  }
+
   /** A batch in flight brings a row soon, and a marker would cost it a sync. */
   private CompletionStage<?> yieldToBatches() {
     Duration more = writeTime.minus(MARKER_DELAY);
     boolean yields;
     synchronized (this) {
-      yields = !more.isZero() && next.position() == markerPosition && issued.isAnyInFlight();
+      yields =
+          !more.isZero()
+              && next.position() == markerPosition
+              && (issued.isAnyInFlight() || expectedBatches.get() > 0);
     }
     return yields ? clocks.pause(more) : completedFuture(null);
   }

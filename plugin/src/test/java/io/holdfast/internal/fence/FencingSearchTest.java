@@ -238,7 +238,7 @@ class FencingSearchTest {
   void aRestartKeepsTheHistoryAndTheOrderOfTheFeed() {
     assertNoViolation(Bounds.of(2, 1, 1).withSeals(), 500);
     assertNoViolation(idleOwner(), 500);
-assertNoViolation(rivals().withFullClaimer(), 500);
+    assertNoViolation(rivals().withFullClaimer(), 500);
   }
 
   private static Bounds rivals() {
@@ -256,7 +256,6 @@ assertNoViolation(rivals().withFullClaimer(), 500);
         rivals().withFullClaimer().withFailures(1),
         rivals().withClaimingWriter().withFullClaimer(),
         rivals().withDeletions(1),
-        
         rivals().withQuestions(1),
         rivals().withEarlyBirths(),
         rivals().forgetful().withCleanUps(1),
@@ -305,8 +304,15 @@ assertNoViolation(rivals().withFullClaimer(), 500);
 
   static List<Bounds> largerBounds() {
     return List.of(
-        rivals().withChecks(1), rivals().withReader().withQuietWriter(), rivals().withFeed(1).withFailures(1), twoRestarts().withFeed(1), twoRestarts().withDeletions(1), twoRestarts().withFailures(2), rivals().withReplicas().withFailures(1),
-imports(1), early(2, 1, 1),
+        rivals().withChecks(1),
+        rivals().withReader().withQuietWriter(),
+        rivals().withFeed(1).withFailures(1),
+        twoRestarts().withFeed(1),
+        twoRestarts().withDeletions(1),
+        twoRestarts().withFailures(2),
+        rivals().withReplicas().withFailures(1),
+        imports(1),
+        early(2, 1, 1),
         early(2, 1, 1).withQuietWriter().withClosing().withTakeover(),
         early(1, 1, 2).withDeletions(1),
         early(1, 2, 1),

@@ -200,6 +200,19 @@ class CommitLogTest {
   }
 
   @Test
+  void aMarkerAlsoYieldsOnceToAnExpectedBatch() {
+    append("a");
+    time.addAndGet(Duration.ofMillis(12).toNanos());
+    answer();
+    assertThat(log.expectBatchAfter(new CompletableFuture<Void>())).isNotDone();
+
+    pauses.remove().complete(null);
+    assertThat(storage.sent).hasSize(1);
+    pauses.remove().complete(null);
+    assertThat(storage.sent).hasSize(2);
+  }
+
+  @Test
   void anEarlyEntryKeepsTheOutcomeOfRefusedRows() {
     CompletableFuture<Void> rows = new CompletableFuture<>();
     CompletionStage<Void> batch =

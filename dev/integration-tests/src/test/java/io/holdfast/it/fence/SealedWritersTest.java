@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.fence;
 
-import io.holdfast.internal.fence.RecoveredStream;
 import static io.holdfast.it.fixtures.CqlRequest.BID;
 import static io.holdfast.it.fixtures.CqlRequest.CLEARING;
 import static io.holdfast.it.fixtures.CqlRequest.FIRST_CLAIM;
@@ -31,6 +30,7 @@ import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.Owner;
+import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.fence.WriterListener;

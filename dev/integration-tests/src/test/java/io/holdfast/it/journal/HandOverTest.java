@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.journal;
 
-import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.test.Patience;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.JournalSystem.Written;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.StoredHeader;
 import io.holdfast.it.fixtures.StoredOwner;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.Arrays;
 import java.util.List;
@@ -38,7 +38,7 @@ class HandOverTest {
         CASSANDRA
             .session()
             .execute(
-                "SELECT owner, epoch, head, deleted_to FROM %s.streams WHERE persistence_id = '%s'"
+                "SELECT deleted_to FROM %s.streams WHERE persistence_id = '%s'"
                     .formatted(KEYSPACE, id))
             .one());
   }
@@ -59,7 +59,7 @@ class HandOverTest {
   }
 
   @Test
-  void claimsAStreamOfAnotherSystem() {
+  void claimsAStreamOfAnotherSystem() throws Exception {
     try (JournalSystem first = start("")) {
       first.store(id, 1, "1");
       first.store(id, 2, "2", "3");
@@ -74,7 +74,11 @@ class HandOverTest {
       StoredOwner claimed = owner();
       assertThat(claimed.writer()).isNotEqualTo(before.writer());
       assertThat(claimed.epoch()).isGreaterThan(before.epoch());
-      assertThat(Patience.get(new CassandraStorage(second.system()).readOwnership(id)).orElseThrow().head()).isEqualTo(3);
+      assertThat(
+              Patience.get(new CassandraStorage(second.system()).readOwnership(id))
+                  .orElseThrow()
+                  .head())
+          .isEqualTo(3);
 
       second.store(id, 4, "4");
 
@@ -86,7 +90,7 @@ class HandOverTest {
     }
   }
 
-@Test
+  @Test
   void keepsTheStreamOfTheSameSystemWithoutAClaim() {
     try (JournalSystem journal = start(FORGETFUL)) {
       journal.store(id, 1, "1");

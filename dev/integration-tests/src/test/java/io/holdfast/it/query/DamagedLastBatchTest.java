@@ -105,7 +105,7 @@ class DamagedLastBatchTest {
   private void assertChangesFail(List<String> before) {
     EventStore store = cluster.store(0);
     failure(store.append(AppendEventInput.of(id, "Counted", "4")), DamagedDataException.class);
-failure(store.deleteStream(id), DamagedDataException.class);
+    failure(store.deleteStream(id), DamagedDataException.class);
     assertThat(rows()).isEqualTo(before);
   }
 
@@ -159,7 +159,7 @@ failure(store.deleteStream(id), DamagedDataException.class);
     storeTwoBatches();
     lose("", "2,3");
 
-assertChangesFail(rows());
+    assertChangesFail(rows());
   }
 
   @Test
