@@ -14,8 +14,8 @@ public enum ReadConsistency {
   LINEARIZABLE,
   /**
    * The stream's owner answers immediately, without checking that it is still the owner. The answer
-   * can be out of date while another node is taking over the stream and the old owner has not
-   * noticed it yet. It never contains events that were not stored.
+   * can be out of date while another node writes to the stream, as in a failover, until this
+   * owner's next linearizable request. It never contains events that were not stored.
    */
   OWNER
 }

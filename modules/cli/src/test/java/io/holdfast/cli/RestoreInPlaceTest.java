@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.verify.Damages;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.embedded.EmbeddedCassandraCluster;
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.internal.cassandra.tool.RestorePreparation;
 import io.holdfast.test.Patience;
 import java.io.IOException;
@@ -103,7 +105,13 @@ class RestoreInPlaceTest {
     try (Application application = start(TRUNCATED)) {
       List<CompletableFuture<Boolean>> emptied =
           STREAMS.subList(0, 20).stream()
-              .map(stream -> application.store().readStream(stream).toCompletableFuture())
+              .map(
+                  stream ->
+                      application
+                          .store()
+                          .appendBatch(AppendBatchInput.of(stream, List.of()))
+                          .thenCompose(claimed -> application.store().readStream(stream))
+                          .toCompletableFuture())
               .map(read -> read.handle((all, failure) -> all != null && all.events().isEmpty()))
               .toList();
       await("a restored stream that is deleted again")
@@ -120,6 +128,10 @@ class RestoreInPlaceTest {
       for (String stream : STREAMS) {
         application.append(stream, events);
       }
+    }
+    // Only full claims leave the state of Paxos that this test is about.
+    try (CqlSession session = RunbookTest.connect(cluster.node(0))) {
+      Damages.removeSeals(session, keyspace);
     }
   }
 

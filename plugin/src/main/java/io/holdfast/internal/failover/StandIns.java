@@ -30,7 +30,7 @@ final class StandIns extends AbstractActorWithTimers {
   /** Other nodes may change their routes later than this one. */
   private static final long LINGER = Duration.ofSeconds(1).toNanos();
 
-  /** Each stand-in that stops causes a claim. */
+  /** Each stand-in that stops causes reads of its stream. */
   private static final int STOPS_PER_TICK = 100;
 
   private enum Tick implements NoSerializationVerificationNeeded {

@@ -30,8 +30,8 @@ final class CachedStream {
    */
   @Nullable StreamOwnership wonRow;
 
-  /** The end at which the stream was last found sealed. */
-  ColdStreams.@Nullable SealedEnd sealedEnd;
+  /** The end at which the stream was last found while another writer had it. */
+  ColdStreams.@Nullable End coldEnd;
 
   long highestSequenceNr;
   long deletedTo;
@@ -137,7 +137,7 @@ final class CachedStream {
   CachedStream become(
       long epoch, long highestSequenceNr, long deletedTo, @Nullable String properties) {
     this.known = true;
-    this.sealedEnd = null;
+    this.coldEnd = null;
     this.inDoubt = false;
     this.epoch = epoch;
     this.highestSequenceNr = highestSequenceNr;
@@ -164,6 +164,11 @@ final class CachedStream {
     return this;
   }
 
+  /** Whether forgetting the stream would cost nothing. */
+  boolean isEmpty() {
+    return !known && !inDoubt && coldEnd == null && lostEpoch == 0;
+  }
+
   boolean isErased() {
     return erasedTo == deletedTo;
   }
@@ -178,7 +183,7 @@ final class CachedStream {
         + (known ? " known" : " unknown")
         + (inDoubt ? " in doubt" : "")
         + (wonRow == null ? "" : " won after " + wonRow.claimedEpoch())
-        + (sealedEnd == null ? "" : " sealed in " + sealedEnd.row().epoch())
+        + (coldEnd == null ? "" : " " + coldEnd)
         + (" epoch " + epoch + ", lost " + lostEpoch)
         + (inDoubt ? ", replaced " + replacedEpoch : "")
         + (isOthers() ? ", another's" : "")

@@ -18,18 +18,32 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The reads have this order: the stream's row; the owner's seal; the whole last batch; without a
  * seal, the revocations of that batch; the row again. If the row is unchanged and the batch is not
- * revoked, every later owner keeps the batch, as for {@link SettledReads}. A sealed stream cannot
- * change without a change of its row, so its state is remembered with that row.
+ * revoked, every later owner keeps the batch, as for {@link SettledReads}. The end is remembered,
+ * so that a further read need only find the stream unchanged.
  *
  * <p>Only this plain case is decided. A full {@link Claim} decides all others.
  */
 final class ColdStreams {
+  /** The settled end that a stream had while it had this row. */
+  sealed interface End {
+    StreamOwnership row();
+
+    long head();
+
+    default RecoveredStream state() {
+      return new RecoveredStream(head(), row().deletedTo(), row().properties());
+    }
+  }
+
+  /** The owner may append after it. */
+  record OpenEnd(StreamOwnership row, long head) implements End {}
+
   /**
-   * The end of a sealed stream.
+   * Nothing follows it until the row changes.
    *
    * @param after a reader that has reached these positions has got the stream up to the head
    */
-  record SealedEnd(StreamOwnership row, long head, Map<UUID, Long> after) {}
+  record SealedEnd(StreamOwnership row, long head, Map<UUID, Long> after) implements End {}
 
   private final FenceStorage<?> storage;
   private final Seals seals;
@@ -43,29 +57,40 @@ final class ColdStreams {
   CompletionStage<Optional<RecoveredStream>> read(CachedStream stream, StreamOwnership row) {
     return seals
         .covering(stream.persistenceId, row)
-        .thenCompose(seal -> readHead(stream, row, seal.orElse(null)))
-        .thenApply(
-            head -> head.map(last -> new RecoveredStream(last, row.deletedTo(), row.properties())));
+        .thenCompose(seal -> findEnd(stream, row, seal.orElse(null)))
+        .thenApply(end -> end.map(End::state));
+  }
+
+  /** The state that the last read has found, if the stream still has it. */
+  CompletionStage<Optional<RecoveredStream>> readAgain(CachedStream stream) {
+    End end = stream.coldEnd;
+    if (end == null) {
+      return none();
+    }
+    String id = stream.persistenceId;
+    // The row is read last, because a deletion may have removed later batches.
+    CompletionStage<Tail> later =
+        end instanceof SealedEnd
+            ? completedFuture(Tail.NONE)
+            : storage.readTail(id, end.head(), end.row().deletedTo());
+    return later
+        .thenCompose(tail -> tail.equals(Tail.NONE) ? storage.readOwnership(id) : none())
+        .thenApply(now -> now.filter(end.row()::isUnchangedIn).map(same -> end.state()));
   }
 
   /** Empty unless the stream is sealed, and as its seal promises. */
   CompletionStage<Optional<SealedEnd>> findSealedEnd(CachedStream stream, StreamOwnership row) {
+    if (stream.coldEnd instanceof SealedEnd known && known.row().equals(row)) {
+      return completedFuture(Optional.of(known));
+    }
     return seals
         .covering(stream.persistenceId, row)
-        .thenCompose(seal -> seal.isPresent() ? readHead(stream, row, seal.get()) : none())
-        .thenApply(head -> remembered(stream, row));
+        .thenCompose(seal -> seal.isPresent() ? findEnd(stream, row, seal.get()) : none())
+        .thenApply(end -> end.filter(SealedEnd.class::isInstance).map(SealedEnd.class::cast));
   }
 
-  private static Optional<SealedEnd> remembered(CachedStream stream, StreamOwnership row) {
-    return Optional.ofNullable(stream.sealedEnd).filter(end -> end.row().equals(row));
-  }
-
-  private CompletionStage<Optional<Long>> readHead(
+  private CompletionStage<Optional<End>> findEnd(
       CachedStream stream, StreamOwnership row, @Nullable Seal seal) {
-    Optional<SealedEnd> known = remembered(stream, row);
-    if (known.isPresent()) {
-      return completedFuture(known.map(SealedEnd::head));
-    }
     String id = stream.persistenceId;
     return storage
         .readTail(id, row.head(), row.deletedTo())
@@ -75,24 +100,27 @@ final class ColdStreams {
                     .thenCompose(settled -> settled ? isErased(id, row) : completedFuture(false))
                     .thenCompose(plain -> plain ? storage.readOwnership(id) : none())
                     .thenApply(
-                        now ->
-                            now.filter(row::isUnchangedIn)
-                                .map(same -> end(stream, row, tail, seal))));
+                        now -> {
+                          stream.coldEnd =
+                              now.filter(row::isUnchangedIn).isPresent()
+                                  ? end(row, tail, seal)
+                                  : null;
+                          return Optional.ofNullable(stream.coldEnd);
+                        }));
   }
 
-  private static long end(
-      CachedStream stream, StreamOwnership row, Tail tail, @Nullable Seal seal) {
+  private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {
     long known = Math.max(row.head(), row.deletedTo());
     long head = Math.max(known, tail.sequenceNr());
     // A writer forgets a failed birth if it then finds no row. Only a batch shows that a birth won.
-    if (seal != null && (head > known || !row.hasOnlyBirths())) {
-      Map<UUID, Long> after = new HashMap<>(head > known ? Map.of() : seal.after());
-      if (seal.hasRows()) {
-        after.put(row.owner(), seal.logEnd());
-      }
-      stream.sealedEnd = new SealedEnd(row, head, Map.copyOf(after));
+    if (seal == null || (head == known && row.hasOnlyBirths())) {
+      return new OpenEnd(row, head);
     }
-    return head;
+    Map<UUID, Long> after = new HashMap<>(head > known ? Map.of() : seal.after());
+    if (seal.hasRows()) {
+      after.put(row.owner(), seal.logEnd());
+    }
+    return new SealedEnd(row, head, Map.copyOf(after));
   }
 
   private CompletionStage<Boolean> isSettled(

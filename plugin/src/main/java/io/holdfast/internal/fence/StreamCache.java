@@ -102,7 +102,9 @@ final class StreamCache {
     }
     hasReleasedOwned |= stream.epoch > 0;
     pinned.remove(stream.persistenceId);
-    idle.put(stream.persistenceId, stream);
+    if (!stream.isEmpty()) {
+      idle.put(stream.persistenceId, stream);
+    }
     if (idle.size() > maxIdle) {
       Iterator<CachedStream> eldest = idle.values().iterator();
       eldest.next();

@@ -79,10 +79,15 @@ final class StreamLoader {
   /** See {@link Writer#read}. */
   CompletionStage<FoundStream> read(CachedStream stream, Moment asked) {
     return isStillOwned(stream, asked)
+        .thenCompose(mine -> mine ? completedFuture(asRecovered(stream)) : readUnowned(stream));
+  }
+
+  private CompletionStage<FoundStream> readUnowned(CachedStream stream) {
+    return cold.readAgain(stream)
         .thenCompose(
-            mine ->
-                mine
-                    ? completedFuture(asRecovered(stream))
+            unchanged ->
+                unchanged.isPresent()
+                    ? completedFuture(new FoundStream(unchanged.get(), false))
                     : storage
                         .readOwnership(stream.persistenceId)
                         .thenCompose(row -> read(stream, row)));
@@ -92,8 +97,13 @@ final class StreamLoader {
    * This node's own streams are recovered, so that a read decides the writes that it has in doubt.
    */
   private CompletionStage<FoundStream> read(CachedStream stream, Optional<StreamOwnership> row) {
+    if (row.isEmpty()) {
+      FoundStream absent = asRecovered(stream.becomeNew());
+      stream.known = false; // so that the cache drops it
+      return completedFuture(absent);
+    }
     CompletionStage<Optional<RecoveredStream>> settled =
-        row.isEmpty() || isOwnWriter(row.get()::names)
+        isOwnWriter(row.get()::names)
             ? completedFuture(Optional.empty())
             : cold.read(stream, row.get());
     return settled.thenCompose(

@@ -9,7 +9,7 @@ class StreamCacheTest {
   private final StreamCache cache = new StreamCache(2);
 
   private CachedStream use(String persistenceId) {
-    CachedStream stream = cache.acquire(persistenceId);
+    CachedStream stream = cache.acquire(persistenceId).becomeNew();
     cache.release(stream);
     return stream;
   }
@@ -38,6 +38,13 @@ class StreamCacheTest {
     CachedStream first = forgetful.acquire("a");
     forgetful.release(first);
     assertThat(forgetful.acquire("a")).isNotSameAs(first);
+  }
+
+  @Test
+  void forgetsAStreamOfWhichItKnowsNothing() {
+    cache.release(cache.acquire("a"));
+
+    assertThat(cache.find("a")).isNull();
   }
 
   @Test

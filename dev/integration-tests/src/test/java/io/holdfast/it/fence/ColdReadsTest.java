@@ -95,6 +95,9 @@ class ColdReadsTest {
     assertReads(stream, 1);
     append(owner, stream, 1);
     assertReads(stream, 2);
+    REQUESTS.clear();
+    get(reader.store(0).getStreamVersion(stream));
+    assertThat(REQUESTS).filteredOn(request -> request.mentions(stream)).hasSize(2);
 
     assertThat(StoredOwner.of(CASSANDRA.session(), keyspace, stream)).isEqualTo(before);
   }

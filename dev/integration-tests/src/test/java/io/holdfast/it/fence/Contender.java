@@ -16,6 +16,11 @@ interface Contender extends AutoCloseable {
   /** The stream as its actor here knows it, which may be less than others have appended. */
   CompletionStage<List<String>> read(String stream);
 
+  /** Takes the stream over, and reads it. A persistent actor does that for every first read. */
+  default CompletionStage<List<String>> claim(String stream) {
+    return read(stream);
+  }
+
   @Override
   void close();
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.fence;
 
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
@@ -59,6 +60,14 @@ final class EventStoreNode implements Contender {
         .streamEvents(stream, ReadStreamOptions.all())
         .map(StreamDomainEvent::id)
         .runWith(Sink.seq(), cluster.node(0).system());
+  }
+
+  @Override
+  public CompletionStage<List<String>> claim(String stream) {
+    return cluster
+        .store(0)
+        .appendBatch(AppendBatchInput.of(stream, List.of()))
+        .thenCompose(claimed -> read(stream));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.holdfast.it.fence.ClaimStep.Previous;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlGate.Side;
 import io.holdfast.it.fixtures.Seeds;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,7 +64,8 @@ class KilledClaimersTest {
           history = new StreamHistory();
           history.store(owner, 2);
         } else if (death.step().previous() == Previous.IDLE_CLAIMER) {
-          takeAndLeave(rivals, kind, history);
+          // It stays, because its seal would spare the next claim this step.
+          Patience.get(rivals.start(kind).claim(history.stream()));
         }
         claimAndDie(rivals, death, history);
         history.storeComingBack(owner, 1 + random.nextInt(3));
@@ -72,12 +74,6 @@ class KilledClaimersTest {
         }
       }
       claimed.verify(rivals.start(kind));
-    }
-  }
-
-  private static void takeAndLeave(Rivals rivals, ContenderKind kind, StreamHistory history) {
-    try (Contender visitor = rivals.start(kind)) {
-      history.read(visitor);
     }
   }
 

@@ -299,6 +299,17 @@ class SealedWritersTest {
   }
 
   @Test
+  void aMarkCountsWhereTheRowOfAnEarlierStreamWasDeleted() {
+    CASSANDRA
+        .session()
+        .execute("DELETE FROM %s.streams WHERE persistence_id = ?".formatted(keyspace), id);
+    appendAndSeal();
+    get(storage.contest(id, 0));
+
+    assertThat(requestsOfRecovery(id, 1)).contains(REVOCATION).doesNotContain(BID);
+  }
+
+  @Test
   void aBidderDeletesAndChangesWithoutLosingItsHead() {
     for (int round = 1; round <= 2; round++) {
       appendAndSeal();

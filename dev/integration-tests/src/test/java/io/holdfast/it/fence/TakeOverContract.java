@@ -152,14 +152,14 @@ abstract class TakeOverContract {
       history.store(owner, 2);
     } else {
       history.store(rivalOwnsTheStream ? earlier : rival, 2);
-      assertThat(history.read(owner)).hasSize(2);
+      assertThat(get(owner.claim(history.stream()))).hasSize(2);
       if (step.previous() == Previous.CLAIMER) {
         history.store(owner, 2);
       }
     }
 
     step.arm(gate, history.stream(), side);
-    CompletionStage<List<String>> claim = gated.read(history.stream());
+    CompletionStage<List<String>> claim = gated.claim(history.stream());
     gate.awaitFrozen();
     history.storeComingBack(rival, 2);
     List<String> truth = history.read(rival);

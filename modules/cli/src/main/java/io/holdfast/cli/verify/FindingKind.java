@@ -177,7 +177,7 @@ public enum FindingKind {
       "These last events of the stream are in no writer log. A node died before it had logged them,"
           + " and their append was not acknowledged; or a backup has the writer log from an earlier"
           + " moment than the events.",
-      "Nothing. The next use of the stream, or a sweep after a node's death, decides whether the"
+      "Nothing. After a node's death, the next write to the stream or a sweep decides whether the"
           + " events are part of it, and then the feed has them."
           + Remedy.NOW),
   IGNORED_SNAPSHOT(

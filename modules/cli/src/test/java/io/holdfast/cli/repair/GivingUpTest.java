@@ -10,6 +10,7 @@ import io.holdfast.cli.Diary;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.verify.Damages;
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.DamagedDataException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamSnapshot;
@@ -111,6 +112,7 @@ class GivingUpTest {
                   new StreamSnapshot<>("Cell", "total", 1, 1, 3, new Application.Total(3))));
     }
     loseLastMarker();
+    Damages.removeSeals(CASSANDRA.session(), TOOL.keyspace());
     lose("Cell", "event_type", "3");
     lose("Headers", "header", "2,3");
     lose("Row", "", "3");
@@ -120,7 +122,10 @@ class GivingUpTest {
     lose("Reused", "", "1,2,3");
     try (Application node = start()) {
       for (String stream : refused) {
-        assertThatThrownBy(() -> get(node.store().getStreamVersion(stream)), "%s", stream)
+        assertThatThrownBy(
+                () -> get(node.store().appendBatch(AppendBatchInput.of(stream, List.of()))),
+                "%s",
+                stream)
             .hasCauseInstanceOf(DamagedDataException.class);
       }
       node.append("Reused", 1);

@@ -275,6 +275,7 @@ public final class Damages {
    * has two.
    */
   public void forgetLogged(String stream, long version) throws Exception {
+    removeSeals(session, keyspace);
     for (long position :
         findLogRows(
             row ->
@@ -285,6 +286,19 @@ public final class Damages {
           "UPDATE %s.commit_log USING TIMESTAMP 2 SET batch_entries = ? WHERE writer_id = ? AND"
               + " bucket = 0 AND position = ?",
           ByteBuffer.allocate(Integer.BYTES), writer(1), position);
+    }
+  }
+
+  /** Makes all claims from the writers that have ended full ones, as after crashes. */
+  public static void removeSeals(CqlSession session, String keyspace) {
+    for (Row seal :
+        session.execute(
+            "SELECT writer_id FROM %s.commit_log WHERE position = -10001 ALLOW FILTERING"
+                .formatted(keyspace))) {
+      session.execute(
+          "DELETE FROM %s.commit_log WHERE writer_id = ? AND bucket = -1 AND position = -10001"
+              .formatted(keyspace),
+          seal.getUuid(0));
     }
   }
 

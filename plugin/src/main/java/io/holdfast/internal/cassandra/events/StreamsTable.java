@@ -20,10 +20,12 @@ import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.StreamOwnership;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -47,14 +49,14 @@ public final class StreamsTable {
             births set<frozen<tuple<timeuuid, bigint>>>,
             checked_by uuid,
             bids set<frozen<tuple<timeuuid, bigint, bigint, bigint>>>,
-            contested bigint)
+            contested set<bigint>)
           WITH read_repair = 'BLOCKING'"""
               + TableDefinition.COMPACTION,
           "properties text",
           "births set<frozen<tuple<timeuuid, bigint>>>",
           "checked_by uuid",
           "bids set<frozen<tuple<timeuuid, bigint, bigint, bigint>>>",
-          "contested bigint");
+          "contested set<bigint>");
 
   private static final String COLUMNS =
       "persistence_id, owner, epoch, head, deleted_to, properties, births, checked_by, bids, contested";
@@ -125,7 +127,12 @@ public final class StreamsTable {
       DEFINITION.statement(
           "UPDATE %s.streams USING TIMESTAMP ? SET bids = ? WHERE persistence_id = ?");
 
-  /** The write time grows with the value, so that a late write changes nothing. */
+  /** Has the usual write time, like the births: there is no claimed epoch to take one from. */
+  private static final TableStatement CONTEST_FIRST =
+      DEFINITION.statement(
+          "UPDATE %s.streams SET contested = contested + ? WHERE persistence_id = ?");
+
+  /** The write time is the claimed epoch, so that a mark removes only those of earlier epochs. */
   private static final TableStatement CONTEST =
       DEFINITION.statement(
           "UPDATE %s.streams USING TIMESTAMP ? SET contested = ? WHERE persistence_id = ?");
@@ -196,7 +203,9 @@ public final class StreamsTable {
     return StreamOwnership.of(
         claimed,
         bids,
-        row.isNull(CONTESTED) ? StreamOwnership.NEVER_CONTESTED : row.getLong(CONTESTED));
+        row.isNull(CONTESTED)
+            ? StreamOwnership.NEVER_CONTESTED
+            : Collections.max(requireNonNull(row.getSet(CONTESTED, Long.class))));
   }
 
   /** Adds a bid, and returns whether the stream must be claimed before it has events. */
@@ -222,8 +231,12 @@ public final class StreamsTable {
   }
 
   public CompletionStage<Void> contest(String persistenceId, long claimedEpoch) {
+    Set<Long> mark = Set.of(claimedEpoch);
     return writes.write(
-        List.of(statements.get(CONTEST).bind(claimedEpoch + 1, claimedEpoch, persistenceId)),
+        List.of(
+            claimedEpoch == 0
+                ? statements.get(CONTEST_FIRST).bind(mark, persistenceId)
+                : statements.get(CONTEST).bind(claimedEpoch, mark, persistenceId)),
         () -> "begin the claim of stream '%s'".formatted(persistenceId));
   }
 
