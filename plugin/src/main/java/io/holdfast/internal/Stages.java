@@ -94,7 +94,8 @@ public final class Stages {
     return after(pause, SharedThreads.workers());
   }
 
-  private static <T> CompletableFuture<T> unlessDone(
+  /** Runs an action after a delay, unless the future completes earlier. Returns the future. */
+  public static <T> CompletableFuture<T> unlessDone(
       CompletableFuture<T> future, Duration delay, Runnable action, Executor executor) {
     if (!future.isDone()) {
       Future<?> timer = SharedThreads.schedule(delay, action, executor);

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       LatencyCommand.class,
       JobCommand.class,
+      StressCommand.class,
       CompareCommand.class,
       PageCommand.class,
       FencingCommand.class,

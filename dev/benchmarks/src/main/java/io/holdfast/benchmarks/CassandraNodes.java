@@ -14,6 +14,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The embedded Cassandra nodes of a run, perhaps behind a network with a delay. */
@@ -116,6 +119,19 @@ final class CassandraNodes implements AutoCloseable {
   private Contact contact(int cqlPort) {
     List<Long> processes = cluster.nodes().stream().map(EmbeddedCassandra::pid).toList();
     return new Contact(OWN + 1, cqlPort, cluster.datacenter(), processes);
+  }
+
+  /** Stops a node's process while a load runs. The numbers begin at 0. */
+  <T> T whileFrozen(int node, Duration time, Callable<T> load) throws Exception {
+    cluster.awaitAllUp(Duration.ofMinutes(2));
+    cluster.node(node).pause();
+    CompletableFuture<Void> resumed =
+        CompletableFuture.runAsync(
+            cluster.node(node)::resume,
+            CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS));
+    T result = load.call();
+    resumed.get(time.toSeconds() + 60, TimeUnit.SECONDS);
+    return result;
   }
 
   /** The options that let a driver reach all nodes with the delay. */

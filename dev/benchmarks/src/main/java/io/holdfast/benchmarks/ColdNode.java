@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 
@@ -68,7 +69,8 @@ final class ColdNode implements AutoCloseable {
   }
 
   /** Passes all future events to a consumer, and counts them, until the switch is shut down. */
-  SharedKillSwitch follow(WorkloadConsumer consumer, Progress delivered) throws Exception {
+  SharedKillSwitch follow(Consumer<WorkloadConsumer.Delivered> consumer, Progress delivered)
+      throws Exception {
     SharedKillSwitch end = KillSwitches.shared(NAME);
     store
         .followFromNow(NAME)

@@ -86,7 +86,7 @@ final class DriverFloor implements AutoCloseable {
     return event.thenCompose(stored -> fenceReads.join(stream)).thenCompose(passed -> logged);
   }
 
-  private CompletionStage<Void> write(String id, int bytes) {
+  CompletionStage<Void> write(String id, int bytes) {
     return session
         .executeAsync(insert.bind(id, numbers.incrementAndGet(), ByteBuffer.allocate(bytes)))
         .thenAccept(stored -> {});

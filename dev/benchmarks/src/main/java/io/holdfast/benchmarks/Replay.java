@@ -46,7 +46,7 @@ final class Replay {
         int first = restarts.first(number);
         int commands = restarts.first(number + 1) - first;
         Progress delivered = new Progress(commands);
-        SharedKillSwitch end = node.follow(consumer, delivered);
+        SharedKillSwitch end = node.follow(consumer::accept, delivered);
         Bulk.send(commands, 1, command -> send(streams, first + command));
         delivered.await("delivered");
         end.shutdown();
@@ -63,7 +63,7 @@ final class Replay {
   /** Runs the same code faster: on one node, with many commands in flight. */
   static void warmUp(ColdNode node, Workload workload, String prefix) throws Exception {
     Progress delivered = new Progress(workload.events());
-    SharedKillSwitch end = node.follow(new WorkloadConsumer(workload, prefix), delivered);
+    SharedKillSwitch end = node.follow(new WorkloadConsumer(workload, prefix)::accept, delivered);
     new WorkloadWriter(workload, prefix, node.streams(Use.COMMAND)).write();
     delivered.await("delivered");
     end.shutdown();

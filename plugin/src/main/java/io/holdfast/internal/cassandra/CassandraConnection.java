@@ -36,6 +36,7 @@ import io.holdfast.internal.cassandra.session.SetupRequests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
+import io.holdfast.internal.metrics.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -450,7 +451,8 @@ final class CassandraConnection {
             reconnection::admission,
             this::waitsForDisk,
             shared != null,
-            measurements::report);
+            measurements::report,
+            () -> measurements.add(Quantity.HEDGES, 1));
     makesCopies = settings.copies() && SchemaVersion.of(stored).hasCopies();
     Tables ready = Tables.of(requests, statements, settings, reads, stored, address());
     settingsTable = ready.settings();

@@ -238,6 +238,11 @@ public final class ShardedStreams implements Streams {
   }
 
   @Override
+  public CallQueue calls() {
+    return streams.calls();
+  }
+
+  @Override
   public StoredStreams stored() {
     return reader;
   }

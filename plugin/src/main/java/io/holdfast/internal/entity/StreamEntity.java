@@ -46,6 +46,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +125,10 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private final Environment environment;
   private final String streamId;
+
+  /** {@code null} for a stand-in. */
+  private final org.apache.pekko.actor.typed.@Nullable ActorRef<ClusterSharding.ShardCommand> shard;
+
   private final StreamJournal journal;
   private final StoredEvents storedEvents;
   private final Retention retention;
@@ -144,10 +149,14 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private boolean stopping;
 
   private StreamEntity(
-      ActorContext<Object> context, String streamId, Environment environment, boolean isStandIn) {
+      ActorContext<Object> context,
+      String streamId,
+      Environment environment,
+      org.apache.pekko.actor.typed.@Nullable ActorRef<ClusterSharding.ShardCommand> shard) {
     super(context);
     this.environment = environment;
     this.streamId = streamId;
+    this.shard = shard;
     StreamEntitySettings settings = environment.settings();
     this.journal =
         new StreamJournal(environment.journal(), Adapter.toClassic(context.getSelf()), streamId);
@@ -160,7 +169,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     this.timer = new RequestTimer(context, settings.journalTimeout());
     this.stream = StreamState.empty(settings);
     this.acknowledged = stream.info();
-    if (isStandIn) {
+    if (shard == null) {
       expectRetries();
     }
     var previous = environment.local().enter(streamId, context.getSelf().narrow());
@@ -172,9 +181,11 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   static Behavior<StreamCommand> create(
-      String streamId, Environment environment, boolean isStandIn) {
+      String streamId,
+      Environment environment,
+      org.apache.pekko.actor.typed.@Nullable ActorRef<ClusterSharding.ShardCommand> shard) {
     return Behaviors.<Object>setup(
-            context -> new StreamEntity(context, streamId, environment, isStandIn))
+            context -> new StreamEntity(context, streamId, environment, shard))
         .narrow();
   }
 
@@ -535,7 +546,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
     stream =
         new StreamState(
             environment.settings(), found.highestSequenceNr(), found.deletedTo(), properties);
-    admission.beginTerm(found.highestSequenceNr() == 0 && found.properties() == null);
+    boolean isBlank = found.highestSequenceNr() == 0 && found.properties() == null;
+    admission.beginTerm(isBlank);
+    if (isBlank && pending.isEmpty() && shard != null) {
+      // Anybody can ask for any number of absent streams, so they keep no actors.
+      shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
+    }
     acknowledge();
     return loaded;
   }

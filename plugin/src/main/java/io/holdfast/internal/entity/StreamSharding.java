@@ -4,8 +4,11 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.failover.Failover;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.query.StreamReader;
 import java.lang.reflect.RecordComponent;
@@ -85,6 +88,7 @@ public final class StreamSharding {
   private final StreamAccess access;
   private final Failover failover;
   private final StreamRequests requests;
+  private final CallQueue calls;
   private final ActorSystem<?> system;
 
   /** {@code null} until somebody needs it. */
@@ -113,6 +117,13 @@ public final class StreamSharding {
             new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext()),
             new Outbox(settings.appendTimeout(), System::nanoTime),
             system.scheduler());
+    Measurements measurements = Measurements.get(system);
+    this.calls =
+        new CallQueue(
+            settings.node(),
+            settings.readTimeout(),
+            Clocks.of(InstantSource.system(), system.executionContext()),
+            () -> measurements.add(Quantity.CALLS_REFUSED, 1));
     this.system = system;
   }
 
@@ -220,7 +231,9 @@ public final class StreamSharding {
     ClusterSharding sharding = ClusterSharding.get(system);
     Entity<StreamCommand, ShardingEnvelope<StreamCommand>> entity =
         Entity.of(
-                typeKey, context -> StreamEntity.create(context.getEntityId(), environment, false))
+                typeKey,
+                context ->
+                    StreamEntity.create(context.getEntityId(), environment, context.getShard()))
             .withEntityProps(DISPATCHER)
             .withAllocationStrategy(ShardedStreams.allocation(system, settings))
             .withStopMessage(StreamCommand.Stop.INSTANCE)
@@ -232,7 +245,7 @@ public final class StreamSharding {
     access.onSystemEnd(failover.requests()::end);
     failover.start(
         Adapter.toClassic(region),
-        streamId -> StreamEntity.create(streamId, environment, true),
+        streamId -> StreamEntity.create(streamId, environment, null),
         DISPATCHER_PATH,
         () -> ShardedStreams.connect(system, settings));
     return new StreamSharding(
@@ -241,12 +254,15 @@ public final class StreamSharding {
 
   private static ClusterShardingSettings shardingSettings(
       ActorSystem<?> system, StreamEntitySettings settings) {
+    PassivationStrategySettings limited =
+        PassivationStrategySettings$.MODULE$
+            .defaults()
+            .withActiveEntityLimit(settings.node().maxActiveStreams())
+            .withLeastRecentlyUsedReplacement();
     PassivationStrategySettings passivation =
         settings.passivateAfter().isZero()
-            ? PassivationStrategySettings$.MODULE$.disabled()
-            : PassivationStrategySettings$.MODULE$
-                .defaults()
-                .withIdleEntityPassivation(settings.passivateAfter());
+            ? limited
+            : limited.withIdleEntityPassivation(settings.passivateAfter());
     // Even if the application has its own entities remembered: a stream starts when it is needed.
     return ClusterShardingSettings.create(system)
         .withRememberEntities(false)
@@ -270,6 +286,10 @@ public final class StreamSharding {
 
   ActorSystem<?> system() {
     return system;
+  }
+
+  CallQueue calls() {
+    return calls;
   }
 
   StreamAccess access() {

@@ -55,6 +55,11 @@ public interface Streams {
   /** See {@link io.holdfast.eventstore.protocol.StreamCommand.GetInfo}. */
   CompletionStage<StreamReply.ToGetInfo> info(String streamId, ReadConsistency consistency);
 
+  /** Limits the calls of this node. The methods above send single attempts, and do not pass it. */
+  default CallQueue calls() {
+    return CallQueue.unlimited();
+  }
+
   /** The events, which are read on this node. */
   StoredStreams stored();
 

@@ -59,14 +59,33 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   /**
+   * @param bytes the size of the request's events
    * @param unknown converts an unknown outcome to an answer
    * @param unsent converts a refusal to an answer, for a request that was never sent
    */
   static <R extends StreamReply> CompletionStage<Answer<R>> ask(
       String streamId,
+      long bytes,
       Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
-      Function<StreamReply.Unavailable, R> unsent,
+      Function<StreamReply.ToAny, R> unsent,
+      Attempts attempts) {
+    Moment called = attempts.clocks().now();
+    return attempts
+        .streams()
+        .calls()
+        .run(
+            bytes,
+            attempts.timeout(),
+            () -> begin(streamId, request, unknown, unsent, attempts.since(called)),
+            refusal -> new Answer<>(unsent.apply(refusal), new Call()));
+  }
+
+  private static <R extends StreamReply> CompletionStage<Answer<R>> begin(
+      String streamId,
+      Request<R> request,
+      Function<StreamReply.Unknown, R> unknown,
+      Function<StreamReply.ToAny, R> unsent,
       Attempts attempts) {
     RetryUntilCertain<R> asking = new RetryUntilCertain<>(streamId, request, unknown, attempts);
     if (attempts.limit() == null) {
@@ -81,7 +100,7 @@ final class RetryUntilCertain<R extends StreamReply> {
    * Sends the request as soon as streams can be reached, and answers when the time is over at the
    * latest. If the request still waits then, it is never sent.
    */
-  private void sendInTime(Function<StreamReply.Unavailable, R> unsent, long limitMillis) {
+  private void sendInTime(Function<StreamReply.ToAny, R> unsent, long limitMillis) {
     CompletableFuture<Void> sending = attempts.streams().reachable().toCompletableFuture().copy();
     clocks.onTimeout(
         result,

@@ -16,6 +16,7 @@ import io.holdfast.eventstore.protocol.AppendAll.Part;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.eventstore.Retries.Try;
+import io.holdfast.serialization.EventData;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,6 +76,10 @@ record SeveralAppends(StreamAppends appends) {
     AtomicReference<Try> last = new AtomicReference<>(none);
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             parts.get(0).streamId(),
+            parts.stream()
+                .flatMap(part -> part.events().stream())
+                .mapToLong(EventData::sizeInBytes)
+                .sum(),
             (call, repeated) ->
                 new Retries(appends.attempts().streams(), appends.codec(), call)
                     .appendAll(parts, ownIds && !repeated)

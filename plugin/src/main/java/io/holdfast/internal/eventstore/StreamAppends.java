@@ -99,6 +99,7 @@ record StreamAppends(
     boolean ownIds = events.stream().allMatch(event -> event.id() == null);
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             streamId,
+            data.stream().mapToLong(EventData::sizeInBytes).sum(),
             (call, repeated) ->
                 new Retries(attempts.streams(), codec, call)
                     .append(streamId, data, expectedVersion, ownIds && !repeated),

@@ -219,8 +219,8 @@ final class StreamChanges {
       String streamId,
       RetryUntilCertain.Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
-      Function<StreamReply.Unavailable, R> unsent,
+      Function<StreamReply.ToAny, R> unsent,
       Moment began) {
-    return RetryUntilCertain.ask(streamId, request, unknown, unsent, attempts.since(began));
+    return RetryUntilCertain.ask(streamId, 0, request, unknown, unsent, attempts.since(began));
   }
 }

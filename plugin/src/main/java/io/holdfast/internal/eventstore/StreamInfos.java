@@ -24,7 +24,8 @@ record StreamInfos(Streams streams) {
 
   CompletionStage<StreamReply.Info> info(String streamId, ReadConsistency consistency) {
     return streams
-        .info(streamId, consistency)
+        .calls()
+        .query(() -> streams.info(streamId, consistency))
         .handle(
             (reply, failure) -> {
               if (reply instanceof StreamReply.Info info) {

@@ -26,6 +26,16 @@ public enum Quantity {
       "streams",
       false,
       "Streams that this node has begun to serve as a stand-in"),
+  HEDGES(
+      "holdfast.cassandra.hedges",
+      "requests",
+      false,
+      "Further copies of slow requests that were sent to Cassandra"),
+  CALLS_REFUSED(
+      "holdfast.eventstore.calls.refused",
+      "calls",
+      false,
+      "Calls of the event store that were not sent, because this node had too many"),
   LOG_ENTRIES(
       "holdfast.log.entries",
       "batches",

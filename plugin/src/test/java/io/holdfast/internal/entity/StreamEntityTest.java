@@ -83,7 +83,7 @@ class StreamEntityTest {
                 new StreamReader(system, "holdfast"),
                 InstantSource.system(),
                 local),
-            false),
+            system.ignoreRef()),
         name,
         Props.empty());
   }

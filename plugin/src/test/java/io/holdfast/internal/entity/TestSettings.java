@@ -20,6 +20,7 @@ final class TestSettings {
         Duration.ofSeconds(1),
         10,
         Duration.ZERO,
+        NodeLimits.NONE,
         100,
         1_000_000,
         new StreamLimits(

@@ -56,6 +56,7 @@ final class Bounds {
   private int rivalsFrom;
   private boolean fullClaimer;
   private int coldReads;
+  private boolean hedge;
 
   private Bounds(int writers, int activations, int writes, String description) {
     this.writers = writers;
@@ -119,6 +120,7 @@ final class Bounds {
     copy.rivalsFrom = rivalsFrom;
     copy.fullClaimer = fullClaimer;
     copy.coldReads = coldReads;
+    copy.hedge = hedge;
     change.accept(copy);
     return copy;
   }
@@ -367,6 +369,15 @@ final class Bounds {
   /** The last actor may read the stream without recovering it. */
   Bounds withColdReads(int count) {
     return with(count + " cold reads", copy -> copy.coldReads = count);
+  }
+
+  /** One plain write may arrive a second time, at any later step. Needs one replica. */
+  Bounds withHedge() {
+    return with("a hedge", copy -> copy.hedge = true);
+  }
+
+  boolean hedge() {
+    return hedge;
   }
 
   int coldReadsOf(int writer) {

@@ -163,6 +163,8 @@ enum Fault {
   COLD_ROW_READ_ONCE,
   /** A read without a claim shows a last batch that a claim may clear. */
   COLD_READ_WITHOUT_REVOCATIONS,
+  /** The second copy of a hedged write gets its write time when it arrives. */
+  DUPLICATE_WITH_NEW_TIME,
   /** An incomplete last batch is cleared without a look at the log. */
   DAMAGE_TAKEN_FOR_UNACKNOWLEDGED,
   /** Nobody asks the log about last rows that have lost their headers. */

@@ -278,7 +278,7 @@ class FencingSearchTest {
   static List<Bounds> coldReadBounds() {
     return List.of(
         coldReads(2, 2).withQuietWriter().withColdReads(2).withQuestions(1).withFailures(1),
-        coldReads(2, 2).withQuietWriter().withDeletions(1),
+        coldReads(2, 2).withQuietWriter().withDeletions(1).withColdReads(2),
         coldReads(2, 2).withQuietWriter().withReplicas().withFailures(1),
         coldReads(2, 0).withQuietWriter().withParts(1),
         coldReads(2, 1).withSeals().withColdReads(2),
@@ -290,6 +290,22 @@ class FencingSearchTest {
   @MethodSource("coldReadBounds")
   @Tag("slow")
   void aReadWithoutAClaimIsLinearizable(Bounds bounds) {
+    assertNoViolation(bounds, 100);
+  }
+
+  static List<Bounds> hedgeBounds() {
+    Bounds hedged = takeover(Bounds.of(2, 1, 1)).withHedge();
+    return List.of(
+        hedged.withDeletions(1),
+        hedged.withCleanUps(1),
+        hedged.withRestart().withFeed(1).withDeletions(1),
+        rivals().withFullClaimer().withHedge());
+  }
+
+  @ParameterizedTest
+  @MethodSource("hedgeBounds")
+  @Tag("slow")
+  void aLateDuplicateChangesNothing(Bounds bounds) {
     assertNoViolation(bounds, 100);
   }
 
@@ -504,6 +520,9 @@ class FencingSearchTest {
         Arguments.of(Fault.LATE_BID_COUNTS, rivals().withFullClaimer()),
         Arguments.of(Fault.COLD_ROW_READ_ONCE, coldReads(2, 1).withQuietWriter().withDeletions(1)),
         Arguments.of(Fault.COLD_READ_WITHOUT_REVOCATIONS, coldReads(3, 1).withQuietWriter()),
+        Arguments.of(Fault.DUPLICATE_WITH_NEW_TIME, takeover(once).withHedge()),
+        Arguments.of(
+            Fault.DUPLICATE_WITH_NEW_TIME, once.withRestart().withDeletions(1).withHedge()),
         Arguments.of(Fault.DAMAGE_TAKEN_FOR_UNACKNOWLEDGED, damaged()),
         Arguments.of(Fault.HEADERLESS_ROWS_IGNORED, damaged()),
         Arguments.of(Fault.LATE_BATCH_TAKEN_FOR_DAMAGED, damaged()),

@@ -150,6 +150,16 @@ final class ModelStorage {
       return write && !(effect instanceof Log log && log.isMarker());
     }
 
+    /** Whether it is a plain write, of which Holdfast may send a second copy. */
+    boolean mayBeHedged() {
+      return write && !conditional;
+    }
+
+    void succeedBeforeItsDuplicate() {
+      duplicate = this;
+      succeed(Pair.SINGLE);
+    }
+
     /** A row of the log that is replaced where storage refuses it. */
     boolean isBatchesRow() {
       return effect instanceof Log log && !log.isMarker();
@@ -323,6 +333,9 @@ final class ModelStorage {
   private final List<Request> orphans = new ArrayList<>();
   private boolean hasGotInsert;
 
+  /** A write that was answered, and whose second copy is still on its way. */
+  private @Nullable Request duplicate;
+
   ModelStorage(Bounds bounds, Fault fault) {
     this.events = new ModelEvents(bounds.replicas(), bounds.partitionSize());
     this.writers = bounds.writers();
@@ -399,6 +412,23 @@ final class ModelStorage {
   void takeEffectLate(Request orphan) {
     orphans.remove(orphan);
     orphan.effect.takeEffect();
+    prune();
+  }
+
+  boolean hasDuplicate() {
+    return duplicate != null;
+  }
+
+  /** It may come after anything: a deletion, a claim, or the end of its writer. */
+  void deliverDuplicate() {
+    Effectful<?> late = requireNonNull(duplicate).effect;
+    duplicate = null;
+    if (fault == Fault.DUPLICATE_WITH_NEW_TIME && late instanceof Insert insert) {
+      late = insert.later();
+    }
+    if (!late.isSpent()) {
+      late.takeEffect();
+    }
     prune();
   }
 
@@ -578,6 +608,23 @@ final class ModelStorage {
 
     Insert(List<Row> batch) {
       this.batch = batch;
+    }
+
+    Insert later() {
+      return new Insert(
+          batch.stream()
+              .map(
+                  row ->
+                      new Row(
+                          row.sequenceNr(),
+                          row.epoch() + 100,
+                          row.event(),
+                          row.batchFirst(),
+                          row.batchLast(),
+                          row.writer(),
+                          row.logPosition(),
+                          row.transaction()))
+              .toList());
     }
 
     boolean hasMany() {
@@ -1045,6 +1092,7 @@ final class ModelStorage {
             state.append(shortened(transaction)).append(decision == Decision.COMMIT ? '+' : '-'));
     appendSorted(state, requests.stream().map(request -> request.writer + request.state()));
     appendSorted(state, orphans.stream().map(orphan -> orphan.label));
+    state.append(duplicate == null ? "" : duplicate.label);
   }
 
   private static void appendSorted(StringBuilder state, java.util.stream.Stream<String> items) {

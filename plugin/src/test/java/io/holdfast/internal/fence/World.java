@@ -54,6 +54,7 @@ final class World {
   private int replacements;
   private int partReads;
   private int failures;
+  private boolean mayHedge;
   private boolean hasForgotten;
 
   /** The batches that were issued, as far as they have more than one event. */
@@ -77,6 +78,7 @@ final class World {
     this.replacements = bounds.replacements();
     this.partReads = bounds.partReads();
     this.failures = bounds.failures();
+    this.mayHedge = bounds.hedge();
   }
 
   /**
@@ -140,6 +142,9 @@ final class World {
                 () -> "a week passes, in touch: " + Integer.toBinaryString(mask),
                 () -> passWeek(mask)));
       }
+    }
+    if (storage.hasDuplicate()) {
+      choices.add(new Choice(() -> "the duplicate arrives", storage::deliverDuplicate));
     }
     transactions.addChoices(choices);
     if (closer != null) {
@@ -239,6 +244,15 @@ final class World {
     if (request.mayBeAnsweredLater()) {
       choices.add(
           new Choice(() -> who + request.label + ": stored, answer later", () -> request.reach(0)));
+    }
+    if (mayHedge && request.mayBeHedged()) {
+      choices.add(
+          new Choice(
+              () -> who + request.label + ", hedged",
+              () -> {
+                mayHedge = false;
+                request.succeedBeforeItsDuplicate();
+              }));
     }
     if (request.mayBeLost()) {
       addFailure(choices, () -> who + request.label + ": no answer", request::lose);
@@ -514,7 +528,12 @@ final class World {
     StringBuilder state = new StringBuilder(512);
     storage.describe(state);
     state.append(acknowledged).append(refused).append(weeks).append(replacements).append(partReads);
-    state.append(requestedDeletion).append(acknowledgedDeletion).append(snapshots).append(shown);
+    state
+        .append(requestedDeletion)
+        .append(acknowledgedDeletion)
+        .append(snapshots)
+        .append(shown)
+        .append(mayHedge ? "h" : "");
     state.append(hasForgotten ? "forgotten" : "").append(failures).append(awaitsEvents());
     transactions.describe(state);
     if (closer != null) {

@@ -59,6 +59,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three replicas without hints, of which any two answer: what one of them has alone is read through
@@ -144,6 +146,11 @@ class ThreeReplicasTest {
           StateWriter.store(cluster.node(0).system(), "holdfast.durable-state-store"), id);
     }
 
+    /** Takes the stream over with an empty append, and returns its version. */
+    long claim(String stream) {
+      return await().ignoreExceptions().until(() -> get(append(stream)), version -> true);
+    }
+
     long version(String stream) {
       return await()
           .ignoreExceptions()
@@ -217,7 +224,7 @@ class ThreeReplicasTest {
               found[0] = stream;
               // The owner's epoch begins after these, so that a claim reads the epoch of event 4.
               other.store(stream, 3, "1", "2", "3");
-              assertThat(owner.version(stream)).isEqualTo(3);
+              assertThat(owner.claim(stream)).isEqualTo(3);
               b.pause();
               c.pause();
               CompletionStage<Long> append = owner.append(stream, ids);
@@ -374,7 +381,7 @@ class ThreeReplicasTest {
 
     c.pause();
     // Nothing but the take-over reads event 4 through A.
-    long taken = other.version(stream);
+    long taken = other.claim(stream);
     assertThat(taken).isIn(3L, 4L);
 
     c.resume();
@@ -503,7 +510,11 @@ class ThreeReplicasTest {
       c.pause();
       gate.freezeAt(CqlRequest.EPOCH_READ.of(stream), 1, CqlGate.Side.AFTER);
       CompletionStage<List<String>> claim =
-          CompletableFuture.supplyAsync(() -> claimer.read(stream));
+          CompletableFuture.supplyAsync(
+              () -> {
+                claimer.claim(stream);
+                return claimer.read(stream);
+              });
       gate.awaitFrozen();
       c.resume();
       a.pause();
@@ -600,6 +611,17 @@ class ThreeReplicasTest {
               .setConsistencyLevel(ConsistencyLevel.ALL);
       assertThatThrownBy(() -> session.execute(write)).isInstanceOf(WriteTimeoutException.class);
     }
+  }
+
+  /** Requests have no timeout here, so one that waits for the frozen node never ends. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noRequestWaitsForAFrozenCoordinator(boolean isSessionOfApplication) throws Exception {
+    owner.store("before the freeze " + isSessionOfApplication, 1, "1");
+    FrozenCoordinator.check(
+        cassandra,
+        TestConfig.journal(CASSANDRA, keyspace, EveryNode.settings(cassandra) + SETTINGS),
+        isSessionOfApplication);
   }
 
   @Test

@@ -120,8 +120,11 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   public PageSize size() {
-    return table.pageSize(
-        largestRow, Math.min(range.maxPageRows(), Math.min(cursor.left(), remaining)));
+    long left = Math.min(cursor.left(), remaining);
+    PageSize usual = table.pageSize(largestRow, Math.min(range.maxPageRows(), left));
+    return left > range.maxPageRows()
+        ? usual
+        : PageSize.ofShortRead(table.lately().ever(), left).orElse(usual);
   }
 
   /** Reads a page that holds at most this many bytes, which the caller has reserved. */

@@ -11,6 +11,7 @@ import io.holdfast.internal.settings.ReadSettings;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -42,6 +43,7 @@ public record CassandraSettings(
     String driverProfile,
     int maxConcurrentRequests,
     int maxQueuedRequests,
+    Optional<Duration> hedgeDelay,
     int pageSize,
     int maxRequestPartitions,
     int maxRequestBytes,
@@ -76,6 +78,7 @@ public record CassandraSettings(
         section.text("driver-profile"),
         section.integer("max-concurrent-requests", 1, 1_000_000),
         section.integer("max-queued-requests", 0, 100_000_000),
+        section.periodOrOff("hedge-delay"),
         advanced.integer("page-size", 1, 10_000),
         advanced.integer("write-groups.max-streams", 1, 1_000),
         advanced.bytes("write-groups.max-bytes", 1_024, 1 << 20),

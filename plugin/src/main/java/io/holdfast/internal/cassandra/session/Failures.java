@@ -62,7 +62,7 @@ public final class Failures {
     if (cause instanceof StorageException translated) {
       return translated;
     }
-    boolean harmless = neverApplied(cause, sent) && neverApplied(earlierAttempts(cause), sent);
+    boolean harmless = isClean(cause, sent);
     String message =
         harmless
             ? "Cassandra refused or never saw the request to %s: %s"
@@ -73,6 +73,11 @@ public final class Failures {
         String.format(Locale.ROOT, message, operation, cause) + remedy,
         harmless ? Effect.NONE : Effect.UNKNOWN,
         cause);
+  }
+
+  /** Whether an error of the driver proves that the request had no effect, and never will. */
+  static boolean isClean(Throwable cause, Sent sent) {
+    return neverApplied(cause, sent) && neverApplied(earlierAttempts(cause), sent);
   }
 
   /**

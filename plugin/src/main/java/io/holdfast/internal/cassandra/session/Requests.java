@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,7 +42,7 @@ public final class Requests {
   private static final int SMALLER = 8;
 
   private final CqlSession session;
-  private final Function<Statement<?>, CompletionStage<AsyncResultSet>> sender;
+  private final BiFunction<Statement<?>, Sent, CompletionStage<AsyncResultSet>> sender;
   private final CqlIdentifier keyspace;
   private final Runnable keyspaceCheck;
   private final Supplier<CompletionStage<Void>> admission;
@@ -72,13 +73,15 @@ public final class Requests {
         () -> CompletableFuture.completedFuture(null),
         () -> false,
         isShared,
-        problems);
+        problems,
+        () -> {});
   }
 
   /**
    * @param admission see {@link Reconnection#admission}
    * @param isShared whether the session belongs to the application
    * @param problems gets what failures tell about Cassandra
+   * @param onHedge is called for each further copy of a slow request
    */
   public Requests(
       CqlSession session,
@@ -87,7 +90,8 @@ public final class Requests {
       Supplier<CompletionStage<Void>> admission,
       BooleanSupplier waitsForDisk,
       boolean isShared,
-      BiConsumer<Problem, String> problems) {
+      BiConsumer<Problem, String> problems,
+      Runnable onHedge) {
     this.session = session;
     this.keyspaceCheck = keyspaceCheck;
     this.admission = admission;
@@ -103,8 +107,14 @@ public final class Requests {
             .getConfig()
             .getProfile(settings.driverProfile())
             .getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
-    this.sender =
+    Function<Statement<?>, CompletionStage<AsyncResultSet>> direct =
         isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
+    this.sender =
+        settings.hedgeDelay().isPresent()
+            ? new Hedging(
+                    session, direct, settings.driverProfile(), settings.hedgeDelay().get(), onHedge)
+                ::send
+            : (statement, sent) -> direct.apply(statement);
   }
 
   /** See {@link CommitLogSyncCheck#waitsForDisk}. */
@@ -177,16 +187,16 @@ public final class Requests {
    * Turns exceptions of the driver into failures. After such an exception, nobody knows whether the
    * request was sent. Passes over empty pages, which the protocol allows at any place.
    */
-  private CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
+  private CompletionStage<AsyncResultSet> execute(Statement<?> statement, Sent sent) {
     try {
       keyspaceCheck.run();
       return admission
           .get()
-          .thenCompose(admitted -> sender.apply(statement))
+          .thenCompose(admitted -> sender.apply(statement, sent))
           .thenCompose(
               page ->
                   page.remaining() == 0 && page.hasMorePages()
-                      ? execute(after(statement, page))
+                      ? execute(after(statement, page), sent)
                       : CompletableFuture.completedFuture(page));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
@@ -261,7 +271,7 @@ public final class Requests {
 
   private CompletionStage<AsyncResultSet> translated(
       Statement<?> statement, Supplier<String> operation, Sent sent) {
-    return execute(statement)
+    return execute(statement, sent)
         .exceptionally(
             failure -> {
               Throwable cause = Stages.unwrap(failure);

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.entity;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the calls that a node has in flight. Too many would all time out together, with unknown
+ * outcomes. Further calls wait here, where they can still be refused with certainty, and begin in
+ * their order. A call keeps its place in flight over its retries. Thread-safe.
+ */
+public final class CallQueue {
+  /** The memory of a call besides its events. */
+  private static final int CALL_BYTES = 2 << 10;
+
+  private final NodeLimits limits;
+  private final Duration readTimeout;
+  private final Clocks clocks;
+  private final Runnable onRefusal;
+
+  // Guarded by this object.
+  private final Set<Waiting<?>> waiting = new LinkedHashSet<>();
+  private int inFlight;
+  private long bytes;
+
+  /** Whether a thread begins waiting calls. No other call may overtake those. */
+  private boolean isStarting;
+
+  CallQueue(NodeLimits limits, Duration readTimeout, Clocks clocks, Runnable onRefusal) {
+    this.limits = limits;
+    this.readTimeout = readTimeout;
+    this.clocks = clocks;
+    this.onRefusal = onRefusal;
+  }
+
+  /** A queue in which no call waits. */
+  static CallQueue unlimited() {
+    return new CallQueue(NodeLimits.NONE, Duration.ZERO, Clocks.system(), () -> {});
+  }
+
+  /** A call, and its result. */
+  private final class Waiting<R> {
+    final long size;
+    final Supplier<CompletionStage<R>> call;
+    final CompletableFuture<R> result = new CompletableFuture<>();
+
+    Waiting(long size, Supplier<CompletionStage<R>> call) {
+      this.size = size;
+      this.call = call;
+    }
+
+    void begin() {
+      CompletionStage<R> answer;
+      try {
+        answer = call.get();
+      } catch (RuntimeException e) {
+        answer = failedFuture(e);
+      }
+      answer.whenComplete(
+          (value, failure) -> {
+            end(size);
+            Stages.complete(result, value, failure);
+          });
+    }
+  }
+
+  /** Runs a query when its turn has come. */
+  public CompletionStage<StreamReply.ToGetInfo> query(
+      Supplier<CompletionStage<StreamReply.ToGetInfo>> query) {
+    return run(0, readTimeout, query, refusal -> refusal);
+  }
+
+  /**
+   * Runs a call when its turn has come.
+   *
+   * @param timeout of the whole call. It waits for two thirds of it, which leaves one attempt
+   * @param refused converts the reason why the call never begins
+   */
+  public <R> CompletionStage<R> run(
+      long eventBytes,
+      Duration timeout,
+      Supplier<CompletionStage<R>> call,
+      Function<StreamReply.ToAny, R> refused) {
+    Waiting<R> next = new Waiting<>(eventBytes + CALL_BYTES, call);
+    boolean begins;
+    boolean hasBytes;
+    boolean isAdmitted;
+    synchronized (this) {
+      begins = waiting.isEmpty() && !isStarting && inFlight < limits.maxConcurrentCalls();
+      hasBytes = bytes == 0 || bytes + next.size <= limits.maxCallBytes();
+      isAdmitted = hasBytes && (begins || waiting.size() < limits.maxQueuedCalls());
+      if (isAdmitted) {
+        bytes += next.size;
+        if (begins) {
+          inFlight++;
+        } else {
+          waiting.add(next);
+        }
+      }
+    }
+    if (!isAdmitted) {
+      onRefusal.run();
+      return completedFuture(refused.apply(overloaded(hasBytes)));
+    } else if (begins) {
+      next.begin();
+    } else {
+      Duration wait = timeout.minus(timeout.dividedBy(3));
+      clocks.onTimeout(
+          next.result,
+          wait,
+          () -> {
+            if (withdraw(next)) {
+              onRefusal.run();
+              next.result.complete(refused.apply(expired(wait)));
+            }
+          });
+    }
+    return next.result;
+  }
+
+  private synchronized boolean withdraw(Waiting<?> call) {
+    boolean hasWaited = waiting.remove(call);
+    bytes -= hasWaited ? call.size : 0;
+    return hasWaited;
+  }
+
+  private void end(long size) {
+    synchronized (this) {
+      inFlight--;
+      bytes -= size;
+      if (isStarting || waiting.isEmpty()) {
+        return;
+      }
+      isStarting = true;
+    }
+    for (Waiting<?> next = takeNext(); next != null; next = takeNext()) {
+      next.begin();
+    }
+  }
+
+  private synchronized @Nullable Waiting<?> takeNext() {
+    isStarting = !waiting.isEmpty() && inFlight < limits.maxConcurrentCalls();
+    if (!isStarting) {
+      return null;
+    }
+    Waiting<?> next = waiting.iterator().next();
+    waiting.remove(next);
+    inFlight++;
+    return next;
+  }
+
+  /** Not formatted, because a refusal must cost much less than a call. */
+  private StreamReply.Overloaded overloaded(boolean hasBytes) {
+    String limit =
+        hasBytes
+            ? limits.maxQueuedCalls()
+                + " calls wait on this node, the limit ("
+                + limits.section()
+                + ".max-queued-calls)"
+            : "the calls of this node would exceed "
+                + limits.maxCallBytes()
+                + " bytes ("
+                + limits.section()
+                + ".max-call-bytes)";
+    return new StreamReply.Overloaded(
+        limit + "; try again with backoff, and keep fewer calls in flight");
+  }
+
+  private StreamReply.Unavailable expired(Duration wait) {
+    return new StreamReply.Unavailable(
+        "the call was not sent, because it has waited for %s ms behind the %s calls that this node has in flight (%s.max-concurrent-calls); try again with backoff"
+            .formatted(wait.toMillis(), limits.maxConcurrentCalls(), limits.section()));
+  }
+}
