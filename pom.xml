@@ -69,6 +69,7 @@
     <cassandra.version>5.0.9</cassandra.version>
     <cassandra-driver.version>4.19.3</cassandra-driver.version>
     <jackson.version>2.21.8</jackson.version>
+    <jackson3.version>3.1.8</jackson3.version>
     <micrometer.version>1.17.2</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <pekko-http.version>1.3.0</pekko-http.version>
@@ -131,6 +132,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson3.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -95,6 +95,12 @@
       <artifactId>pekko-projection-core_${scala.binary.version}</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For those whose events use Jackson 3; nobody else needs it. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- For those who encrypt events; nobody else needs it. -->
     <dependency>
       <groupId>com.google.crypto.tink</groupId>

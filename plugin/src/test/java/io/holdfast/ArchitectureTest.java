@@ -244,6 +244,17 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage("io.opentelemetry..", "io.holdfast.eventstore.tracing");
 
+  /** Jackson 3 is optional. */
+  @ArchTest
+  static final ArchRule ONLY_ITS_SERIALIZER_KNOWS_JACKSON_3 =
+      noClasses()
+          .that(not(nameStartingWith("io.holdfast.serialization.Jackson3EventSerializer")))
+          .and()
+          .resideOutsideOfPackage("io.holdfast.internal.serialization.jackson3")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("tools.jackson..");
+
   /** Pekko Projection is optional, too. */
   @ArchTest
   static final ArchRule ONLY_ONE_PACKAGE_KNOWS_PEKKO_PROJECTION =

@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.holdfast.internal.serialization.NegativeZeros;
+import io.holdfast.internal.serialization.jackson3.Jackson3Trees;
+import io.holdfast.internal.serialization.json.Jackson;
 import java.io.IOException;
 import java.net.URI;
 import java.time.DateTimeException;
@@ -88,7 +90,18 @@ public final class CloudEventWriter {
    * @param mapper converts the payloads
    */
   public CloudEventWriter(ObjectMapper mapper) {
-    this.mapper = requireNonNull(mapper, "mapper");
+    this.mapper = withAllTrees(requireNonNull(mapper, "mapper"));
+  }
+
+  private static ObjectMapper withAllTrees(ObjectMapper mapper) {
+    if (!Jackson.THREE.isPresent()) {
+      return mapper;
+    }
+    try {
+      return mapper.copy().registerModule(Jackson3Trees.module());
+    } catch (IllegalStateException e) { // Its class does not support copies.
+      return mapper.registerModule(Jackson3Trees.module());
+    }
   }
 
   /** The event as JSON, without the end of the line. */

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeFeature;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.holdfast.internal.serialization.StoredJson;
+import io.holdfast.internal.serialization.json.JacksonVersions;
 import java.net.InetAddress;
 
 /** The default mapper of a {@link JsonEventSerializer}. It can read everything that it writes. */
@@ -18,6 +19,14 @@ final class DefaultMapper {
   private DefaultMapper() {}
 
   static ObjectMapper create() {
+    try {
+      return configured();
+    } catch (LinkageError e) {
+      throw JacksonVersions.explain(e);
+    }
+  }
+
+  private static ObjectMapper configured() {
     return JsonMapper.builder(StoredJson.factory())
         .addModule(new Jdk8Module())
         .addModule(new JavaTimeModule().disable(JavaTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID))

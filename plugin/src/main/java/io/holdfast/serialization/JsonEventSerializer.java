@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.serialization;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
-import io.holdfast.internal.serialization.NegativeZeros;
 import io.holdfast.internal.serialization.StoredJson;
+import io.holdfast.internal.serialization.jackson3.Jackson3Trees;
+import io.holdfast.internal.serialization.json.ForeignAnnotations;
+import io.holdfast.internal.serialization.json.Jackson;
+import io.holdfast.internal.serialization.json.JsonBinding;
+import io.holdfast.internal.serialization.json.Language;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The default serializer, which writes JSON with Jackson. Payloads are classes, records, records of
- * a sealed interface, or {@link JsonNode}. Events of types that are not registered are read as
+ * The default serializer, which writes JSON with Jackson 2. Payloads are classes, records, records
+ * of a sealed interface, or {@link JsonNode}. Events of types that are not registered are read as
  * {@link JsonNode}.
  *
  * <pre>{@code
@@ -57,36 +59,38 @@ public final class JsonEventSerializer implements EventSerializer {
    */
   private static final int MAX_OBJECT_NESTING = 200;
 
-  private final ObjectMapper mapper;
+  /** Checks JSON, and reads the trees for upcasters. */
+  private final Jackson2Binding trees;
 
-  /**
-   * Writes payloads that are read as trees. In a tree, a NaN in quotes would be read as a string.
-   */
-  private final ObjectWriter treeWriter;
-
+  private final JsonBinding objects;
   private final Map<String, Class<?>> classes;
   private final Map<Class<?>, String> names;
   private final Map<String, Integer> schemaVersions;
   private final Upcasters upcasters;
   private final ReadBack readBack;
-  private final HiddenFields hiddenFields;
+  private final LossCheck lossCheck;
+
+  /** Null with Jackson 3. */
+  private final @Nullable HiddenFields hiddenFields;
 
   /** Why objects of a class are not written, by the name of their type. */
   private final Map<String, String> refusals;
 
   private JsonEventSerializer(
       Builder builder,
-      ObjectMapper mapper,
+      Jackson2Binding trees,
+      JsonBinding objects,
       ReadBack readBack,
-      HiddenFields hiddenFields,
+      @Nullable HiddenFields hiddenFields,
       Map<String, String> refusals) {
-    this.mapper = mapper;
-    this.treeWriter = mapper.writer().without(JsonWriteFeature.WRITE_NAN_AS_STRINGS);
+    this.trees = trees;
+    this.objects = objects;
     this.classes = Map.copyOf(builder.classes);
     this.names = Map.copyOf(builder.names);
     this.schemaVersions = Map.copyOf(builder.schemaVersions);
     this.upcasters = builder.upcasters;
     this.readBack = readBack;
+    this.lossCheck = new LossCheck(builder.level, builder.lossy, hiddenFields != null);
     this.hiddenFields = hiddenFields;
     this.refusals = Map.copyOf(refusals);
   }
@@ -167,7 +171,7 @@ public final class JsonEventSerializer implements EventSerializer {
               .formatted(payload.getClass().getName(), name, type));
     }
     boolean isBound = name != null || classes.containsKey(type);
-    byte[] bytes = write(isBound ? mapper.writer() : treeWriter, type, payload);
+    byte[] bytes = write(type, payload, isBound);
     StoredJson.Shape shape = check(type, payload, bytes, isBound);
     SerializedPayload written =
         SerializedPayload.json(schemaVersion, ByteString.fromArrayUnsafe(bytes));
@@ -176,23 +180,35 @@ public final class JsonEventSerializer implements EventSerializer {
         // Checks that another class, or a tree, can be read as the registered class.
         deserialize(type, written);
       }
+    } else if (!isUpcast) {
+      checkCopy(type, payload, written, shape);
     } else if (readBack.isNeeded(type, shape)) {
-      List<TypedPayload> read = deserialize(type, written);
-      if (!isUpcast) {
-        byte[] again = write(mapper.writer(), type, read.get(0).payload());
-        ReadBack.checkSame(type, payload, written.bytes(), ByteString.fromArrayUnsafe(again));
-      }
+      deserialize(type, written);
       readBack.succeeded(type, shape);
-    }
-    if (name != null && !isUpcast) {
-      hiddenFields.check(type, payload, () -> deserialize(type, written).get(0).payload());
     }
     return written;
   }
 
-  private static byte[] write(ObjectWriter writer, String type, Object payload) {
+  private void checkCopy(
+      String type, Object payload, SerializedPayload written, StoredJson.Shape shape) {
+    Supplier<Object> read = () -> deserialize(type, written).get(0).payload();
+    Object copy = read.get();
+    if (readBack.isNeeded(type, shape)) {
+      ReadBack.checkSame(
+          type, payload, written.bytes(), ByteString.fromArrayUnsafe(write(type, copy, true)));
+      readBack.succeeded(type, shape);
+    }
+    if (hiddenFields != null) {
+      hiddenFields.check(type, payload, read);
+    }
+    if (!objects.treeType().isInstance(payload)) { // Trees with the same JSON may not be equal.
+      lossCheck.check(type, payload, copy, read);
+    }
+  }
+
+  private byte[] write(String type, Object payload, boolean isBound) {
     try {
-      return ErrorsAsExceptions.call(() -> writer.writeValueAsBytes(payload));
+      return ErrorsAsExceptions.call(() -> objects.write(payload, isBound));
     } catch (Exception e) { // any exception of the payload's classes
       throw SerializationException.withSummary(
           "payload of event type '%s' (%s) cannot be written as JSON"
@@ -206,7 +222,7 @@ public final class JsonEventSerializer implements EventSerializer {
    * @param isBound whether the JSON will be read as an object of a class
    */
   private StoredJson.Shape check(String type, Object payload, byte[] bytes, boolean isBound) {
-    try (JsonParser written = parser(bytes)) {
+    try (JsonParser written = trees.parser(bytes)) {
       StoredJson.Shape shape = StoredJson.check(written);
       if (isBound && shape.levels() > MAX_OBJECT_NESTING) {
         throw SerializationException.withSummary(
@@ -240,52 +256,23 @@ public final class JsonEventSerializer implements EventSerializer {
     byte[] bytes = payload.bytes().toArrayUnsafe();
     int schemaVersion = payload.schemaVersion();
     if (!upcasters.take(type, schemaVersion)) {
-      return List.of(bind(type, schemaVersion, target -> parse(bytes, target)));
+      return List.of(bind(type, schemaVersion, target -> objects.read(bytes, target)));
     }
-    JsonNode tree = (JsonNode) read(type, JsonNode.class, target -> parse(bytes, target));
+    JsonNode tree = (JsonNode) read(type, JsonNode.class, target -> trees.read(bytes, target));
     return upcasters.upcast(new JsonEvent(type, schemaVersion, tree)).stream()
         .map(
             event ->
                 bind(
                     event.type(),
                     event.schemaVersion(),
-                    target -> convert(event.payload(), target)))
+                    target -> objects.convert(event.payload(), target)))
         .toList();
-  }
-
-  private <T> T convert(JsonNode tree, Class<T> target) throws IOException {
-    return JsonNode.class.isAssignableFrom(target) || tree.isPojo()
-        ? mapper.treeToValue(tree, target)
-        : mapper.readValue(new NegativeZeros(mapper.treeAsTokens(tree)), target);
-  }
-
-  /**
-   * Parses JSON. Payloads of fewer than four bytes are parsed as text: compiled by JDK 17,
-   * Jackson's check of the first four bytes may fail for them with an {@code
-   * ArrayIndexOutOfBoundsException} (seen on 17.0.15).
-   */
-  private <T> T parse(byte[] bytes, Class<T> target) throws IOException {
-    if (NegativeZeros.mayBeIn(bytes)) {
-      try (JsonParser parser = new NegativeZeros(parser(bytes))) {
-        return mapper.readValue(parser, target);
-      }
-    }
-    return bytes.length < 4
-        ? mapper.readValue(new String(bytes, UTF_8), target)
-        : mapper.readValue(bytes, target);
-  }
-
-  /** Handles short payloads like {@link #parse}. */
-  private JsonParser parser(byte[] bytes) throws IOException {
-    return bytes.length < 4
-        ? mapper.createParser(new String(bytes, UTF_8))
-        : mapper.createParser(bytes);
   }
 
   private TypedPayload bind(String type, int schemaVersion, JsonReader reader) {
     Class<?> target = classes.get(type);
     if (target == null) {
-      return new TypedPayload(type, read(type, JsonNode.class, reader));
+      return new TypedPayload(type, read(type, objects.treeType(), reader));
     }
     int known = schemaVersions.getOrDefault(type, 1);
     if (schemaVersion > known) {
@@ -298,8 +285,7 @@ public final class JsonEventSerializer implements EventSerializer {
 
   private Object read(String type, Class<?> target, JsonReader reader) {
     try {
-      return ErrorsAsExceptions.call(
-          () -> requireNonNullElse(reader.read(target), mapper.nullNode()));
+      return ErrorsAsExceptions.call(() -> reader.read(target));
     } catch (Exception e) { // any exception of the payload's classes
       throw SerializationException.withSummary(
           "event type '%s' cannot be read as %s".formatted(type, target.getName()), reason(e), e);
@@ -313,9 +299,9 @@ public final class JsonEventSerializer implements EventSerializer {
         : failure.getMessage();
   }
 
-  /** Reads an object from its bytes or tree; {@code null} for JSON's null. */
+  /** Reads an object from its bytes or tree. */
   private interface JsonReader {
-    @Nullable Object read(Class<?> target) throws IOException;
+    Object read(Class<?> target) throws IOException;
   }
 
   /** Configures a {@link JsonEventSerializer}. Not thread-safe. */
@@ -327,18 +313,49 @@ public final class JsonEventSerializer implements EventSerializer {
     private final Map<String, Integer> schemaVersions = new HashMap<>();
     private Upcasters upcasters = Upcasters.none();
 
-    private boolean isStrict;
+    private final Set<Class<?>> lossy = new HashSet<>();
+    private LossCheck.Level level = LossCheck.Level.LENIENT;
+    private boolean detectsModules = true;
 
     private Builder() {}
 
     /**
      * Rejects each payload that would lose the value of a field that Jackson does not write, unless
-     * the field is transient or ignored. Recommended. Without this option, such a loss is rejected
-     * only if Jackson reads the field or if it has a public accessor. Other losses are logged once
-     * for each class.
+     * the field is transient or ignored. {@link #lossless} includes this. Without this option, such
+     * a loss is rejected only if Jackson reads the field or if it has a public accessor. Other
+     * losses are logged once for each class.
      */
     public Builder strict() {
-      isStrict = true;
+      if (level == LossCheck.Level.LENIENT) {
+        level = LossCheck.Level.STRICT;
+      }
+      return this;
+    }
+
+    /**
+     * Rejects each payload of a registered class that differs from a copy that is read from its
+     * JSON. Recommended. The payload's {@code equals} decides; if even two copies are not equal,
+     * the fields do. Also refuses classes with annotations of Jackson 3, and includes {@link
+     * #strict}. Without this option, a difference that {@code equals} finds is logged once for each
+     * class, and rejects only snapshots.
+     */
+    public Builder lossless() {
+      level = LossCheck.Level.LOSSLESS;
+      return this;
+    }
+
+    /**
+     * Declares that events and snapshots of this class, or of its subtypes, need not equal their
+     * copies, for example because a value is masked. The check of {@link #strict} remains.
+     */
+    public Builder allowLoss(Class<?> type) {
+      lossy.add(requireNonNull(type, "type"));
+      return this;
+    }
+
+    /** Uses Jackson's modules for Kotlin and Scala only if they are given to {@link #module}. */
+    public Builder withoutDetectedModules() {
+      detectsModules = false;
       return this;
     }
 
@@ -350,10 +367,13 @@ public final class JsonEventSerializer implements EventSerializer {
      */
     public Builder mapper(ObjectMapper mapper) {
       this.mapper = requireNonNull(mapper, "mapper");
-      return this;
+      return withoutDetectedModules();
     }
 
-    /** Adds a module of Jackson to the mapper, for example {@code jackson-module-kotlin}. */
+    /**
+     * Adds a module of Jackson to the mapper. The default mapper has those for Kotlin and Scala
+     * already, if they are on the class path.
+     */
     public Builder module(Module module) {
       modules.add(requireNonNull(module, "module"));
       return this;
@@ -382,7 +402,11 @@ public final class JsonEventSerializer implements EventSerializer {
       }
       if (permitted == null) {
         throw new IllegalArgumentException(
-            type.getName() + " is abstract and not sealed; register its concrete classes");
+            type.getName()
+                + " is abstract and not sealed; register its concrete classes"
+                + (Language.of(type).isPresent()
+                    ? ". The JVM sees no sealed trait of Scala, and a sealed type of Kotlin only with jvmTarget 17 or later"
+                    : ""));
       }
       return this;
     }
@@ -485,12 +509,15 @@ public final class JsonEventSerializer implements EventSerializer {
      */
     public JsonEventSerializer build() {
       schemaVersions.forEach(this::checkEarlierVersions);
-      ObjectMapper complete = SortedContents.in(mapper).registerModules(modules);
-      HiddenFields hiddenFields = HiddenFields.of(complete, isStrict);
+      ForeignAnnotations foreign =
+          new ForeignAnnotations(Jackson.TWO, level == LossCheck.Level.LOSSLESS);
+      ObjectMapper complete = complete(foreign);
+      HiddenFields hiddenFields = HiddenFields.of(complete, level != LossCheck.Level.LENIENT);
       Set<String> open = new HashSet<>();
       Map<String, String> refusals = new HashMap<>();
       classes.forEach(
           (type, payloadClass) -> {
+            foreign.check(payloadClass, complete.findMixInClassFor(payloadClass));
             RoundTripCheck check = new RoundTripCheck(complete);
             check.check(type, payloadClass);
             if (check.hasOpenTypes()) {
@@ -499,7 +526,35 @@ public final class JsonEventSerializer implements EventSerializer {
             check.loss().ifPresent(loss -> refusals.put(type, refusal(type, payloadClass, loss)));
           });
       refusals.values().forEach(refusal -> LOG.warn("{}", refusal));
-      return new JsonEventSerializer(this, complete, new ReadBack(open), hiddenFields, refusals);
+      Jackson2Binding binding = new Jackson2Binding(complete);
+      return new JsonEventSerializer(
+          this, binding, binding, new ReadBack(open), hiddenFields, refusals);
+    }
+
+    /** Creates a serializer whose objects another version of Jackson converts. */
+    JsonEventSerializer build(
+        Jackson2Binding trees, JsonBinding objects, Consumer<Class<?>> check) {
+      schemaVersions.forEach(this::checkEarlierVersions);
+      classes.values().forEach(check);
+      return new JsonEventSerializer(
+          this, trees, objects, new ReadBack(classes.keySet()), null, Map.of());
+    }
+
+    /** The application's modules come late, so that their serializers win. */
+    private ObjectMapper complete(ForeignAnnotations foreign) {
+      ObjectMapper complete = SortedContents.in(mapper);
+      boolean hasDetectedKotlin = false;
+      if (detectsModules) {
+        hasDetectedKotlin = LanguageModules.add(complete, Language.KOTLIN, modules);
+        LanguageModules.add(complete, Language.SCALA, modules);
+      }
+      if (Jackson.THREE.isPresent()) {
+        complete.registerModule(Jackson3Trees.module());
+      }
+      LanguageModules.ignoreLazyFields(complete);
+      return complete
+          .registerModules(modules)
+          .registerModule(new Jackson2Rules(foreign, hasDetectedKotlin));
     }
 
     private static String refusal(String type, Class<?> payloadClass, String loss) {

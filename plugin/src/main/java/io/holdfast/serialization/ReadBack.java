@@ -11,16 +11,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Decides which payloads are read back before they are stored, and checks that they lose nothing. A
- * payload that is written, read and written again must give the same JSON, because a class can lose
- * values when it is read, without an error.
+ * Decides which payloads are written a second time, and checks that they lose nothing. A payload
+ * that is written, read and written again must give the same JSON, because a class can lose values
+ * when it is read, without an error.
  *
  * <p>This check takes longer than writing the payload. So it is done only once for each event type
  * and {@link StoredJson.Shape}, unless it depends on the values whether a payload can be read.
  * Thread-safe.
  */
 final class ReadBack {
-  /** The number of shapes to remember. Payloads with other shapes are read back each time. */
+  /** The number of shapes to remember. Payloads with other shapes are checked each time. */
   private static final int MAX_SHAPES = 10_000;
 
   private static final int MAX_SHOWN = 100;
@@ -31,7 +31,7 @@ final class ReadBack {
   private final Set<Known> known = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param always the event types of which every payload is read back
+   * @param always the event types of which every payload is checked
    */
   ReadBack(Set<String> always) {
     this.always = Set.copyOf(always);

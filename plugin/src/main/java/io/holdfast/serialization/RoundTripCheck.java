@@ -49,11 +49,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoundTripCheck {
   private static final String NO_CREATOR =
-      "it has no constructor that Jackson would use; make it a record, or annotate a constructor"
+      "it has no constructor that Jackson would use; make it a record, compile its only constructor with -parameters, or annotate a constructor"
           + " with @JsonCreator and its parameters with @JsonProperty";
-  private static final String KOTLIN =
-      "it is a Kotlin class, which Jackson reads with jackson-module-kotlin only; add that"
-          + " with module(…)";
   private static final Set<JsonTypeInfo.Id> NAMES =
       Set.of(JsonTypeInfo.Id.NAME, JsonTypeInfo.Id.SIMPLE_NAME);
 
@@ -166,8 +163,10 @@ final class RoundTripCheck {
         throw refused(
             path,
             type,
-            "it is abstract, and its JSON would not say of which class it is; annotate it with"
-                + " @JsonTypeInfo and @JsonSubTypes");
+            LanguageModules.missing(mapper, type.getRawClass())
+                .orElse(
+                    "it is abstract, and its JSON would not say of which class it is; annotate it with"
+                        + " @JsonTypeInfo and @JsonSubTypes"));
       }
     } else if (deserializer instanceof BeanDeserializerBase
         && ids == null
@@ -193,7 +192,8 @@ final class RoundTripCheck {
     if (!creator.canCreateUsingDefault()
         && !creator.canCreateFromObjectWith()
         && !creator.canCreateUsingDelegate()) {
-      throw refused(path, type, isKotlin(type.getRawClass()) ? KOTLIN : NO_CREATOR);
+      throw refused(
+          path, type, LanguageModules.missing(mapper, type.getRawClass()).orElse(NO_CREATOR));
     }
     hasOpenTypes |= !createsEveryObject(type.getRawClass(), creator);
     Set<String> written = new HashSet<>();
@@ -339,11 +339,6 @@ final class RoundTripCheck {
     return Modifier.isAbstract(type.getModifiers())
         ? subclasses
         : Stream.concat(Stream.of(type), subclasses);
-  }
-
-  private static boolean isKotlin(Class<?> type) {
-    return Arrays.stream(type.getAnnotations())
-        .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
   }
 
   private static IllegalArgumentException refused(String path, JavaType type, String reason) {

@@ -15,30 +15,18 @@ import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
+import io.holdfast.internal.serialization.json.ContentOrder;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.Hashtable;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes maps and sets without a defined order, such as {@code Map.of}'s, in a fixed order, so that
- * equal payloads give equal bytes in all processes. A map or set with its own order keeps it.
- */
+/** Makes Jackson 2 write maps and sets in their {@link ContentOrder}. */
 final class SortedContents extends BeanSerializerModifier {
   private static final long serialVersionUID = 1L;
 
   private final ObjectMapper mapper;
+  private final ContentOrder order = new ContentOrder(this::json);
 
   private SortedContents(ObjectMapper mapper) {
     this.mapper = mapper;
@@ -76,55 +64,9 @@ final class SortedContents extends BeanSerializerModifier {
         : serializer;
   }
 
-  private Object sorted(Object value) {
-    if (value instanceof Map<?, ?> map) {
-      return map.size() > 1 && hasNoOrder(map) ? sorted(map) : map;
-    } else if (value instanceof Set<?> set) {
-      return set.size() > 1 && hasNoOrder(set) ? sorted(set) : set;
-    }
-    return value;
-  }
-
-  private static boolean hasNoOrder(Map<?, ?> map) {
-    return (map instanceof HashMap && !(map instanceof LinkedHashMap))
-        || map.getClass() == Map.of().getClass()
-        || map instanceof ConcurrentHashMap
-        || map instanceof Hashtable
-        || map instanceof WeakHashMap;
-  }
-
-  /**
-   * Whether the set has no defined order. A set is read as one without an order, unless its class
-   * is known.
-   */
-  private static boolean hasNoOrder(Set<?> set) {
-    return !(set instanceof SortedSet || set instanceof LinkedHashSet || set instanceof EnumSet);
-  }
-
-  private static Map<?, ?> sorted(Map<?, ?> map) {
-    Map<@Nullable Object, @Nullable Object> sorted = new LinkedHashMap<>();
-    map.entrySet().stream()
-        .sorted(Comparator.comparing(entry -> String.valueOf(entry.getKey())))
-        .forEach(entry -> sorted.put(entry.getKey(), entry.getValue()));
-    return sorted;
-  }
-
-  /** Sorts elements by their JSON. Two different elements never have the same JSON. */
-  private Set<?> sorted(Set<?> set) {
-    record Element(@Nullable Object value, String json) {}
-    List<Element> elements = new ArrayList<>(set.size());
-    for (Object value : set) {
-      elements.add(new Element(value, json(value)));
-    }
-    elements.sort(Comparator.comparing(Element::json));
-    Set<@Nullable Object> sorted = new LinkedHashSet<>();
-    elements.forEach(element -> sorted.add(element.value()));
-    return sorted;
-  }
-
   private String json(@Nullable Object element) {
     try {
-      return element instanceof String text ? text : mapper.writeValueAsString(element);
+      return mapper.writeValueAsString(element);
     } catch (JsonProcessingException e) {
       // The set has its own serializer for such elements.
       return String.valueOf(element);
@@ -148,7 +90,7 @@ final class SortedContents extends BeanSerializerModifier {
     @Override
     public void serialize(Object value, JsonGenerator json, SerializerProvider provider)
         throws IOException {
-      sink.serialize(sorted(value), json, provider);
+      sink.serialize(order.sorted(value), json, provider);
     }
 
     @Override

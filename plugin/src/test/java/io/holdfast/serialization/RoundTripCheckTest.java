@@ -75,6 +75,10 @@ class RoundTripCheckTest {
     private final String name;
     private final int size;
 
+    NoCreator(int size, String name) {
+      this(name, size);
+    }
+
     NoCreator(String name, int size) {
       this.name = name;
       this.size = size;
@@ -95,8 +99,8 @@ class RoundTripCheckTest {
   static class OneText {
     private final String name;
 
-    public OneText(String name) {
-      this.name = name;
+    public OneText(String text) {
+      this.name = text;
     }
 
     public String getName() {

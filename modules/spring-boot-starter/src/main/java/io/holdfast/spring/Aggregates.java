@@ -6,6 +6,7 @@ import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.Jackson3EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -51,9 +52,12 @@ final class Aggregates implements BeanDefinitionRegistryPostProcessor {
   }
 
   /** The serializer of an application that has none. */
-  EventSerializer serializer() {
+  EventSerializer serializer(HoldfastProperties.Json json) {
+    Class<?>[] types = eventTypes.values().toArray(Class<?>[]::new);
     try {
-      return JsonEventSerializer.create(eventTypes.values().toArray(Class<?>[]::new));
+      return json == HoldfastProperties.Json.JACKSON3
+          ? Jackson3EventSerializer.create(types)
+          : JsonEventSerializer.create(types);
     } catch (IllegalArgumentException e) {
       throw new IllegalStateException(
           "the event types of the aggregates need a bean of type EventSerializer: "

@@ -200,7 +200,7 @@ public final class HoldfastAutoConfiguration {
         properties.store() == StoreType.MEMORY
             ? TestStores.inMemory(system.settings().config())
             : EventStore.builder(system);
-    builder.serializer(serializer.getIfAvailable(aggregates::serializer));
+    builder.serializer(serializer.getIfAvailable(() -> aggregates.serializer(properties.json())));
     idGenerator.ifAvailable(builder::idGenerator);
     clock.ifUnique(builder::clock);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));

@@ -10,7 +10,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param store Where events are stored. The values "memory" and "test-cassandra" are for tests, and
  *     need holdfast-testkit.
  * @param systemName Name of the actor system. All nodes of a cluster have the same.
+ * @param json Version of Jackson for the events of an application without an EventSerializer bean.
  */
 @ConfigurationProperties("holdfast.spring")
 record HoldfastProperties(
-    @DefaultValue("cassandra") StoreType store, @DefaultValue("holdfast") String systemName) {}
+    @DefaultValue("cassandra") StoreType store,
+    @DefaultValue("holdfast") String systemName,
+    @DefaultValue("jackson2") Json json) {
+  /** The class path does not choose, because the choice decides which annotations count. */
+  enum Json {
+    JACKSON2,
+    JACKSON3
+  }
+}

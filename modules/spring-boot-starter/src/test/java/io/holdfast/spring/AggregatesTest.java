@@ -78,6 +78,17 @@ class AggregatesTest {
             });
   }
 
+  @Test
+  void namesTheDependencyThatJackson3Needs() {
+    application
+        .withPropertyValues("holdfast.spring.json=jackson3")
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("tools.jackson.core:jackson-databind"));
+  }
+
   static class OpenEventType {
     @Bean
     @Aggregate(entityType = "Notebook")

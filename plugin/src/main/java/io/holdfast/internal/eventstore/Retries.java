@@ -18,6 +18,7 @@ import io.holdfast.internal.serialization.EncryptedPayloads;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import io.holdfast.internal.serialization.GzipPayloads;
 import io.holdfast.internal.serialization.SameValues;
+import io.holdfast.internal.serialization.ScalaValues;
 import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.EventSerializer;
@@ -226,7 +227,8 @@ record Retries(Streams streams, EventCodec codec, Call call) {
     private static boolean isSame(TypedPayload one, TypedPayload other) {
       return one.type().equals(other.type())
           && !(one.payload() instanceof ErasedPayload)
-          && SameValues.certainly(one.payload(), other.payload());
+          && ((ScalaValues.isCaseClass(one.payload()) && one.payload().equals(other.payload()))
+              || SameValues.certainly(one.payload(), other.payload()));
     }
   }
 }

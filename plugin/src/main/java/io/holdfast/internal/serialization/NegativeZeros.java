@@ -33,11 +33,13 @@ public final class NegativeZeros extends JsonParserDelegate {
     return number.equals(-0.0) || number.equals(-0.0f);
   }
 
+  /** The same for the JSON of a fraction. */
+  public static boolean is(String number) {
+    return number.startsWith("-0") && NEGATIVE_ZERO.matcher(number).matches();
+  }
+
   @Override
   public boolean isNaN() throws IOException {
-    return super.isNaN()
-        || (hasToken(JsonToken.VALUE_NUMBER_FLOAT)
-            && getText().startsWith("-0")
-            && NEGATIVE_ZERO.matcher(getText()).matches());
+    return super.isNaN() || (hasToken(JsonToken.VALUE_NUMBER_FLOAT) && is(getText()));
   }
 }

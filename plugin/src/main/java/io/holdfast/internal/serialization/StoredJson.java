@@ -33,7 +33,7 @@ public final class StoredJson {
   public static final int MAX_METADATA_NESTING = 500;
 
   /** The maximum nesting of arrays and objects, for writing and reading. */
-  private static final int MAX_NESTING = 1_000;
+  public static final int MAX_NESTING = 1_000;
 
   private static final JsonMapper TREES =
       JsonMapper.builder(factory())

@@ -4,8 +4,8 @@ package io.holdfast.internal.serialization;
 import java.util.concurrent.Callable;
 
 /**
- * Tells the JSON serializer to reject any loss of a field. The request travels with the thread,
- * because serializers of the application may wrap that one, and would not pass it on.
+ * Tells the JSON serializer to reject any loss. The request travels with the thread, because
+ * serializers of the application may wrap that one, and would not pass it on.
  */
 public final class StrictWrites {
   private static final ThreadLocal<Boolean> IS_REQUESTED = ThreadLocal.withInitial(() -> false);

@@ -23,7 +23,14 @@ public final class WithheldFailures {
       "messages are withheld, because they may quote a subject's data";
   private static final int MAX_CAUSES = 5;
   private static final List<String> LIBRARIES =
-      List.of("java.", "jdk.", "sun.", "scala.", "com.fasterxml.", "io.holdfast.internal.");
+      List.of(
+          "java.",
+          "jdk.",
+          "sun.",
+          "scala.",
+          "com.fasterxml.",
+          "tools.jackson.",
+          "io.holdfast.internal.");
 
   private WithheldFailures() {}
 

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.serialization.jackson3;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import io.holdfast.internal.serialization.json.Constructors;
+import io.holdfast.internal.serialization.json.ForeignAnnotations;
+import io.holdfast.internal.serialization.json.Jackson;
+import io.holdfast.internal.serialization.json.Language;
+import io.holdfast.internal.serialization.json.OtherNames;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.std.StdValueInstantiator;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedParameter;
+import tools.jackson.databind.introspect.AnnotatedWithParams;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanSerializerBuilder;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+
+/** Applies {@link Constructors}, {@link OtherNames} and {@link ForeignAnnotations} to Jackson 3. */
+final class Jackson3Rules extends SimpleModule {
+  private static final long serialVersionUID = 1L;
+
+  private final ForeignAnnotations foreign = new ForeignAnnotations(Jackson.THREE, true);
+  private final OtherNames otherNames = new OtherNames();
+  private final List<Language> missing;
+
+  /**
+   * @param missing the languages whose modules the mapper lacks
+   */
+  Jackson3Rules(List<Language> missing) {
+    this.missing = missing;
+  }
+
+  @Override
+  public void setupModule(SetupContext context) {
+    context.insertAnnotationIntrospector(new Names());
+    context.addSerializerModifier(new Writing());
+    context.addDeserializerModifier(new Reading());
+  }
+
+  private void checkAnnotations(MapperConfig<?> config, Class<?> type) {
+    foreign.check(type, config.findMixInClassFor(type));
+  }
+
+  private void checkModule(Class<?> type) {
+    for (Language language : missing) {
+      if (language.has(type)) {
+        throw new IllegalArgumentException(type.getName() + ": " + language.missing(Jackson.THREE));
+      }
+    }
+  }
+
+  private final class Names extends NopAnnotationIntrospector {
+    @Override
+    public @Nullable String findImplicitPropertyName(
+        MapperConfig<?> config, AnnotatedMember member) {
+      return member instanceof AnnotatedParameter parameter
+              && config.findMixInClassFor(member.getDeclaringClass()) == null
+          ? Constructors.parameterName(parameter.getMember(), parameter.getIndex())
+          : null;
+    }
+
+    @Override
+    public JsonCreator.@Nullable Mode findCreatorAnnotation(
+        MapperConfig<?> config, Annotated creator) {
+      return !creator.hasAnnotation(JsonCreator.class)
+              && Constructors.yields(creator.getAnnotated())
+          ? JsonCreator.Mode.DISABLED
+          : null;
+    }
+
+    @Override
+    public @Nullable List<PropertyName> findPropertyAliases(
+        MapperConfig<?> config, Annotated member) {
+      return otherNames.aliases(
+          member, member.getAnnotation(JsonAlias.class), PropertyName::construct);
+    }
+  }
+
+  private final class Writing extends ValueSerializerModifier {
+    @Override
+    public BeanSerializerBuilder updateBuilder(
+        SerializationConfig config, BeanDescription.Supplier bean, BeanSerializerBuilder builder) {
+      checkModule(bean.getBeanClass());
+      return builder;
+    }
+
+    @Override
+    public ValueSerializer<?> modifySerializer(
+        SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> serializer) {
+      checkAnnotations(config, bean.getBeanClass());
+      return serializer;
+    }
+  }
+
+  private final class Reading extends ValueDeserializerModifier {
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+        DeserializationConfig config,
+        BeanDescription.Supplier bean,
+        BeanDeserializerBuilder builder) {
+      Class<?> type = bean.getBeanClass();
+      checkAnnotations(config, type);
+      List<BeanPropertyDefinition> all = bean.get().findProperties();
+      Map<String, String> former = OtherNames.withoutModules(type);
+      List<String> taken = all.stream().map(BeanPropertyDefinition::getName).toList();
+      for (BeanPropertyDefinition one : all) {
+        String accessor = one.hasGetter() ? one.getGetter().getName() : one.getInternalName();
+        otherNames.add(one.getMutator(), former.get(accessor), taken);
+      }
+      skipComputed(type, all, builder);
+      if (builder.getValueInstantiator() instanceof StdValueInstantiator creators) {
+        keepScalarForm(creators);
+      }
+      return builder;
+    }
+
+    /** A constructor with one named parameter still takes a plain string or number, too. */
+    private void keepScalarForm(StdValueInstantiator creators) {
+      AnnotatedWithParams creator = creators.getWithArgsCreator();
+      if (creator == null
+          || creator.getParameterCount() != 1
+          || Constructors.parameterName(creator.getMember(), 0) == null) {
+        return;
+      }
+      switch (creator.getRawParameterType(0).getSimpleName()) {
+        case "String", "CharSequence" -> creators.configureFromStringCreator(creator);
+        case "int", "Integer" -> creators.configureFromIntCreator(creator);
+        case "long", "Long" -> creators.configureFromLongCreator(creator);
+        case "double", "Double" -> creators.configureFromDoubleCreator(creator);
+        case "boolean", "Boolean" -> creators.configureFromBooleanCreator(creator);
+        case "BigInteger" -> creators.configureFromBigIntegerCreator(creator);
+        case "BigDecimal" -> creators.configureFromBigDecimalCreator(creator);
+        default -> {}
+      }
+    }
+
+    private void skipComputed(
+        Class<?> type, List<BeanPropertyDefinition> all, BeanDeserializerBuilder builder) {
+      List<String> stored =
+          all.stream()
+              .filter(one -> one.couldDeserialize() && one.couldSerialize())
+              .map(BeanPropertyDefinition::getInternalName)
+              .toList();
+      if ((builder.getValueInstantiator().canCreateFromObjectWith() || Language.KOTLIN.has(type))
+          && Constructors.areAllData(type, stored)) {
+        for (BeanPropertyDefinition one : all) {
+          if (!one.couldDeserialize() && builder.removeProperty(one.getFullName()) != null) {
+            builder.addIgnorable(one.getName());
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.serialization.json;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Hashtable;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives maps and sets without a defined order, such as {@code Map.of}'s, a fixed one, so that equal
+ * payloads give equal bytes in all processes. A map or set with its own order keeps it.
+ *
+ * @param json writes an element of a set
+ */
+public record ContentOrder(Function<@Nullable Object, String> json) {
+  /** A sorted copy, or the value itself. */
+  public Object sorted(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      return map.size() > 1 && hasNoOrder(map) ? sorted(map) : map;
+    } else if (value instanceof Set<?> set) {
+      return set.size() > 1 && hasNoOrder(set) ? sorted(set) : set;
+    }
+    return value;
+  }
+
+  private static boolean hasNoOrder(Map<?, ?> map) {
+    return (map instanceof HashMap && !(map instanceof LinkedHashMap))
+        || map.getClass() == Map.of().getClass()
+        || map instanceof ConcurrentHashMap
+        || map instanceof Hashtable
+        || map instanceof WeakHashMap;
+  }
+
+  /**
+   * Whether the set has no defined order. A set is read as one without an order, unless its class
+   * is known.
+   */
+  private static boolean hasNoOrder(Set<?> set) {
+    return !(set instanceof SortedSet || set instanceof LinkedHashSet || set instanceof EnumSet);
+  }
+
+  private static Map<?, ?> sorted(Map<?, ?> map) {
+    Map<@Nullable Object, @Nullable Object> sorted = new LinkedHashMap<>();
+    map.entrySet().stream()
+        .sorted(Comparator.comparing(entry -> String.valueOf(entry.getKey())))
+        .forEach(entry -> sorted.put(entry.getKey(), entry.getValue()));
+    return sorted;
+  }
+
+  /** Sorts elements by their JSON. Two different elements never have the same JSON. */
+  private Set<?> sorted(Set<?> set) {
+    record Element(@Nullable Object value, String json) {}
+    List<Element> elements = new ArrayList<>(set.size());
+    for (Object value : set) {
+      elements.add(new Element(value, value instanceof String text ? text : json.apply(value)));
+    }
+    elements.sort(Comparator.comparing(Element::json));
+    Set<@Nullable Object> sorted = new LinkedHashSet<>();
+    elements.forEach(element -> sorted.add(element.value()));
+    return sorted;
+  }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.serialization.json;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
+import io.holdfast.internal.serialization.ObjectFields;
+import io.holdfast.serialization.JsonEventSerializer;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds annotations of the other version of Jackson, which a mapper would ignore. An annotation
+ * does not count if its twin of the mapper's version stands beside it. Thread-safe.
+ */
+public final class ForeignAnnotations {
+  private static final Logger LOG = LoggerFactory.getLogger(JsonEventSerializer.class);
+
+  private final Jackson own;
+  private final boolean refuses;
+  private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param refuses whether a finding is an exception, or else one warning for its class
+   */
+  public ForeignAnnotations(Jackson own, boolean refuses) {
+    this.own = own;
+    this.refuses = refuses;
+  }
+
+  /**
+   * Checks a class, with its members and supertypes.
+   *
+   * @param mixIn with one, the application has said how this version treats the class
+   * @throws IllegalArgumentException if the class is refused
+   */
+  public void check(Class<?> type, @Nullable Class<?> mixIn) {
+    if (mixIn != null || !own.other().isPresent()) {
+      return;
+    }
+    List<String> ignored = elements(type).flatMap(this::ignored).distinct().sorted().toList();
+    if (ignored.isEmpty()) {
+      return;
+    }
+    String message =
+        "%s has Jackson %s's @%s, which a serializer for Jackson %s ignores; use %s, or add the same annotation from %s.databind.annotation. Either may change the JSON of the class: see 'Jackson 3' in docs/serialization.md"
+            .formatted(
+                type.getName(),
+                own.other().number,
+                String.join(" and @", ignored),
+                own.number,
+                own == Jackson.TWO ? "Jackson3EventSerializer" : "JsonEventSerializer",
+                own.prefix);
+    if (refuses) {
+      throw new IllegalArgumentException(message);
+    } else if (reported.add(type)) {
+      LOG.warn("{}", message);
+    }
+  }
+
+  private Stream<String> ignored(AnnotatedElement element) {
+    return names(element, own.other()).filter(name -> names(element, own).noneMatch(name::equals));
+  }
+
+  private static Stream<String> names(AnnotatedElement element, Jackson jackson) {
+    return Stream.of(element.getDeclaredAnnotations())
+        .flatMap(
+            one ->
+                one.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class)
+                    ? Stream.of(one.annotationType().getAnnotations())
+                    : Stream.of(one))
+        .map(Annotation::annotationType)
+        .filter(type -> type.getPackageName().equals(jackson.prefix + ".databind.annotation"))
+        .map(Class::getSimpleName);
+  }
+
+  private static Stream<AnnotatedElement> elements(@Nullable Class<?> type) {
+    if (type == null || ObjectFields.isJdk(type)) {
+      return Stream.empty();
+    }
+    List<AnnotatedElement> all = new ArrayList<>(List.of(type));
+    try {
+      all.addAll(List.of(type.getDeclaredFields()));
+      Stream.<Executable>concat(
+              Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredConstructors()))
+          .forEach(
+              code -> {
+                all.add(code);
+                if (code.getParameterAnnotations().length == code.getParameterCount()) {
+                  all.addAll(List.of(code.getParameters()));
+                }
+              });
+    } catch (LinkageError e) {
+      // A member names an absent class, so Jackson cannot use the members either.
+    }
+    Stream.of(type.getInterfaces()).flatMap(ForeignAnnotations::elements).forEach(all::add);
+    return Stream.concat(all.stream(), elements(type.getSuperclass()));
+  }
+}

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.serialization;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.StdValueInstantiator;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
+import com.fasterxml.jackson.databind.introspect.AnnotatedWithParams;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import io.holdfast.internal.serialization.jackson3.Jackson3Names;
+import io.holdfast.internal.serialization.json.Constructors;
+import io.holdfast.internal.serialization.json.ForeignAnnotations;
+import io.holdfast.internal.serialization.json.Jackson;
+import io.holdfast.internal.serialization.json.Language;
+import io.holdfast.internal.serialization.json.OtherNames;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Applies {@link Constructors}, {@link OtherNames} and {@link ForeignAnnotations} to Jackson 2. */
+final class Jackson2Rules extends SimpleModule {
+  private static final long serialVersionUID = 1L;
+
+  private final ForeignAnnotations foreign;
+  private final boolean hasDetectedKotlin;
+  private final OtherNames otherNames = new OtherNames();
+
+  /**
+   * @param hasDetectedKotlin whether the mapper has Kotlin's module although the application has
+   *     not asked for it. Events may then have been stored without it
+   */
+  Jackson2Rules(ForeignAnnotations foreign, boolean hasDetectedKotlin) {
+    this.foreign = foreign;
+    this.hasDetectedKotlin = hasDetectedKotlin;
+  }
+
+  @Override
+  public void setupModule(SetupContext context) {
+    context.insertAnnotationIntrospector(new Names(context.getOwner()));
+    context.addBeanSerializerModifier(new Writing());
+    context.addBeanDeserializerModifier(new Reading());
+  }
+
+  private void check(MapperConfig<?> config, BeanDescription bean) {
+    foreign.check(bean.getBeanClass(), config.findMixInClassFor(bean.getBeanClass()));
+  }
+
+  private final class Names extends NopAnnotationIntrospector {
+    private final ObjectMapper mapper;
+
+    Names(ObjectMapper mapper) {
+      this.mapper = mapper;
+    }
+
+    @Override
+    public @Nullable String findImplicitPropertyName(AnnotatedMember member) {
+      return member instanceof AnnotatedParameter parameter
+              && mapper.findMixInClassFor(member.getDeclaringClass()) == null
+          ? Constructors.parameterName(parameter.getMember(), parameter.getIndex())
+          : null;
+    }
+
+    @Override
+    public JsonCreator.@Nullable Mode findCreatorAnnotation(
+        MapperConfig<?> config, Annotated creator) {
+      return hasDetectedKotlin
+              && !creator.hasAnnotation(JsonCreator.class)
+              && Constructors.yields(creator.getAnnotated())
+          ? JsonCreator.Mode.DISABLED
+          : null;
+    }
+
+    @Override
+    public @Nullable List<PropertyName> findPropertyAliases(Annotated member) {
+      return otherNames.aliases(
+          member, member.getAnnotation(JsonAlias.class), PropertyName::construct);
+    }
+  }
+
+  private final class Writing extends BeanSerializerModifier {
+    @Override
+    public JsonSerializer<?> modifySerializer(
+        SerializationConfig config, BeanDescription bean, JsonSerializer<?> serializer) {
+      check(config, bean);
+      return serializer;
+    }
+  }
+
+  private final class Reading extends BeanDeserializerModifier {
+    @Override
+    public JsonDeserializer<?> modifyDeserializer(
+        DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
+      return KotlinObjects.around(deserializer, bean.getBeanClass());
+    }
+
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+        DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
+      check(config, bean);
+      addOtherNames(bean);
+      skipComputed(bean.getBeanClass(), bean.findProperties(), builder);
+      if (builder.getValueInstantiator() instanceof StdValueInstantiator creators) {
+        keepScalarForm(creators);
+      }
+      return builder;
+    }
+
+    private void addOtherNames(BeanDescription bean) {
+      Class<?> type = bean.getBeanClass();
+      Map<String, String> former =
+          hasDetectedKotlin && Language.KOTLIN.has(type)
+              ? OtherNames.withoutModules(type)
+              : Map.of();
+      Optional<UnaryOperator<String>> naming =
+          Jackson.THREE.isPresent() ? Jackson3Names.of(bean.getClassInfo()) : Optional.empty();
+      if (former.isEmpty() && naming.isEmpty()) {
+        return;
+      }
+      List<String> taken =
+          bean.findProperties().stream().map(BeanPropertyDefinition::getName).toList();
+      for (BeanPropertyDefinition one : bean.findProperties()) {
+        if (one.hasGetter()) {
+          otherNames.add(one.getMutator(), former.get(one.getGetter().getName()), taken);
+        }
+        if (naming.isPresent() && !one.isExplicitlyNamed()) {
+          otherNames.add(one.getMutator(), naming.get().apply(one.getInternalName()), taken);
+        }
+      }
+    }
+
+    /** A constructor with one named parameter still takes a plain string or number, too. */
+    private void keepScalarForm(StdValueInstantiator creators) {
+      AnnotatedWithParams creator = creators.getWithArgsCreator();
+      if (creator == null
+          || creator.getParameterCount() != 1
+          || Constructors.parameterName(creator.getMember(), 0) == null) {
+        return;
+      }
+      switch (creator.getRawParameterType(0).getSimpleName()) {
+        case "String", "CharSequence" -> creators.configureFromStringCreator(creator);
+        case "int", "Integer" -> creators.configureFromIntCreator(creator);
+        case "long", "Long" -> creators.configureFromLongCreator(creator);
+        case "double", "Double" -> creators.configureFromDoubleCreator(creator);
+        case "boolean", "Boolean" -> creators.configureFromBooleanCreator(creator);
+        case "BigInteger" -> creators.configureFromBigIntegerCreator(creator);
+        case "BigDecimal" -> creators.configureFromBigDecimalCreator(creator);
+        default -> {}
+      }
+    }
+
+    private void skipComputed(
+        Class<?> type, List<BeanPropertyDefinition> all, BeanDeserializerBuilder builder) {
+      List<String> stored =
+          all.stream()
+              .filter(one -> one.couldDeserialize() && one.couldSerialize())
+              .map(BeanPropertyDefinition::getInternalName)
+              .toList();
+      if ((builder.getValueInstantiator().canCreateFromObjectWith() || Language.KOTLIN.has(type))
+          && Constructors.areAllData(type, stored)) {
+        for (BeanPropertyDefinition one : all) {
+          if (!one.couldDeserialize() && builder.removeProperty(one.getFullName()) != null) {
+            builder.addIgnorable(one.getName());
+          }
+        }
+      }
+    }
+  }
+}
