@@ -209,8 +209,8 @@ public final class CheckStaged {
           texts(
               bom,
               dependency + "[groupId='" + GROUP + "'][version='" + version(BOM) + "']/artifactId"));
-      if (managed.size() != texts(bom, dependency).size()) {
-        fault(BOM, "it manages other artifacts than ours, or other versions");
+      if (managed.size() != texts(bom, dependency + "[artifactId!='jackson-bom']").size()) {
+        fault(BOM, "it manages other artifacts than ours and Jackson's, or other versions");
       }
     }
     for (String artifact : poms.keySet()) {

@@ -12,7 +12,7 @@
   <artifactId>holdfast-bom</artifactId>
   <packaging>pom</packaging>
   <name>Holdfast: BOM</name>
-  <description>The versions of all artifacts of Holdfast that belong together.</description>
+  <description>The versions of all artifacts of Holdfast and Jackson that belong together.</description>
 
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -60,6 +60,21 @@
         <groupId>io.holdfast</groupId>
         <artifactId>holdfast-cli</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <!-- Scala's module refuses any other minor version of Jackson. Jackson 3 shares the annotations of Jackson 2. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson3.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -94,6 +94,9 @@ final class CassandraConnection {
   /** The result that callers get now or wait for; null before the first call. */
   private volatile @Nullable CompletableFuture<Tables> tables;
 
+  /** See {@link #started}. */
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
+
   /** Whether an attempt is in progress or will follow. */
   private boolean connecting;
 
@@ -197,6 +200,17 @@ final class CassandraConnection {
         : connected();
   }
 
+  /**
+   * Connects, and completes when recoveries should wait no longer: Cassandra can be used, another
+   * attempt would not help, or {@code connect.recovery-timeout} has passed. Never fails.
+   */
+  CompletionStage<Void> started() {
+    if (!started.isDone()) {
+      var unused = tables();
+    }
+    return started;
+  }
+
   private synchronized CompletionStage<Tables> connected() {
     if (closed) {
       return CompletableFuture.failedFuture(isShutDown());
@@ -216,6 +230,14 @@ final class CassandraConnection {
       system
           .scheduler()
           .scheduleOnce(settings.connectTimeout(), () -> tellWhoWait(waiting), blocking);
+      system
+          .scheduler()
+          .scheduleOnce(
+              settings.connectRecoveryTimeout(),
+              () -> {
+                started.complete(null);
+              },
+              blocking);
     }
     return current;
   }
@@ -335,6 +357,9 @@ final class CassandraConnection {
     CompletionStage<Tables> told = outcome;
     if (waiting != null) {
       told.whenComplete((opened, failure) -> Stages.complete(waiting, opened, failure));
+    }
+    if (!goesOn) {
+      started.complete(null);
     }
   }
 

@@ -106,6 +106,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return connection.tables();
   }
 
+  /** Completes when a recovery should no longer wait for the first connection. Never fails. */
+  public CompletionStage<Void> started() {
+    return connection.started();
+  }
+
   /** Runs an operation on the tables when they are ready. */
   public <T> CompletionStage<T> with(Function<Tables, CompletionStage<T>> operation) {
     return connection.tables().thenCompose(operation);

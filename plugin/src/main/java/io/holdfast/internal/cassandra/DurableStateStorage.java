@@ -40,7 +40,9 @@ public final class DurableStateStorage {
 
   /** The latest revision, for an actor that goes on from it. */
   public CompletionStage<DurableStateRow> recover(String persistenceId, Use use) {
-    return states(table -> table.recover(persistenceId, use));
+    return connection
+        .started()
+        .thenCompose(started -> states(table -> table.recover(persistenceId, use)));
   }
 
   /** The latest revision, and which writes will not store another one. */

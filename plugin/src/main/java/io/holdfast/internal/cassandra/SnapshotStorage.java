@@ -48,7 +48,12 @@ public final class SnapshotStorage {
       String persistenceId,
       SnapshotCriteria criteria,
       Function<Optional<SnapshotRow>, CompletionStage<T>> use) {
-    return connected(tables -> tables.snapshotLoads().load(persistenceId, criteria, patience, use));
+    return connection
+        .started()
+        .thenCompose(
+            started ->
+                connected(
+                    tables -> tables.snapshotLoads().load(persistenceId, criteria, patience, use)));
   }
 
   /** Deletes all snapshots that match. */

@@ -37,8 +37,9 @@ public record ActorRecoveries(
    */
   public CompletionStage<Long> recover(
       String persistenceId, long loaded, @Nullable ReplayRequest request) {
+    PersistenceIds.check(persistenceId);
     return Stopwatch.start(measurements, TimedOperation.RECOVERY)
-        .stopAfter(highest(PersistenceIds.checked(persistenceId), loaded))
+        .stopAfter(storage.started().thenCompose(started -> highest(persistenceId, loaded)))
         .thenApply(
             highest -> {
               if (request != null && request.persistenceId().equals(persistenceId)) {

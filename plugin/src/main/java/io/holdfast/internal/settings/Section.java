@@ -45,6 +45,9 @@ public final class Section {
    * @throws IllegalArgumentException if there is no such store, or if it has an unknown setting
    */
   public static Section ofStore(Config root, String store) {
+    if (!root.hasPath(DEFAULT_STORE + ".journal.class")) {
+      ReferenceFiles.check(Section.class.getClassLoader());
+    }
     if (!hasPath(root, store + ".cassandra")) {
       throw new IllegalArgumentException(
           "%s: has no section 'cassandra' with the keyspace of a store; a second store has all sections of the first, as in %s = ${holdfast} { cassandra.keyspace = another }"

@@ -51,7 +51,7 @@ class StartFailuresTest {
   private static final String NO_PATIENCE =
       """
 
-      holdfast.cassandra.connect.timeout = 1 s
+      holdfast.cassandra.connect { timeout = 1 s, recovery-timeout = 1 s }
       holdfast.journal.circuit-breaker.max-failures = 1000000
       """;
 
@@ -219,7 +219,7 @@ class StartFailuresTest {
                 CASSANDRA,
                 CASSANDRA.newKeyspaceName(),
                 """
-                holdfast.cassandra.connect.timeout = 1 s
+                holdfast.cassandra.connect { timeout = 1 s, recovery-timeout = 1 s }
                 datastax-java-driver {
                   basic.contact-points = ["127.0.0.1:%s"]
                   advanced.connection.init-query-timeout = 1 h
@@ -244,7 +244,7 @@ class StartFailuresTest {
                 CASSANDRA,
                 CASSANDRA.newKeyspaceName(),
                 """
-                holdfast.cassandra.connect { timeout = 3 s, retry-interval = 200 ms }
+                holdfast.cassandra.connect { timeout = 3 s, recovery-timeout = 3 s, retry-interval = 200 ms }
                 holdfast.journal.circuit-breaker.max-failures = 1000000
                 datastax-java-driver {
                   basic.contact-points = ["127.0.0.1:%s"]

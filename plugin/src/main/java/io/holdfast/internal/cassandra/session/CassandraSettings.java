@@ -52,6 +52,7 @@ public record CassandraSettings(
     int largestEventBytes,
     int maxBatchBytes,
     Duration connectTimeout,
+    Duration connectRecoveryTimeout,
     Duration connectRetryInterval) {
   private static final String REPLICATION = "schema.replication";
 
@@ -89,6 +90,7 @@ public record CassandraSettings(
             all.section("event-store").bytes("max-event-bytes", 1 << 10, 16 << 20)),
         BatchSettings.maxBatchBytes(journal),
         section.positiveTime("connect.timeout"),
+        section.positiveTime("connect.recovery-timeout"),
         section.positiveTime("connect.retry-interval"));
   }
 
