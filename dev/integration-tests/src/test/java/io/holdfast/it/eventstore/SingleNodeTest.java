@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.eventstore;
+
+import static io.holdfast.it.fixtures.Stages.failure;
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.eventstore.ConcurrencyException;
+import io.holdfast.eventstore.SingleNode;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.test.FreePort;
+import io.holdfast.testkit.CassandraExtension;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A store that owns its actor system. */
+class SingleNodeTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+  @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
+
+  record Noted(String text) {}
+
+  private static SingleNode.Builder node(String keyspace) {
+    String address =
+        CASSANDRA.contactPoint().getHostString() + ":" + CASSANDRA.contactPoint().getPort();
+    return SingleNode.builder(address + ", " + address, keyspace)
+        .settings(TestConfig.PATIENT)
+        .store(store -> store.serializer(JsonEventSerializer.create(Noted.class)));
+  }
+
+  private static TypedStreams<Noted> notes(SingleNode node) {
+    return node.store().streams("Note", Noted.class);
+  }
+
+  @Test
+  void appendsAndEndsItsActorSystem() {
+    SingleNode node = node(KEYSPACES.empty()).start();
+    try (node) {
+      get(notes(node).append("17", 0, new Noted("a")));
+      assertThat(get(notes(node).read("17")).payloads()).containsExactly(new Noted("a"));
+      assertThat(node.system().address().getHost()).contains("127.0.0.1");
+    }
+    assertThat(node.system().whenTerminated().isCompleted()).isTrue();
+    node.close();
+    failure(notes(node).read("17"), UnavailableException.class);
+  }
+
+  @Test
+  @Tag("slow")
+  void twoOnOneKeyspaceKeepTheExpectedVersions() {
+    String keyspace = KEYSPACES.empty();
+    try (SingleNode one = node(keyspace).start();
+        SingleNode other = node(keyspace).start()) {
+      get(notes(one).append("17", 0, new Noted("a")));
+      get(notes(other).append("17", 1, new Noted("b")));
+      failure(notes(one).append("17", 1, new Noted("stale")), ConcurrencyException.class);
+      assertThat(get(notes(one).read("17")).payloads())
+          .containsExactly(new Noted("a"), new Noted("b"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void saysWhyItCannotStart() {
+    assertThatThrownBy(
+            () -> SingleNode.builder("127.0.0.1", "shop").settings(TestConfig.PATIENT).start())
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContaining("must be a host and a port");
+  }
+
+  @Test
+  void refusesTheSettingsOfACluster() {
+    Config seeds =
+        ConfigFactory.parseMap(
+            Map.of(
+                "pekko.cluster.seed-nodes",
+                List.of("pekko://holdfast@127.0.0.1:" + FreePort.on("127.0.0.1"))));
+    assertThatThrownBy(() -> node("shop").settings(seeds).start())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("EventStore.start");
+  }
+}
