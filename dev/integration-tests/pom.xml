@@ -137,6 +137,14 @@
       <artifactId>tomcat-embed-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- ConsumerProjectsTest installs it. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-bom</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
     <!-- TypedStreamsTest tries what docs/event-store.md says about Reactor. -->
     <dependency>
       <groupId>io.projectreactor</groupId>
@@ -144,6 +152,11 @@
       <scope>test</scope>
     </dependency>
     <!-- The examples of docs/serialization.md are compiled. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
@@ -196,6 +209,11 @@
           <forkCount>3</forkCount>
           <!-- The tests that wait most begin, while other modules keep the cores busy. -->
           <runOrder>reversealphabetical</runOrder>
+          <systemPropertyVariables>
+            <holdfast.test.maven>${maven.home}/bin/mvn</holdfast.test.maven>
+            <holdfast.test.repository>${settings.localRepository}</holdfast.test.repository>
+            <holdfast.test.version>${project.version}</holdfast.test.version>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <!-- No other project uses this module. -->

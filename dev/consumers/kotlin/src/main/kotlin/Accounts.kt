@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package com.example
+
+import io.holdfast.eventstore.EventStore
+import io.holdfast.eventstore.decider.CommandService
+import io.holdfast.eventstore.decider.Decider
+import io.holdfast.eventstore.decider.StateSnapshots
+
+sealed interface Command
+
+data class Deposit(val cents: Long) : Command
+
+object Close : Command
+
+sealed interface AccountEvent
+
+data class Deposited(val cents: Long, val currency: String = "EUR") : AccountEvent
+
+object AccountClosed : AccountEvent
+
+sealed interface Account
+
+data class Open(val cents: Long) : Account
+
+object Closed : Account
+
+object Rules : Decider<Command, Account, AccountEvent> {
+  override fun initialState(): Account = Open(0)
+
+  override fun decide(command: Command, state: Account): List<AccountEvent> {
+    check(state != Closed) { "the account is closed" }
+    return listOf(if (command is Deposit) Deposited(command.cents) else AccountClosed)
+  }
+
+  override fun evolve(state: Account, event: AccountEvent): Account =
+    when (event) {
+      is Deposited -> Open((state as Open).cents + event.cents)
+      AccountClosed -> Closed
+    }
+}
+
+fun accounts(store: EventStore): CommandService<Command, Account, AccountEvent> =
+  CommandService.of(store.streams("Account", AccountEvent::class.java), Rules)
+    .withSnapshots(StateSnapshots.of("account", 1, Account::class.java).withInterval(2))
