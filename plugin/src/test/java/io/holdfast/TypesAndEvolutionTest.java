@@ -39,7 +39,7 @@ class TypesAndEvolutionTest {
 
   static class Orders {
     static EventSerializer serializer() {
-      return JsonEventSerializer.builder().strict().register(OrderEvent.class).build();
+      return JsonEventSerializer.builder().lossless().register(OrderEvent.class).build();
     }
   }
 

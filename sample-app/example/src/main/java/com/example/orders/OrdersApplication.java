@@ -2,7 +2,7 @@
 package com.example.orders;
 
 import io.holdfast.serialization.EventSerializer;
-import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.serialization.Jackson3EventSerializer;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
@@ -16,6 +16,6 @@ public class OrdersApplication {
   /** Rejects an event that would lose a field. */
   @Bean
   EventSerializer eventSerializer() {
-    return JsonEventSerializer.builder().strict().register(OrderEvent.class).build();
+    return Jackson3EventSerializer.builder().lossless().register(OrderEvent.class).build();
   }
 }

@@ -37,7 +37,7 @@ class GettingStartedTest {
       class Restart {
         public static void main(String[] args) {
           var system =
-              ActorSystem.create(org.apache.pekko.actor.typed.javadsl.Behaviors.empty(), "shop");
+              ActorSystem.create(org.apache.pekko.actor.typed.javadsl.Behaviors.empty(), "holdfast");
           var store = io.holdfast.eventstore.EventStore.start(system, OrderEvent.class);
           io.holdfast.eventstore.Blocking.await(store.ready());
           Books books = new Books();
@@ -46,7 +46,7 @@ class GettingStartedTest {
           System.out.println("Books: " + books.byOrder);
           system.terminate();
           system.getWhenTerminated().toCompletableFuture().join();
-          Shop.main(args);
+          ShopNode.main(args);
         }
       }
       """;
@@ -56,13 +56,24 @@ class GettingStartedTest {
   @Test
   void theShopEndsAfterEachRunAndTheReadModelOutlivesARestart() throws IOException {
     Page page = Page.ofDocs("getting-started.md");
-    PageCompiler.compile(page, folder, RESTART);
+    assertThat(Page.ofDocs("../README.md").text()).contains(page.blocks("java").get(0).code());
+    String keyspace = CASSANDRA.newKeyspaceName();
+    String address =
+        CASSANDRA.contactPoint().getHostString() + ":" + CASSANDRA.contactPoint().getPort();
+    String text =
+        page.text().replace("127.0.0.1:9042", address).replace("\"shop\"", '"' + keyspace + '"');
+    PageCompiler.compile(new Page(page.file(), text), folder, RESTART);
+    Files.writeString(folder.resolve("application.conf"), TestConfig.PATIENT.root().render());
+
+    String order = "OrderPlaced[item=book, quantity=2]";
+    assertThat(run("Shop")).contains("Order 17: " + List.of(order));
+
     String settings =
         page.blocks("hocon")
             .get(0)
             .code()
             .replace("17355", Integer.toString(FreePort.on("127.0.0.1")))
-            .replace("\"shop\"", CASSANDRA.newKeyspaceName());
+            .replace("\"shop\"", keyspace);
     Files.writeString(
         folder.resolve("application.conf"),
         CASSANDRA
@@ -72,8 +83,6 @@ class GettingStartedTest {
             .root()
             .render());
 
-    String order = "OrderPlaced[item=book, quantity=2]";
-    assertThat(run("Shop")).contains("Order 17: " + List.of(order));
     assertThat(run("Restart"))
         .contains("Books: {Order|17=2}", "Order 17: " + List.of(order, order));
   }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package com.example.orders
 
-import com.fasterxml.jackson.module.kotlin.kotlinModule
 import io.holdfast.serialization.JsonEventSerializer
 import io.holdfast.testkit.InMemoryEventStore
 import kotlinx.coroutines.future.await
@@ -18,7 +17,7 @@ class OrdersTest {
     InMemoryEventStore.builder()
       .serializer(
         JsonEventSerializer.builder()
-          .module(kotlinModule())
+          .lossless()
           .register(OrderEvent::class.java)
           .build()
       )
