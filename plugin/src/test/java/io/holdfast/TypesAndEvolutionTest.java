@@ -11,6 +11,7 @@ import io.holdfast.serialization.CompressingEventSerializer;
 import io.holdfast.serialization.EncryptingEventSerializer;
 import io.holdfast.serialization.EncryptionKeys;
 import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.Jackson3EventSerializer;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.SerializationException;
@@ -40,6 +41,12 @@ class TypesAndEvolutionTest {
   static class Orders {
     static EventSerializer serializer() {
       return JsonEventSerializer.builder().lossless().register(OrderEvent.class).build();
+    }
+  }
+
+  static class WithJackson3 {
+    static EventSerializer serializer() {
+      return Jackson3EventSerializer.builder().lossless().register(OrderEvent.class).build();
     }
   }
 
@@ -183,13 +190,20 @@ class TypesAndEvolutionTest {
   }
 
   @Test
+  void jackson3StoresTheSame() {
+    OrderShipped shipped = new OrderShipped("bike");
+    assertThat(WithJackson3.serializer().serialize("OrderShipped", shipped))
+        .isEqualTo(Orders.serializer().serialize("OrderShipped", shipped));
+  }
+
+  @Test
   void standsInTheGuide() throws Exception {
     String guide = Files.readString(Path.of("../docs/serialization.md"));
 
     String here =
         bare(Files.readString(Path.of("src/test/java/io/holdfast/TypesAndEvolutionTest.java")));
     assertThat(Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(guide).results())
-        .hasSize(3)
+        .hasSize(4)
         .allSatisfy(example -> assertThat(here).contains(bare(example.group(1))));
   }
 
