@@ -4,9 +4,15 @@ package io.holdfast.benchmarks;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
@@ -14,6 +20,9 @@ import java.util.function.IntFunction;
 /** Sends requests at an even rate, whatever their answers are, and counts outcomes. Thread-safe. */
 final class OpenLoop {
   static final long LATE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** On a busy machine, one thread would fall behind. */
+  private static final int SENDERS = 8;
 
   private final Map<String, LongAdder> counts = new LinkedHashMap<>();
 
@@ -28,13 +37,26 @@ final class OpenLoop {
       throws Exception {
     Progress ended = new Progress(requests);
     long began = System.nanoTime();
-    for (int i = 0; i < requests; i++) {
-      long due = began + (long) (i * 1e9 / perSecond);
-      while (due - System.nanoTime() > 0) {
-        // Waking for each request would take CPU time from the subject.
-        LockSupport.parkNanos(Math.max(2_000_000, due - System.nanoTime()));
+    AtomicInteger next = new AtomicInteger();
+    Callable<Void> sender =
+        () -> {
+          for (int i = next.getAndIncrement(); i < requests; i = next.getAndIncrement()) {
+            long due = began + (long) (i * 1e9 / perSecond);
+            while (due - System.nanoTime() > 0) {
+              // Waking for each request would take CPU time from the subject.
+              LockSupport.parkNanos(Math.max(5_000_000, due - System.nanoTime()));
+            }
+            request.apply(i).whenComplete((answer, failure) -> ended.advance());
+          }
+          return null;
+        };
+    ExecutorService threads = Executors.newFixedThreadPool(SENDERS);
+    try {
+      for (Future<Void> done : threads.invokeAll(Collections.nCopies(SENDERS, sender))) {
+        done.get();
       }
-      request.apply(i).whenComplete((answer, failure) -> ended.advance());
+    } finally {
+      threads.shutdown();
     }
     ended.await("ended");
   }

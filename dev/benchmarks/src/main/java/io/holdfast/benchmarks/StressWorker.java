@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /** The process of one subject of {@link StressCommand}. */
@@ -158,14 +159,20 @@ public final class StressWorker {
       Bulk.send(appends, inFlight, append);
       best = Math.max(best, appends * 1e9 / (System.nanoTime() - began));
     }
+    LongAdder sent = new LongAdder();
     LongAdder served = new LongAdder();
     long end = System.nanoTime() + window.toNanos();
+    Consumer<LongAdder> inWindow = count -> count.add(System.nanoTime() - end < 0 ? 1 : 0);
     double offered = OVERLOAD * best;
     return offer(
             (int) (offered * window.toSeconds()),
             offered,
-            i -> append.apply(i).thenRun(() -> served.add(System.nanoTime() - end < 0 ? 1 : 0)))
+            i -> {
+              inWindow.accept(sent);
+              return append.apply(i).thenRun(() -> inWindow.accept(served));
+            })
         .with("best appends/s", best)
+        .with("offered/s", sent.doubleValue() / window.toSeconds())
         .with(Latencies.RATE, served.doubleValue() / window.toSeconds());
   }
 
