@@ -6,8 +6,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.serialization.json.JacksonVersions;
 import io.holdfast.internal.settings.ReferenceFiles;
+import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import java.util.List;
@@ -98,7 +101,9 @@ public final class SingleNode implements AutoCloseable {
     long seconds = CoordinatedShutdown.get(system).totalTimeout().toSeconds() + 60;
     system.terminate();
     try {
-      system.getWhenTerminated().toCompletableFuture().get(seconds, TimeUnit.SECONDS);
+      Stages.on(SharedThreads.workers(), system.getWhenTerminated())
+          .toCompletableFuture()
+          .get(seconds, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
@@ -121,7 +126,7 @@ public final class SingleNode implements AutoCloseable {
               Map.of(
                   "datastax-java-driver.basic.contact-points",
                   Stream.of(contactPoints.split(",", -1)).map(String::strip).toList(),
-                  "holdfast.cassandra.keyspace",
+                  Section.DEFAULT_STORE + ".cassandra.keyspace",
                   keyspace),
               "the arguments of SingleNode");
     }

@@ -46,7 +46,7 @@ public final class CallQueue {
   }
 
   /** A queue in which no call waits. */
-  static CallQueue unlimited() {
+  public static CallQueue unlimited() {
     return new CallQueue(NodeLimits.NONE, Duration.ZERO, Clocks.system(), () -> {});
   }
 

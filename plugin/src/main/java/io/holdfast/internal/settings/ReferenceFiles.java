@@ -10,7 +10,7 @@ import java.util.List;
 public final class ReferenceFiles {
   private static final List<String> NEEDED =
       List.of(
-          "holdfast.journal.class",
+          Section.DEFAULT_STORE + ".journal.class",
           "pekko.actor.guardian-supervisor-strategy",
           "datastax-java-driver.basic.request");
 

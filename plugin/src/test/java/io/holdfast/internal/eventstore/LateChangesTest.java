@@ -15,6 +15,7 @@ import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.attempt.Ticket;
+import io.holdfast.internal.entity.CallQueue;
 import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.StreamState;
 import io.holdfast.internal.entity.Streams;
@@ -59,6 +60,7 @@ class LateChangesTest {
               new Class<?>[] {Streams.class},
               (streams, method, arguments) ->
                   switch (method.getName()) {
+                    case "calls" -> CallQueue.unlimited();
                     case "hasEnded" -> false;
                     case "info" -> CompletableFuture.completedFuture(stream.info());
                     case "change" ->

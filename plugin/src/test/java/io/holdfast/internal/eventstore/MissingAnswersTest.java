@@ -11,6 +11,7 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.entity.CallQueue;
 import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.query.StoredStreams;
@@ -37,6 +38,7 @@ class MissingAnswersTest {
             new Class<?>[] {Streams.class, StoredStreams.class},
             (streams, method, arguments) ->
                 switch (method.getName()) {
+                  case "calls" -> CallQueue.unlimited();
                   case "hasEnded" -> true;
                   case "stored" -> streams;
                   default ->
@@ -62,6 +64,7 @@ class MissingAnswersTest {
                 new Class<?>[] {Streams.class},
                 (proxy, method, arguments) ->
                     switch (method.getName()) {
+                      case "calls" -> CallQueue.unlimited();
                       case "hasEnded" -> replies.isEmpty();
                       case "append" -> CompletableFuture.completedFuture(replies.remove());
                       default -> CompletableFuture.completedFuture(null);

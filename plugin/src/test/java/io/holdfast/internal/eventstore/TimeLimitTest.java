@@ -15,6 +15,7 @@ import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.entity.CallQueue;
 import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.query.StoredStreams;
@@ -53,6 +54,7 @@ class TimeLimitTest {
             new Class<?>[] {Streams.class, StoredStreams.class},
             (streams, method, arguments) ->
                 switch (method.getName()) {
+                  case "calls" -> CallQueue.unlimited();
                   case "hasEnded" -> false;
                   case "stored" -> streams;
                   case "reachable" -> reachable;

@@ -153,7 +153,7 @@ class ConcurrentAppendersTest {
   void appendsThatQueueBehindAWriteGoTogetherInTheNext() {
     String stream = "grouped-" + UUID.randomUUID();
     EventStore store = cluster.store(0);
-    get(store.getStreamVersion(stream));
+    get(store.appendBatch(AppendBatchInput.of(stream, List.of()))); // starts its actor
 
     List<CompletableFuture<Long>> appends;
     valve.hold();

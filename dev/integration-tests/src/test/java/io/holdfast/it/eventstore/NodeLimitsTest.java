@@ -5,12 +5,9 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
@@ -21,10 +18,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ShardRegion;
@@ -59,8 +54,6 @@ class NodeLimitsTest {
           max-concurrent-calls = %s, max-queued-calls = %s, max-active-streams = %s, number-of-shards = 4
           passivate-after = 0
         }
-        # As with a heap of 512 MiB.
-        holdfast.cassandra.max-read-bytes = 128 MiB
         """
             .formatted(CONCURRENT, QUEUED, ACTIVE);
     cluster = TestCluster.start(CASSANDRA, KEYSPACES.empty(), 2, gate.settings() + settings);
@@ -159,30 +152,6 @@ class NodeLimitsTest {
                   assertThat(activeOn(node))
                       .hasSizeLessThanOrEqualTo(ACTIVE)
                       .noneMatch(id -> id.startsWith("Absent")));
-    }
-  }
-
-  @Test
-  void manyShortStreamsAreReadAtOnceWithOneRequestEach() throws IOException {
-    List<String> streams = ids("Short", 64);
-    for (String stream : streams) {
-      get(
-          store.appendBatch(
-              AppendBatchInput.of(stream, Collections.nCopies(60, NewEvent.of("Noted", "text")))));
-    }
-    Predicate<CqlGate.Request> page =
-        request -> request.cql().matches("SELECT (?!.*writetime).*payload.*\\.events .*");
-    gate.holdAnswers(page);
-    List<CompletionStage<ReadStreamResult>> reads =
-        streams.stream().map(store::readStream).toList();
-    await().until(() -> gate.heldAnswers() == streams.size());
-
-    gate.refuse(page);
-    try {
-      gate.releaseAnswers();
-      assertThat(reads).allSatisfy(read -> assertThat(get(read).events()).hasSize(60));
-    } finally {
-      gate.refuse(request -> false);
     }
   }
 }

@@ -156,7 +156,8 @@ class ReadConsistencyTest {
     assertThat(get(question.ask().ask(deposed, stream, LINEARIZABLE))).isZero();
     get(rival.store(0).append(event(stream)));
 
-    assertThat(get(question.ask().ask(deposed, stream, OWNER))).isZero();
+    // An absent stream keeps no actor that could remember it.
+    assertThat(get(question.ask().ask(deposed, stream, OWNER))).isEqualTo(1);
     assertThat(get(question.ask().ask(deposed, stream, LINEARIZABLE))).isEqualTo(1);
   }
 

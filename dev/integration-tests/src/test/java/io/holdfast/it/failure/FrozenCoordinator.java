@@ -39,7 +39,11 @@ final class FrozenCoordinator {
   private FrozenCoordinator() {}
 
   static void check(EmbeddedCassandraCluster cassandra, Config config, boolean isShared) {
-    CassandraSettings settings = CassandraSettings.of(config, "holdfast");
+    // Long enough for the probes of the running nodes on a busy machine.
+    CassandraSettings settings =
+        CassandraSettings.of(
+            ConfigFactory.parseString("holdfast.cassandra.hedge-delay = 6 s").withFallback(config),
+            "holdfast");
     Config driver =
         ConfigFactory.parseString(NO_TIMEOUTS)
             .withFallback(config.getConfig("datastax-java-driver"));

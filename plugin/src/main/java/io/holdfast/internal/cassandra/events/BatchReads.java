@@ -4,7 +4,6 @@ package io.holdfast.internal.cassandra.events;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.fence.StreamOwnership;
@@ -74,7 +73,6 @@ public final class BatchReads {
                 return CompletableFuture.completedFuture(Tail.NONE);
               }
               Row row = rows.get(0);
-              table.lately().met(Columns.sizeOf(row));
               if (HeaderColumns.isIn(row)) {
                 return CompletableFuture.completedFuture(tailOf(row, persistenceId));
               }

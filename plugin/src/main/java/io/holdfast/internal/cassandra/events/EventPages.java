@@ -120,11 +120,8 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   public PageSize size() {
-    long left = Math.min(cursor.left(), remaining);
-    PageSize usual = table.pageSize(largestRow, Math.min(range.maxPageRows(), left));
-    return left > range.maxPageRows()
-        ? usual
-        : PageSize.ofShortRead(table.lately().ever(), left).orElse(usual);
+    return table.pageSize(
+        largestRow, Math.min(range.maxPageRows(), Math.min(cursor.left(), remaining)));
   }
 
   /** Reads a page that holds at most this many bytes, which the caller has reserved. */

@@ -231,7 +231,6 @@ public final class EventsTable {
 
   public CompletionStage<Void> insert(
       Batch<EventRow> batch, long batchFirst, long epoch, UUID writer, long logPosition) {
-    batch.rows().forEach(row -> reading.lately().met(row.sizeInBytes()));
     EventRows.Position position =
         position(
             batch.persistenceId(),

@@ -89,17 +89,22 @@ final class Hedging {
 
     CompletionStage<AsyncResultSet> begin() {
       Optional<Node> coordinator = silent.isEmpty() ? Optional.empty() : choose(plan());
+      coordinator.ifPresent(chosen::add);
       send(coordinator.isPresent() ? statement.setNode(coordinator.get()) : statement);
+      watch(mayRepeat() ? MAX_HEDGES : 0);
+      return result;
+    }
+
+    private void watch(int hedges) {
       Duration half = delay.dividedBy(2);
       unlessAnswered(
           half,
           () -> {
             silent.probe(this::plan);
-            if (mayRepeat()) {
-              unlessAnswered(half, () -> hedge(1));
+            if (hedges > 0) {
+              unlessAnswered(half, () -> hedge(hedges));
             }
           });
-      return result;
     }
 
     /** A statement with its own timeout is a truncation or a health check. */
@@ -121,35 +126,38 @@ final class Hedging {
     }
 
     private synchronized Optional<Node> choose(List<Node> plan) {
-      Optional<Node> next =
-          plan.size() < 2
-              ? Optional.empty()
-              : plan.stream()
-                  .filter(
-                      node ->
-                          node.getOpenConnections() > 0
-                              && !silent.contains(node)
-                              && !chosen.contains(node))
-                  .findFirst();
-      next.ifPresent(chosen::add);
-      return next;
+      return plan.size() < 2
+          ? Optional.empty()
+          : plan.stream()
+              .filter(
+                  node ->
+                      node.getOpenConnections() > 0
+                          && !silent.contains(node)
+                          && !chosen.contains(node))
+              .findFirst();
     }
 
-    private void hedge(int number) {
-      Optional<Node> coordinator = choose(plan());
-      if (coordinator.isPresent() && addCopy()) {
-        onHedge.run();
-        send(statement.setNode(coordinator.get()));
-      }
-      if (number < MAX_HEDGES) {
-        unlessAnswered(delay, () -> hedge(number + 1));
+    /** Tries again after each delay, because no node may answer yet, or the budget may be empty. */
+    private void hedge(int left) {
+      Optional<Node> coordinator = choose(plan()).filter(this::addCopy);
+      coordinator.ifPresent(
+          node -> {
+            onHedge.run();
+            send(statement.setNode(node));
+          });
+      int rest = coordinator.isPresent() ? left - 1 : left;
+      if (rest > 0) {
+        watch(rest);
       }
     }
 
     /** No copy may follow the last failure, which may have been reported as clean. */
-    private synchronized boolean addCopy() {
+    private synchronized boolean addCopy(Node coordinator) {
       boolean isAllowed = inFlight > 0 && !result.isDone() && budget.tryHedge(!silent.isEmpty());
-      inFlight += isAllowed ? 1 : 0;
+      if (isAllowed) {
+        inFlight++;
+        chosen.add(coordinator);
+      }
       return isAllowed;
     }
 

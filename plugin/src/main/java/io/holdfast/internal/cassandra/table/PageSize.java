@@ -2,7 +2,6 @@
 package io.holdfast.internal.cassandra.table;
 
 import io.holdfast.internal.cassandra.session.ReadBudget.Need;
-import java.util.Optional;
 
 /**
  * The size of the next page. Cassandra limits a page by its number of rows, and does not tell their
@@ -30,27 +29,6 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
 
   /** The memory that a row takes in addition to its bytes. */
   private static final int ROW_OVERHEAD = 512;
-
-  /** A short read has at most this many rows. */
-  private static final int SHORT_ROWS = 100;
-
-  private static final int SMALL_ROW_BYTES = 4 << 10;
-
-  /** The room for a short read of small rows. */
-  private static final int SHORT_BYTES = 1 << 20;
-
-  /**
-   * One page for a whole short read, as long as the node has met only small rows. If large ones
-   * arrive, they are dropped, and from then on all reads reserve the room for large rows.
-   *
-   * @param ever the largest row that the node has ever read or written; 0 for none
-   * @param rows of the whole read
-   */
-  public static Optional<PageSize> ofShortRead(long ever, long rows) {
-    return ever > 0 && ever <= SMALL_ROW_BYTES && rows > 1 && rows <= SHORT_ROWS
-        ? Optional.of(new PageSize(rows, SHORT_BYTES / rows, SHORT_BYTES))
-        : Optional.empty();
-  }
 
   /**
    * Sizes a page.
