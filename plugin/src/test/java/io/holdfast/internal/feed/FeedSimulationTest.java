@@ -51,7 +51,7 @@ class FeedSimulationTest {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   @Tag("slow")
   void findsThePlantedBug(Bug bug) {
-    long seed = firstFailing(LongStream.range(0, 500), bug).orElseThrow();
+    long seed = firstFailing(LongStream.range(0, 3_000), bug).orElseThrow();
     System.out.println(
         bug + ", seed " + seed + ": " + new FeedWorld(seed, bug, false).run().orElseThrow());
   }

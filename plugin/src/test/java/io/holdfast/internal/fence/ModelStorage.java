@@ -1346,6 +1346,7 @@ final class ModelStorage {
     @Override
     public CompletionStage<Void> contest(String persistenceId, long claimedEpoch) {
       repeatsRow = sealing ? fault == Fault.CLAIM_READS_BEFORE_MARK : claimedEpoch > 0;
+      last = repeatsRow ? last : last.replace(OWNER, OWNER + "+mark");
       return sealing && fault != Fault.CLAIM_WITHOUT_MARK
           ? done(write("contest e" + claimedEpoch, new Contest(claimedEpoch)))
           : completedFuture(null);

@@ -188,6 +188,11 @@ class ThreeReplicasTest {
     b = cassandra.node(1);
     c = cassandra.node(2);
     owner = startThrough(a);
+    // If two coordinators create the tables at once, Cassandra may need a minute to agree on them.
+    await()
+        .atMost(Patience.WHOLE_JOB)
+        .ignoreExceptions()
+        .untilAsserted(() -> get(owner.cluster.store(0).ready()));
     other = startThrough(b);
   }
 

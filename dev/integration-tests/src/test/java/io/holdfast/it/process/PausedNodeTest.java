@@ -83,9 +83,9 @@ class PausedNodeTest {
     await()
         .until(
             () -> {
-              get(
-                  store.getStreamVersions(
-                      IntStream.range(0, SHARDS).mapToObj(i -> "s" + i).toList()));
+              // An empty append starts an actor that stays.
+              IntStream.range(0, SHARDS)
+                  .forEach(i -> get(store.appendBatch(AppendBatchInput.of("s" + i, List.of()))));
               shardsOfB =
                   get(b.hosted()).stream().map(PausedNodeTest::shardOf).collect(Collectors.toSet());
               return shardsOfB.size() == SHARDS / 2;
