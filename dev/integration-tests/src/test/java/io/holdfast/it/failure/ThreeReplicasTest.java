@@ -223,6 +223,7 @@ class ThreeReplicasTest {
   private String appendOnAAlone(String... ids) {
     String[] found = new String[1];
     await()
+        .atMost(Patience.WHOLE_JOB)
         .until(
             () -> {
               String stream = "stream-" + UUID.randomUUID();
