@@ -138,11 +138,7 @@ final class Bidding {
    * @param before the row of the sealed stream; {@code null} for a birth
    */
   CompletionStage<Outcome> bid(CachedStream stream, Bid bid, @Nullable StreamOwnership before) {
-    return log.expectBatchAfter(announce(stream, bid, before));
-  }
-
-  private CompletionStage<Outcome> announce(
-      CachedStream stream, Bid bid, @Nullable StreamOwnership before) {
+    log.expectBatch();
     String id = stream.persistenceId;
     StreamOwnership alone = StreamOwnership.afterBids(before, List.of(bid));
     return storage

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -94,7 +93,8 @@ public final class CommitLog {
   /** The position that the awaited marker would have; 0 if no marker is awaited. */
   private long markerPosition;
 
-  private final AtomicInteger expectedBatches = new AtomicInteger();
+  /** Whether a stream has been taken since the last row was made. */
+  private volatile boolean expectsBatch;
 
   /**
    * Set when the log accepts no more batches; completes when everything that is to be logged is
@@ -355,6 +355,7 @@ public final class CommitLog {
     Moment now = clocks.now();
     OpenRow row = new OpenRow(next.make(logged, adopts, deletableTo(), now.wall()), now, taken);
     taken.forEach(one -> one.row = row);
+    expectsBatch = false;
     open.add(row);
     return row;
   }
@@ -598,21 +599,21 @@ public final class CommitLog {
     clocks.pause(MARKER_DELAY).thenCompose(paused -> yieldToBatches()).thenAccept(paused -> mark());
   }
 
-  /** Notes that a batch will probably follow a step. This affects only the timing of markers. */
-  public <T> CompletionStage<T> expectBatchAfter(CompletionStage<T> step) {
-    expectedBatches.incrementAndGet();
-    return step.whenComplete((result, failure) -> expectedBatches.decrementAndGet());
+  /** Notes that a batch will probably follow a write. This affects only the timing of markers. */
+  public void expectBatch() {
+    expectsBatch = true;
   }
 
   /** A batch in flight brings a row soon, and a marker would cost it a sync. */
   private CompletionStage<?> yieldToBatches() {
-    Duration more = writeTime.minus(MARKER_DELAY);
+    // An expected batch is one write further away.
+    Duration more = expectsBatch ? writeTime : writeTime.minus(MARKER_DELAY);
     boolean yields;
     synchronized (this) {
       yields =
-          !more.isZero()
+          !writeTime.equals(MARKER_DELAY)
               && next.position() == markerPosition
-              && (issued.isAnyInFlight() || expectedBatches.get() > 0);
+              && (issued.isAnyInFlight() || expectsBatch);
     }
     return yields ? clocks.pause(more) : completedFuture(null);
   }

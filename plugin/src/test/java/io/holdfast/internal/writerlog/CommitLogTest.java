@@ -204,7 +204,7 @@ class CommitLogTest {
     append("a");
     time.addAndGet(Duration.ofMillis(12).toNanos());
     answer();
-    assertThat(log.expectBatchAfter(new CompletableFuture<Void>())).isNotDone();
+    log.expectBatch();
 
     pauses.remove().complete(null);
     assertThat(storage.sent).hasSize(1);
