@@ -5,7 +5,7 @@ package io.holdfast.internal;
 public enum FailureKind {
   /** Cassandra or another node has not answered. Failures of no other kind count as this one. */
   OUTAGE,
-  /** This node reads too much at a time. */
+  /** This node has too much to do. */
   OVERLOAD,
   /** Cassandra cannot be used with its present setup, which an operator may change. */
   SETUP,
@@ -22,7 +22,7 @@ public enum FailureKind {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof DamageException) {
         return DAMAGE;
-      } else if (cause instanceof ReadsOverloadedException) {
+      } else if (cause instanceof OverloadException) {
         return OVERLOAD;
       }
     }

@@ -5,6 +5,7 @@ import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Unanswered;
 import io.holdfast.serialization.EventData;
@@ -192,6 +193,7 @@ final class WireFormat {
 
   /**
    * @param revision {@code null} for 0
+   * @param sizes only in the answer to a query that asks for them
    */
   record Info(
       long version,
@@ -199,8 +201,9 @@ final class WireFormat {
       boolean closed,
       @Nullable Long maxCount,
       @Nullable Long maxAge,
-      @Nullable Long revision) {
-    static Info of(StreamReply.Info info) {
+      @Nullable Long revision,
+      @Nullable Sizes sizes) {
+    static Info of(StreamReply.Info info, @Nullable SizeBound sizes) {
       StreamMetadata metadata = info.metadata();
       return new Info(
           info.version(),
@@ -208,12 +211,19 @@ final class WireFormat {
           info.closed(),
           nullable(metadata.maxCount()),
           millis(metadata),
-          info.metadataRevision() == 0 ? null : (Long) info.metadataRevision());
+          info.metadataRevision() == 0 ? null : (Long) info.metadataRevision(),
+ sizes == null ? null : new Sizes(sizes.from(), sizes.to(), sizes.rowBytes()));
     }
 
     StreamReply.Info info() {
       return new StreamReply.Info(
           version, deletedTo, closed, metadata(maxCount, maxAge), revision == null ? 0 : revision);
+    }
+  }
+
+  record Sizes(long from, long to, int rowBytes) {
+    SizeBound bound() {
+      return new SizeBound(from, to, rowBytes);
     }
   }
 
@@ -277,8 +287,9 @@ final class WireFormat {
 
   /**
    * @param consistency {@code null} for linearizable
+   * @param sized {@code null} unless the sender wants the size of the stream's rows
    */
-  record Ask(String replyTo, @Nullable String consistency) {}
+  record Ask(String replyTo, @Nullable String consistency, @Nullable Boolean sized) {}
 
   record Appended(long version, long timestamp) {}
 

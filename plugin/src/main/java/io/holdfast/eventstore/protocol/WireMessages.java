@@ -28,6 +28,7 @@ import io.holdfast.eventstore.protocol.StreamReply.Version;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.Ticket;
+import io.holdfast.internal.entity.SizedQuery;
 import io.holdfast.internal.serialization.WireMessage;
 import io.holdfast.serialization.EventData;
 import java.util.List;
@@ -226,7 +227,18 @@ final class WireMessages {
             GetInfo.class,
             WireFormat.Ask.class,
             ask -> body(ask.consistency(), ask.replyTo()),
-            body -> new GetInfo(WireFormat.consistency(body.consistency()), ref(body.replyTo()))),
+            this::getInfo),
+        new WireMessage<>(
+            "I1",
+            SizedQuery.class,
+            WireFormat.Ask.class,
+            query ->
+                new WireFormat.Ask(
+                    path(query.command().replyTo()),
+                    WireFormat.nullable(query.command().consistency()),
+                    true),
+            body -> body.sized() == null ? getInfo(body) : new SizedQuery(getInfo(body)),
+            query -> true),
         new WireMessage<>(
             "a1",
             Appended.class,
@@ -270,7 +282,17 @@ final class WireMessages {
             reply -> new WireFormat.Existence(reply.exists()),
             body -> new Existence(body.exists())),
         new WireMessage<>(
-            "i1", Info.class, WireFormat.Info.class, WireFormat.Info::of, WireFormat.Info::info),
+            "i1", Info.class, WireFormat.Info.class, info -> WireFormat.Info.of(info, null), WireFormat.Info::info),
+        new WireMessage<>(
+            "i1",
+            SizedQuery.Answer.class,
+            WireFormat.Info.class,
+            answer -> WireFormat.Info.of((Info) answer.reply(), answer.sizes()),
+            body ->
+                body.sizes() == null
+                    ? body.info()
+                    : new SizedQuery.Answer(body.info(), body.sizes().bound()),
+            answer -> answer.reply() instanceof Info),
         new WireMessage<>(
             "p1",
             Page.class,
@@ -321,7 +343,11 @@ final class WireMessages {
   }
 
   private WireFormat.Ask body(ReadConsistency consistency, ActorRef<?> replyTo) {
-    return new WireFormat.Ask(path(replyTo), WireFormat.nullable(consistency));
+    return new WireFormat.Ask(path(replyTo), WireFormat.nullable(consistency), null);
+  }
+
+  private GetInfo getInfo(WireFormat.Ask body) {
+    return new GetInfo(WireFormat.consistency(body.consistency()), ref(body.replyTo()));
   }
 
   private String path(ActorRef<?> ref) {

@@ -3,8 +3,10 @@ package io.holdfast.internal.attempt;
 
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which attempts a stream's actor may decide.
@@ -15,7 +17,10 @@ import java.util.function.LongSupplier;
  *
  * <p>A stream of which nothing is stored is <em>blank</em>. It has no owner, and each actor that
  * finds it so begins the term of {@link Ticket#FIRST}. A retry therefore creates the stream before
- * it is decided. Not thread-safe.
+ * it is decided.
+ *
+ * <p>An actor may {@linkplain OpenTerms continue the term} of the previous one on its node, if the
+ * ownership is unchanged. To all callers, that is an actor that has never stopped. Not thread-safe.
  */
 public final class Admission {
   /** The next step for an attempt whose turn has come. */
@@ -30,6 +35,10 @@ public final class Admission {
   private final LongSupplier newTerms;
   private long term;
   private boolean isBlank;
+  private long epoch;
+
+  /** Whether the last attempt was returned. */
+  private boolean awaitsAttempt;
 
   /** For an actor that has not recovered yet. */
   public Admission() {
@@ -49,7 +58,28 @@ public final class Admission {
     return ThreadLocalRandom.current().nextLong(Ticket.FIRST.term() + 1, Long.MAX_VALUE);
   }
 
-  /** Begins a term. Must be called after each recovery, and may be called at any other time. */
+  /**
+   * Must be called after each recovery. Begins a term, unless it can continue one.
+   *
+   * @param ownedEpoch in which this node owns the stream; 0 if nobody does
+   * @param left by the stream's previous actor on this node
+   */
+  public void recovered(boolean isStreamBlank, long ownedEpoch, OpenTerms.@Nullable Term left) {
+    beginTerm(isStreamBlank);
+    epoch = ownedEpoch;
+    awaitsAttempt = false;
+    if (left != null && left.epoch() == epoch) {
+      term = left.term();
+      awaitsAttempt = true;
+    }
+  }
+
+  /** The term that the next actor should continue, if this one stops as the idle owner. */
+  public Optional<OpenTerms.Term> open() {
+    return awaitsAttempt ? Optional.of(new OpenTerms.Term(epoch, term)) : Optional.empty();
+  }
+
+  /** Begins a term. May be called at any time. */
   public void beginTerm(boolean isStreamBlank) {
     isBlank = isStreamBlank;
     term = isBlank ? Ticket.FIRST.term() : newTerms.getAsLong();
@@ -69,7 +99,9 @@ public final class Admission {
     if (stamp.earlier().terms().contains(term)) {
       term = newTerms.getAsLong();
     }
-    if (stamp.sender() == null ? stamp.term() != term : !stamp.sender().test(ticket(stream))) {
+    awaitsAttempt =
+        stamp.sender() == null ? stamp.term() != term : !stamp.sender().test(ticket(stream));
+    if (awaitsAttempt) {
       return Verdict.RETURN;
     }
     return isBlank && !stamp.earlier().isEmpty() ? Verdict.CREATE_STREAM : Verdict.DECIDE;

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.datastax.oss.driver.api.core.uuid.Uuids;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.EventPages;
@@ -345,6 +346,16 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public @Nullable ByteBuffer copyOf(Batch<EventRow> batch, LogEntry entry) {
     return connection.makesCopies() ? CopyFormat.encode(batch, entry) : null;
+  }
+
+  @Override
+  public SizeBound sizesOf(Batch<EventRow> batch) {
+    return EventRow.sizesOf(batch);
+  }
+
+  @Override
+  public CompletionStage<SizeBound> readSizes(String persistenceId, long sequenceNr) {
+    return with(tables -> tables.events().batches().readSizes(persistenceId, sequenceNr));
   }
 
   @Override

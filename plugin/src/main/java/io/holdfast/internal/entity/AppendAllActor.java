@@ -5,6 +5,7 @@ import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.attempt.Call;
+import io.holdfast.serialization.EventData;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -21,16 +22,16 @@ final class AppendAllActor {
   private static final AtomicLong COUNTER = new AtomicLong();
 
   private final Streams streams;
-  private final StreamLimits limits;
+  private final StreamEntitySettings settings;
 
-  private AppendAllActor(Streams streams, StreamLimits limits) {
+  private AppendAllActor(Streams streams, StreamEntitySettings settings) {
     this.streams = streams;
-    this.limits = limits;
+    this.settings = settings;
   }
 
-  static ActorRef<AppendAll> start(ActorSystem<?> system, Streams streams, StreamLimits limits) {
+  static ActorRef<AppendAll> start(ActorSystem<?> system, Streams streams, StreamEntitySettings settings) {
     return system.systemActorOf(
-        new AppendAllActor(streams, limits).behavior(),
+        new AppendAllActor(streams, settings).behavior(),
         "holdfast-append-all-" + COUNTER.incrementAndGet(),
         Props.empty());
   }
@@ -41,7 +42,12 @@ final class AppendAllActor {
           Map<String, StreamReply.ToAppend> rejected = rejected(append);
           if (rejected.isEmpty()) {
             streams
-                .appendAll(append.parts(), UUID.randomUUID(), false, new Call())
+                .calls()
+                .run(
+                    append.parts().stream().flatMap(part -> part.events().stream()).mapToLong(EventData::sizeInBytes).sum(),
+                    settings.appendTimeout(),
+                    () -> streams.appendAll(append.parts(), UUID.randomUUID(), false, new Call()),
+                    refusal -> toAll(append, refusal))
                 .whenComplete(
                     (replies, failure) ->
                         reply(append, failure == null ? replies : unknown(append, failure)));
@@ -58,6 +64,7 @@ final class AppendAllActor {
 
   /** Rejections of the parts that cannot be sent to a stream. */
   private Map<String, StreamReply.ToAppend> rejected(AppendAll append) {
+    StreamLimits limits = settings.limits();
     Map<String, StreamReply.ToAppend> rejected = new HashMap<>();
     for (AppendAll.Part part : append.parts()) {
       limits
@@ -69,9 +76,12 @@ final class AppendAllActor {
   }
 
   private static Map<String, StreamReply.ToAppend> unknown(AppendAll append, Throwable failure) {
-    StreamReply.ToAppend reply =
+    return toAll(append,
         new StreamReply.Unknown(
-            "the decision is not known: " + Stages.unwrap(failure).getMessage());
+            "the decision is not known: " + Stages.unwrap(failure).getMessage()));
+  }
+
+  private static Map<String, StreamReply.ToAppend> toAll(AppendAll append, StreamReply.ToAppend reply) {
     Map<String, StreamReply.ToAppend> replies = new HashMap<>();
     append.parts().forEach(part -> replies.put(part.streamId(), reply));
     return replies;

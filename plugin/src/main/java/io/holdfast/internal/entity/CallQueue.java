@@ -76,10 +76,19 @@ public final class CallQueue {
     }
   }
 
-  /** Runs a query when its turn has come. */
-  public CompletionStage<StreamReply.ToGetInfo> query(
-      Supplier<CompletionStage<StreamReply.ToGetInfo>> query) {
-    return run(0, readTimeout, query, refusal -> refusal);
+  /**
+   * Runs a query when its turn has come.
+   *
+   * @param query gets the time that is left for it
+   */
+  public CompletionStage<SizedQuery.Answer> query(
+      Function<Duration, CompletionStage<SizedQuery.Answer>> query) {
+    Clocks.Moment called = clocks.now();
+    return run(
+        0,
+        readTimeout,
+        () -> query.apply(clocks.remaining(readTimeout, called)),
+        SizedQuery.Answer::of);
   }
 
   /**

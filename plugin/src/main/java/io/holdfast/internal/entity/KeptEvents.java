@@ -4,6 +4,7 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.query.StreamReader;
 import java.time.Instant;
 
@@ -31,7 +32,7 @@ public final class KeptEvents {
         Math.min(toVersion, info.version()),
         reverse,
         oldestMillis(info.metadata(), now),
-        query.isAll() ? null : query::matches);
+        query.isAll() ? null : query::matches, SizeBound.NONE);
   }
 
   /** The lowest version that is neither deleted nor expired by {@code maxCount}. */

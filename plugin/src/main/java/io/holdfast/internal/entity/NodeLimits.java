@@ -23,18 +23,13 @@ public record NodeLimits(
   private static final int HEAP_PER_STREAM = 16 << 10;
   private static final int MOST_STREAMS = 100_000_000;
 
-  /** An actor that is evicted between a ticket and its attempt would return that attempt again. */
-  private static final int STREAMS_PER_CALL = 4;
-
   static NodeLimits of(Section section, String path) {
-    int calls = section.integer("max-concurrent-calls", 1, 1_000_000);
-    int leastStreams = STREAMS_PER_CALL * calls;
     return new NodeLimits(
         path,
         section.text("max-active-streams").equals("auto")
-            ? (int) Math.min(MOST_STREAMS, Math.max(leastStreams, HEAP / HEAP_PER_STREAM))
-            : section.integer("max-active-streams", leastStreams, MOST_STREAMS),
-        calls,
+            ? (int) Math.min(MOST_STREAMS, HEAP / HEAP_PER_STREAM)
+            : section.integer("max-active-streams", 1, MOST_STREAMS),
+        section.integer("max-concurrent-calls", 1, 1_000_000),
         section.integer("max-queued-calls", 0, 10_000_000),
         section.text("max-call-bytes").equals("auto")
             ? HEAP / 4

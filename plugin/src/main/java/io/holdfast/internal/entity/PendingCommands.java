@@ -89,6 +89,10 @@ final class PendingCommands {
     return Optional.empty();
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   @Nullable Pending peek() {
     return queue.peek();
   }

@@ -4,11 +4,13 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.SizeBound;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -28,6 +30,14 @@ final class PendingQuestions {
 
     static Question of(StreamCommand.GetInfo ask) {
       return new Question(ask.consistency(), ask.replyTo(), ask.replyTo()::tell);
+    }
+
+    static Question of(SizedQuery query, Supplier<SizeBound> sizes) {
+      StreamCommand.GetInfo ask = query.command();
+      return new Question(
+          ask.consistency(),
+          ask.replyTo(),
+          info -> ask.replyTo().<Object>unsafeUpcast().tell(new SizedQuery.Answer(info, sizes.get())));
     }
 
     static Question of(StreamCommand.GetVersion ask) {

@@ -214,25 +214,25 @@ public final class ShardedStreams implements Streams {
 
   @Override
   public CompletionStage<StreamReply.ToGetInfo> info(String streamId, ReadConsistency consistency) {
-    return info(streamId, consistency, readTimeout);
+    return sizedInfo(streamId, consistency, readTimeout).thenApply(SizedQuery.Answer::reply);
   }
 
   /** Queries in flight are lost when a node stops, so they are retried. */
-  private CompletionStage<StreamReply.ToGetInfo> info(
+  @Override
+  public CompletionStage<SizedQuery.Answer> sizedInfo(
       String streamId, ReadConsistency consistency, Duration timeLeft) {
     Duration share = readTimeout.dividedBy(QUESTIONS);
     long began = System.nanoTime();
-    CompletableFuture<StreamReply.ToGetInfo> answer =
+    CompletableFuture<SizedQuery.Answer> answer =
         requests.query(
             streamId,
-            StreamReply.ToGetInfo.class,
-            replyTo -> new StreamCommand.GetInfo(consistency, replyTo),
+            consistency,
             timeLeft.compareTo(share) < 0 ? timeLeft : share);
     return answer.exceptionallyCompose(
         failure -> {
           Duration left = timeLeft.minusNanos(System.nanoTime() - began);
           return left.toMillis() > 0 && Stages.unwrap(failure) instanceof TimeoutException
-              ? info(streamId, consistency, left)
+              ? sizedInfo(streamId, consistency, left)
               : CompletableFuture.failedFuture(failure);
         });
   }

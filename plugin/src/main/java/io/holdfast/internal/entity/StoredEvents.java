@@ -5,6 +5,7 @@ import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.FailureKind;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
@@ -24,9 +25,25 @@ final class StoredEvents {
   private final String streamId;
   private final StreamEntity.Environment environment;
 
+  /** Only the actor changes it. Reads continue on other threads. */
+  private volatile SizeBound sizes = SizeBound.NONE;
+
   StoredEvents(String streamId, StreamEntity.Environment environment) {
     this.streamId = streamId;
     this.environment = environment;
+  }
+
+  SizeBound sizes() {
+    return sizes;
+  }
+
+  void setSizes(SizeBound known) {
+    sizes = known;
+  }
+
+  private CompletionStage<StreamReader.Page> readPage(
+      StreamReader.Range range, int limit, long maxBytes) {
+    return environment.reader().readStored(streamId, range.with(sizes), limit, maxBytes);
   }
 
   /** Answers a read. */
@@ -47,9 +64,7 @@ final class StoredEvents {
             EventQuery.all(),
             environment.clock().instant());
     int limit = Math.min(read.limit(), settings.maxReadEvents());
-    environment
-        .reader()
-        .readStored(streamId, range, limit, settings.limits().maxBatchBytes())
+    readPage(range, limit, settings.limits().maxBatchBytes())
         .whenComplete(
             (page, failure) ->
                 read.replyTo()
@@ -66,11 +81,7 @@ final class StoredEvents {
   void compare(PendingAppend append, StreamState.Compare compare, long version) {
     int count = append.events().size();
     long last = Math.min(compare.fromVersion() + count - 1, version);
-    environment
-        .reader()
-        .readStored(
-            streamId,
-            StreamReader.Range.of(compare.fromVersion(), last, false),
+    readPage(StreamReader.Range.of(compare.fromVersion(), last, false),
             count,
             // If the events are the same, they were written as one batch.
             2L * environment.settings().limits().maxBatchBytes())
@@ -138,11 +149,7 @@ final class StoredEvents {
       List<KnownId> youngestFirst, long from, long to, long version) {
     StreamEntitySettings settings = environment.settings();
     long now = environment.clock().millis();
-    return environment
-        .reader()
-        .readStored(
-            streamId,
-            StreamReader.Range.of(from, to, true),
+    return readPage(StreamReader.Range.of(from, to, true),
             settings.recentIds().events(),
             settings.readBytes().page())
         .thenCompose(
@@ -181,11 +188,7 @@ final class StoredEvents {
    */
   CompletionStage<Expired> expired(StreamReply.Info info) {
     long oldest = KeptEvents.oldestMillis(info.metadata(), environment.clock().instant());
-    return environment
-        .reader()
-        .readStored(
-            streamId,
-            StreamReader.Range.of(info.deletedTo() + 1, info.version(), false),
+    return readPage(StreamReader.Range.of(info.deletedTo() + 1, info.version(), false),
             environment.reader().pageSize(),
             environment.settings().readBytes().page())
         .thenApply(

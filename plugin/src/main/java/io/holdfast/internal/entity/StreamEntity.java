@@ -11,6 +11,7 @@ import io.holdfast.internal.StreamTakenException;
 import io.holdfast.internal.attempt.Admission;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
+import io.holdfast.internal.attempt.OpenTerms;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.entity.PendingQuestions.Question;
 import io.holdfast.internal.entity.StoredEvents.Expired;
@@ -85,13 +86,16 @@ final class StreamEntity extends AbstractBehavior<Object> {
    *
    * @param clock sets the timestamps of events. An application may have given it to the store, and
    *     it may stand still
+   * @param turns limits the requests of all streams to the journal
    */
   record Environment(
       StreamEntitySettings settings,
       ActorRef journal,
       StreamReader reader,
       InstantSource clock,
-      LocalStreams local) {}
+      LocalStreams local,
+      OpenTerms terms,
+      CallQueue turns) {}
 
   private static final StreamReply.Unavailable CUT_OFF =
       new StreamReply.Unavailable(
@@ -159,7 +163,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     this.shard = shard;
     StreamEntitySettings settings = environment.settings();
     this.journal =
-        new StreamJournal(environment.journal(), Adapter.toClassic(context.getSelf()), streamId);
+        new StreamJournal(environment, Adapter.toClassic(context.getSelf()), streamId);
     this.storedEvents = new StoredEvents(streamId, environment);
     this.retention = new Retention();
     this.pending =
@@ -215,6 +219,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return onJournal(answer);
     } else if (message instanceof StreamCommand.EndTransaction decision) {
       return onEndTransaction(decision);
+    } else if (message instanceof SizedQuery query) {
+      return onQuestion(Question.of(query, storedEvents::sizes));
     } else if (message instanceof StreamCommand.GetInfo ask) {
       return onQuestion(Question.of(ask));
     } else if (message instanceof StreamCommand.GetVersion ask) {
@@ -386,7 +392,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
     journal.recover(
         !phase.knowsStream()
             && pending.peek() instanceof PendingAppend append
-            && append.createsStream());
+            && append.createsStream(),
+        pending.bytes());
     return new Claiming(phase.knowsStream(), phase.isTaken());
   }
 
@@ -511,6 +518,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
       if (answer instanceof OwnerAnswer.Rejected rejected) {
         writing.request().fail(new StreamReply.Rejected(StreamJournal.reason(rejected.cause())));
         return new Unloaded(false);
+      } else if (answer instanceof OwnerAnswer.Appended appended) {
+        storedEvents.setSizes(storedEvents.sizes().then(appended.sizes()));
       }
       return afterWrite(writing);
     }
@@ -546,8 +555,10 @@ final class StreamEntity extends AbstractBehavior<Object> {
     stream =
         new StreamState(
             environment.settings(), found.highestSequenceNr(), found.deletedTo(), properties);
+    storedEvents.setSizes(found.sizes());
     boolean isBlank = found.highestSequenceNr() == 0 && found.properties() == null;
-    admission.beginTerm(isBlank);
+    OpenTerms.Term left = environment.terms().take(streamId);
+    admission.recovered(isBlank, found.epoch(), loaded instanceof Owning ? left : null);
     if (isBlank && pending.isEmpty() && shard != null) {
       // Anybody can ask for any number of absent streams, so they keep no actors.
       shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
@@ -628,6 +639,10 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private Behavior<Object> onPostStop() {
     timer.cancel();
+    journal.abandon();
+    if (phase instanceof Owning) {
+      admission.open().ifPresent(term -> environment.terms().put(streamId, term));
+    }
     environment.local().leave(streamId, getContext().getSelf().narrow());
     if (phase instanceof Writing writing) {
       writing

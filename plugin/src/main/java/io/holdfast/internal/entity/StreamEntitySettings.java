@@ -154,6 +154,11 @@ public record StreamEntitySettings(
     return appendTimeout.dividedBy(3);
   }
 
+  /** The timeout from which a stream's wait for its turn at the journal follows. */
+  Duration turnTimeout() {
+    return appendTimeout.compareTo(journalTimeout) < 0 ? appendTimeout : journalTimeout;
+  }
+
   FailoverSettings failover() {
     return new FailoverSettings(
         failsOver,
@@ -161,6 +166,7 @@ public record StreamEntitySettings(
         role,
         numberOfShards,
         passivateAfter,
+        node.maxActiveStreams(),
         clusterTimeout,
         appendTryTimeout());
   }

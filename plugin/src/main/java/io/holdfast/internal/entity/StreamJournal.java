@@ -3,12 +3,18 @@ package io.holdfast.internal.entity;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.OverloadException;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.journal.OwnerAnswer;
 import io.holdfast.internal.journal.OwnerRequest;
 import io.holdfast.serialization.RecordedEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.pattern.CircuitBreakerOpenException;
 
@@ -19,18 +25,23 @@ import org.apache.pekko.pattern.CircuitBreakerOpenException;
  * it needs three things that such a behavior does not offer. It takes commands while a write is in
  * flight, so that they can share the next write. It recovers without replaying events. It learns
  * why a write failed without being stopped by the failure.
+ *
+ * <p>Each request waits for its turn among those of all streams on this node. This limits the work
+ * of a node whoever sends it: actors with their messages, or the event stores of many nodes.
  */
 final class StreamJournal {
-
-  private final ActorRef journal;
+  private final StreamEntity.Environment environment;
   private final ActorRef self;
   private final String streamId;
 
   /** Distinguishes answers to the current request from answers to earlier ones. */
   private int attempt;
 
-  StreamJournal(ActorRef journal, ActorRef self, String streamId) {
-    this.journal = journal;
+  /** Completes when the current request gives up its place among those of the node. */
+  private CompletableFuture<Done> turn = CompletableFuture.completedFuture(Done.done());
+
+  StreamJournal(StreamEntity.Environment environment, ActorRef self, String streamId) {
+    this.environment = environment;
     this.self = self;
     this.streamId = streamId;
   }
@@ -39,29 +50,21 @@ final class StreamJournal {
    * Makes this node the stream's owner, without replaying events.
    *
    * @param expectsNew whether an append waits that expects the stream to be new
+   * @param waitingBytes the size of the commands that wait for it
    */
-  void recover(boolean expectsNew) {
-    attempt++;
-    journal.tell(new OwnerRequest.Recover(streamId, attempt, expectsNew, self), self);
+  void recover(boolean expectsNew, long waitingBytes) {
+    send(new OwnerRequest.Recover(streamId, begin(), expectsNew, self), waitingBytes);
   }
 
   /** Asks for the stream's state, without taking the stream if that can be avoided. */
   void look() {
-    attempt++;
-    journal.tell(new OwnerRequest.Look(streamId, attempt, self), self);
+    send(new OwnerRequest.Look(streamId, begin(), self), 0);
   }
 
   /** Changes the whole stream. */
   void change(StreamState.Effect effect) {
-    attempt++;
-    journal.tell(
-        new OwnerRequest.Change(
-            streamId,
-            attempt,
-            effect.deleteTo(),
-            effect.properties().map(StreamProperties::json),
-            self),
-        self);
+    Optional<String> properties = effect.properties().map(StreamProperties::json);
+    send(new OwnerRequest.Change(streamId, begin(), effect.deleteTo(), properties, self), 0);
   }
 
   /**
@@ -69,14 +72,12 @@ final class StreamJournal {
    * the call.
    */
   void confirm() {
-    attempt++;
-    journal.tell(new OwnerRequest.Confirm(streamId, attempt, self), self);
+    send(new OwnerRequest.Confirm(streamId, begin(), self), 0);
   }
 
   /** Writes the events after {@code version}, all or none. */
   void write(long version, List<RecordedEvent> events) {
-    attempt++;
-    journal.tell(new OwnerRequest.Append(streamId, attempt, version, events, self), self);
+    send(new OwnerRequest.Append(streamId, begin(), version, events, self), bytesOf(events));
   }
 
   /**
@@ -87,22 +88,66 @@ final class StreamJournal {
    * @param patience the timeout for the decision
    */
   void takePart(long version, List<RecordedEvent> events, TransactionPart part, Duration patience) {
-    attempt++;
-    journal.tell(
+    int correlation = begin();
+    CompletableFuture<Done> mine = turn;
+    send(
         new OwnerRequest.TakePart(
             streamId,
-            attempt,
+            correlation,
             version,
             events,
             requireNonNull(part.transaction(), "transaction"),
-            () -> part.prepared(patience),
+            () -> {
+              mine.complete(Done.done()); // The transaction's other streams may need the place.
+              return part.prepared(patience);
+            },
             self),
-        self);
+        bytesOf(events));
+  }
+
+  private static long bytesOf(List<RecordedEvent> events) {
+    long bytes = 0;
+    for (RecordedEvent event : events) {
+      bytes += event.data().sizeInBytes();
+    }
+    return bytes;
+  }
+
+  /** Returns the correlation number of a new request. */
+  private int begin() {
+    turn = new CompletableFuture<>();
+    return ++attempt;
+  }
+
+  private void send(OwnerRequest request, long bytes) {
+    CompletableFuture<Done> mine = turn;
+    environment
+        .turns()
+        .run(
+            bytes,
+            environment.settings().turnTimeout(),
+            () -> {
+              if (!mine.isDone()) {
+                environment.journal().tell(request, self);
+              }
+              return mine;
+            },
+            refusal -> {
+              self.tell(new OwnerAnswer.Failed(request.correlation(), failure(refusal)), self);
+              return Done.done();
+            });
+  }
+
+  private static StorageException failure(StreamReply.ToAny refusal) {
+    return refusal instanceof StreamReply.Overloaded full
+        ? new StorageException(full.reason(), Effect.NONE, new OverloadException(full.reason()))
+        : new StorageException(((StreamReply.Unavailable) refusal).reason(), Effect.NONE);
   }
 
   /** Stops waiting for the answer to the current request. The answer will be ignored. */
   void abandon() {
     attempt++;
+    turn.complete(Done.done());
   }
 
   /** Whether this is the answer to the current request, which then ends. */
@@ -110,7 +155,7 @@ final class StreamJournal {
     if (answer.correlation() != attempt) {
       return false;
     }
-    attempt++;
+    abandon();
     return true;
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.internal.entity;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.SharedThreads;
@@ -67,22 +68,24 @@ final class StreamRequests {
     this.scheduler = scheduler;
   }
 
-  /** Sends a command that changes nothing. */
-  <R extends StreamReply> CompletableFuture<R> query(
-      String streamId,
-      Class<R> type,
-      Function<ActorRef<R>, StreamCommand> command,
-      Duration timeout) {
+  /** Asks a stream for its state. */
+  CompletableFuture<SizedQuery.Answer> query(
+      String streamId, ReadConsistency consistency, Duration timeout) {
     return whenReachable(
-        type,
+        Object.class,
         () -> {
           Request request = failover.requests().open(streamId, failover.routeOf(streamId));
           send(
               request,
-              () -> ask(request, replyTo -> command.apply(replyTo.narrow()), timeout),
+              () -> ask(request, replyTo -> new SizedQuery(new StreamCommand.GetInfo(consistency, replyTo.narrow())), timeout),
               request::answer);
-          return request.reply().thenApply(type::cast);
-        });
+          return request.reply();
+        })
+        .thenApply(
+            reply ->
+                reply instanceof SizedQuery.Answer sized
+                    ? sized
+                    : SizedQuery.Answer.of((StreamReply.ToGetInfo) reply));
   }
 
   /** Sends a command to an actor that was reached on this route before. */

@@ -5,6 +5,7 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.attempt.OpenTerms;
 import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.metrics.Measurements;
@@ -117,14 +118,17 @@ public final class StreamSharding {
             new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext()),
             new Outbox(settings.appendTimeout(), System::nanoTime),
             system.scheduler());
-    Measurements measurements = Measurements.get(system);
-    this.calls =
-        new CallQueue(
-            settings.node(),
-            settings.readTimeout(),
-            Clocks.of(InstantSource.system(), system.executionContext()),
-            () -> measurements.add(Quantity.CALLS_REFUSED, 1));
+    this.calls = queue(system, settings);
     this.system = system;
+  }
+
+  private static CallQueue queue(ActorSystem<?> system, StreamEntitySettings settings) {
+    Measurements measurements = Measurements.get(system);
+    return new CallQueue(
+        settings.node(),
+        settings.readTimeout(),
+        Clocks.of(InstantSource.system(), system.executionContext()),
+        () -> measurements.add(Quantity.CALLS_REFUSED, 1));
   }
 
   /**
@@ -225,7 +229,7 @@ public final class StreamSharding {
     ActorRef journal = PluginActors.journal(system.classicSystem(), settings.journal());
     Failover failover = new Failover(system, settings.failover());
     StreamEntity.Environment environment =
-        new StreamEntity.Environment(settings, journal, reader, clock, failover.local());
+        new StreamEntity.Environment(settings, journal, reader, clock, failover.local(), new OpenTerms(settings.appendTimeout(), System::nanoTime), queue(system, settings));
     EntityTypeKey<StreamCommand> typeKey =
         EntityTypeKey.create(StreamCommand.class, settings.entityType());
     ClusterSharding sharding = ClusterSharding.get(system);
@@ -317,7 +321,7 @@ public final class StreamSharding {
           AppendAllActor.start(
               system,
               new ShardedStreams(this, settings, InstantSource.system()),
-              settings.limits());
+              settings);
     }
     return severalStreams;
   }

@@ -11,6 +11,7 @@ import io.holdfast.internal.query.StoredStreams;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import io.holdfast.serialization.EventData;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +55,12 @@ public interface Streams {
 
   /** See {@link io.holdfast.eventstore.protocol.StreamCommand.GetInfo}. */
   CompletionStage<StreamReply.ToGetInfo> info(String streamId, ReadConsistency consistency);
+
+  /** Like {@link #info}, and with the size of the stream's rows if that is known. */
+  default CompletionStage<SizedQuery.Answer> sizedInfo(
+      String streamId, ReadConsistency consistency, Duration timeout) {
+    return info(streamId, consistency).thenApply(SizedQuery.Answer::of);
+  }
 
   /** Limits the calls of this node. The methods above send single attempts, and do not pass it. */
   default CallQueue calls() {

@@ -64,10 +64,10 @@ record DecodedStreams(
               Math.min(options.limit().orElse(settings.maxReadEvents()), settings.maxReadEvents());
           TypeSelection types = new TypeSelection(typeChanges, options.query());
           return infos
-              .info(streamId, options.consistency())
+              .sized(streamId, options.consistency())
               .thenCompose(
-                  info -> {
-                    StreamReader.Range range = range(options, types, info);
+                  found -> {
+                    StreamReader.Range range = range(options, types, found);
                     return pages
                         .read(streamId, range, maxEvents, pageBytes, types, codec)
                         .thenCompose(
@@ -82,7 +82,7 @@ record DecodedStreams(
                                                 range,
                                                 page,
                                                 StreamInfos.described(
-                                                    streamId, afterRead(info, page)))));
+                                                    streamId, afterRead(found.info(), page)))));
                   })
               .exceptionally(
                   failure -> {
@@ -146,8 +146,8 @@ record DecodedStreams(
                         () -> {
                           checkRead(streamId, options);
                           return infos
-                              .info(streamId, options.consistency())
-                              .thenApply(info -> range(options, types, info).first(limit));
+                              .sized(streamId, options.consistency())
+                              .thenApply(found -> range(options, types, found).first(limit));
                         }));
     if (!types.isWider()) {
       return decoded(streamId, types, sources.withKeys(events.take(limit), event -> event));
@@ -184,13 +184,13 @@ record DecodedStreams(
   }
 
   private StreamReader.Range range(
-      ReadStreamOptions options, TypeSelection types, StreamReply.Info info) {
+      ReadStreamOptions options, TypeSelection types, StreamInfos.Sized stream) {
     return KeptEvents.range(
-        info,
+        stream.info(),
         options.fromVersion(),
         options.toVersion(),
         options.reverse(),
         types.stored(),
-        time.clocks().wall().instant());
+        time.clocks().wall().instant()).with(stream.sizes());
   }
 }

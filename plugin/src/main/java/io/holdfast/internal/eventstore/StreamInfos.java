@@ -6,6 +6,7 @@ import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.Streams;
@@ -22,18 +23,25 @@ record StreamInfos(Streams streams) {
   /** The maximum number of streams that one call asks at the same time. */
   private static final int CONCURRENT_QUESTIONS = 64;
 
+  /** A stream's state, and what is known of its rows. */
+  record Sized(StreamReply.Info info, SizeBound sizes) {}
+
   CompletionStage<StreamReply.Info> info(String streamId, ReadConsistency consistency) {
+    return sized(streamId, consistency).thenApply(Sized::info);
+  }
+
+  CompletionStage<Sized> sized(String streamId, ReadConsistency consistency) {
     return streams
         .calls()
-        .query(() -> streams.info(streamId, consistency))
+        .query(timeLeft -> streams.sizedInfo(streamId, consistency, timeLeft))
         .handle(
-            (reply, failure) -> {
-              if (reply instanceof StreamReply.Info info) {
-                return info;
+            (answer, failure) -> {
+              if (failure != null) {
+                throw noAnswer(streamId, Stages.unwrap(failure));
+              } else if (answer.reply() instanceof StreamReply.Info info) {
+                return new Sized(info, answer.sizes());
               }
-              throw failure == null
-                  ? Refusals.of(streamId, reply)
-                  : noAnswer(streamId, Stages.unwrap(failure));
+              throw Refusals.of(streamId, answer.reply());
             });
   }
 

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ExpectedVersion.NoneMatching;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.RejectedException;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.Reason;
 import io.holdfast.internal.entity.StreamLimits;
@@ -116,7 +117,7 @@ final class UpcastCondition {
       return completedFuture(Optional.empty());
     }
     long from = count == 1 ? last : first;
-    Range range = new Range(from, last, true, Long.MIN_VALUE, types.stored()::matches);
+    Range range = new Range(from, last, true, Long.MIN_VALUE, types.stored()::matches, SizeBound.NONE);
     return streams
         .stored()
         .readPage(streamId, range, count, PAGE_BYTES)

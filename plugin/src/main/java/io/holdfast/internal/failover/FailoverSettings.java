@@ -22,6 +22,7 @@ public record FailoverSettings(
     String role,
     int numberOfShards,
     Duration passivateAfter,
+    int maxStandIns,
     Duration clusterTimeout,
     Duration tryTimeout) {
 

@@ -7,7 +7,7 @@ import io.holdfast.internal.failover.Failover.Diverted;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -47,7 +47,9 @@ final class StandIns extends AbstractActorWithTimers {
   private final Function<String, Behavior<StreamCommand>> entity;
   private final DispatcherSelector dispatcher;
   private final Route here;
-  private final Map<String, StandIn> running = new HashMap<>();
+
+  /** The least recently used comes first. */
+  private final Map<String, StandIn> running = new LinkedHashMap<>();
 
   StandIns(
       Failover failover,
@@ -91,10 +93,13 @@ final class StandIns extends AbstractActorWithTimers {
       present.unsafeUpcast().tell(command); // The shard has its home on this node by now.
       return;
     }
-    StandIn known = running.get(streamId);
+    StandIn known = running.remove(streamId);
     ActorRef<StreamCommand> actor = known == null ? start(streamId) : known.actor();
     running.put(streamId, new StandIn(streamId, actor, System.nanoTime()));
     actor.unsafeUpcast().tell(command);
+    if (running.size() > failover.settings.maxStandIns()) {
+      stop(running.values().iterator().next());
+    }
   }
 
   private ActorRef<StreamCommand> start(String streamId) {
@@ -117,7 +122,13 @@ final class StandIns extends AbstractActorWithTimers {
     long now = System.nanoTime();
     List<StandIn> unused =
         running.values().stream().filter(one -> isUnused(one, now)).limit(STOPS_PER_TICK).toList();
-    for (StandIn standIn : unused) {
+    unused.forEach(this::stop);
+    if (running.isEmpty()) {
+      getTimers().cancel(Tick.INSTANCE);
+    }
+  }
+
+  private void stop(StandIn standIn) {
       String streamId = standIn.streamId();
       running.remove(streamId);
       standIn.actor().tell(StreamCommand.Stop.INSTANCE);
@@ -131,10 +142,6 @@ final class StandIns extends AbstractActorWithTimers {
                 Adapter.toTyped(getContext().getSystem()).ignoreRef());
         send(route, new ShardingEnvelope<>(streamId, refresh));
       }
-    }
-    if (running.isEmpty()) {
-      getTimers().cancel(Tick.INSTANCE);
-    }
   }
 
   private boolean isUnused(StandIn standIn, long now) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param eventTypes the types of the events
  * @param tags the tags of the events
  * @param transaction the transaction of which this is one stream's part; {@code null} for none
+ * @param sizes of the stream's rows up to this batch, which the writer fills in
  */
 public record Batch<R>(
     String persistenceId,
@@ -26,7 +28,8 @@ public record Batch<R>(
     List<R> rows,
     Set<String> eventTypes,
     Set<String> tags,
-    @Nullable UUID transaction) {
+    @Nullable UUID transaction,
+    SizeBound sizes) {
   public Batch {
     rows = List.copyOf(rows);
     if (firstSequenceNr < 1 || lastSequenceNr < firstSequenceNr) {
@@ -34,6 +37,18 @@ public record Batch<R>(
           "batch of '%s' with %s rows, from %s to %s"
               .formatted(persistenceId, rows.size(), firstSequenceNr, lastSequenceNr));
     }
+  }
+
+  /** A batch that the writer has not seen yet. */
+  public Batch(
+      String persistenceId,
+      long firstSequenceNr,
+      long lastSequenceNr,
+      List<R> rows,
+      Set<String> eventTypes,
+      Set<String> tags,
+      @Nullable UUID transaction) {
+    this(persistenceId, firstSequenceNr, lastSequenceNr, rows, eventTypes, tags, transaction, SizeBound.NONE);
   }
 
   /** A batch of its own. */
@@ -55,7 +70,12 @@ public record Batch<R>(
   /** The same events as one stream's part of a transaction. */
   public Batch<R> asPartOf(UUID appendedWith) {
     return new Batch<>(
-        persistenceId, firstSequenceNr, lastSequenceNr, rows, eventTypes, tags, appendedWith);
+        persistenceId, firstSequenceNr, lastSequenceNr, rows, eventTypes, tags, appendedWith, sizes);
+  }
+
+  Batch<R> with(SizeBound known) {
+    return new Batch<>(
+        persistenceId, firstSequenceNr, lastSequenceNr, rows, eventTypes, tags, transaction, known);
   }
 
   /**

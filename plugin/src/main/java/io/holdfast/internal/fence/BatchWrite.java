@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.writerlog.BatchCopy;
@@ -133,6 +134,7 @@ final class BatchWrite<R> {
               MAX_GAP));
     }
     stream.inDoubt = true;
+    SizeBound sizes = stream.sizes.then(storage.sizesOf(batch));
     CompletionStage<Long> epoch =
         stream.epoch == 0
             ? StorageException.withoutEffect(bidding.create(stream))
@@ -140,11 +142,12 @@ final class BatchWrite<R> {
     return epoch.thenCompose(
         mine -> {
           stream.writingEpoch = mine;
-          return insert(stream, batch, next, mine, acknowledgement)
+          return insert(stream, batch.with(sizes), next, mine, acknowledgement)
               .whenComplete(
                   (done, failure) -> {
                     stream.writingEpoch = Long.MAX_VALUE;
                     if (failure == null) {
+                      stream.sizes = sizes;
                       stream.advance(mine, batch.lastSequenceNr());
                     }
                   });

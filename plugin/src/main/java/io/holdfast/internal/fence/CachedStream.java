@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.SizeBound;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +36,9 @@ final class CachedStream {
 
   long highestSequenceNr;
   long deletedTo;
+
+  /** From the last batch that this writer has read or written. */
+  SizeBound sizes = SizeBound.NONE;
 
   /**
    * Events up to here are also deleted from storage. Below {@link #deletedTo} while a recorded
@@ -79,6 +83,23 @@ final class CachedStream {
         last.handle((result, failure) -> null).thenCompose(ignored -> operation.get());
     last = next;
     return next;
+  }
+
+  /** Reads the last batch after the head of the stream's row, and notes the {@link #sizes}. */
+  CompletionStage<Tail> readTail(FenceStorage<?> storage, StreamOwnership row) {
+    return storage
+        .readTail(persistenceId, row.head(), row.deletedTo())
+        .thenCompose(
+            tail ->
+                // An owner that has written nothing leaves them with the row at its head.
+                (tail.sequenceNr() == 0 && row.head() > row.deletedTo()
+                        ? storage.readSizes(persistenceId, row.head())
+                        : CompletableFuture.completedFuture(tail.sizes()))
+                    .thenApply(
+                        found -> {
+                          sizes = found;
+                          return tail;
+                        }));
   }
 
   /** Empty if the stream is not in doubt, or if an operation on it waits or runs. */
@@ -174,7 +195,7 @@ final class CachedStream {
   }
 
   RecoveredStream recovered() {
-    return new RecoveredStream(highestSequenceNr, deletedTo, properties);
+    return new RecoveredStream(highestSequenceNr, deletedTo, properties, epoch, sizes);
   }
 
   @Override

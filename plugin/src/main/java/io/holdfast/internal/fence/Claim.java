@@ -152,7 +152,7 @@ final class Claim {
     return revoke(persistenceId, previous)
         .thenCompose(revoked -> endCheck(previous))
         .thenCompose(ended -> repeatClearing(persistenceId, previous))
-        .thenCompose(cleared -> readEnd(persistenceId, previous))
+        .thenCompose(cleared -> readEnd(stream, previous))
         .thenCompose(
             end ->
                 prove(previous, end)
@@ -195,10 +195,10 @@ final class Claim {
         : completedFuture(null);
   }
 
-  private CompletionStage<End> readEnd(String persistenceId, StreamOwnership previous) {
-    return storage
-        .readTail(persistenceId, previous.head(), previous.deletedTo())
-        .thenCompose(tail -> endOf(persistenceId, previous, tail));
+  private CompletionStage<End> readEnd(CachedStream stream, StreamOwnership previous) {
+    return stream
+        .readTail(storage, previous)
+        .thenCompose(tail -> endOf(stream.persistenceId, previous, tail));
   }
 
   private CompletionStage<End> endOf(String persistenceId, StreamOwnership previous, Tail tail) {

@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.HashMap;
@@ -30,8 +31,8 @@ final class ColdStreams {
 
     long head();
 
-    default RecoveredStream state() {
-      return new RecoveredStream(head(), row().deletedTo(), row().properties());
+    default RecoveredStream state(SizeBound sizes) {
+      return new RecoveredStream(head(), row().deletedTo(), row().properties(), row().epoch(), sizes);
     }
   }
 
@@ -58,7 +59,7 @@ final class ColdStreams {
     return seals
         .covering(stream.persistenceId, row)
         .thenCompose(seal -> findEnd(stream, row, seal.orElse(null)))
-        .thenApply(end -> end.map(End::state));
+        .thenApply(end -> end.map(found -> found.state(stream.sizes)));
   }
 
   /** The state that the last read has found, if the stream still has it. */
@@ -75,7 +76,7 @@ final class ColdStreams {
             : storage.readTail(id, end.head(), end.row().deletedTo());
     return later
         .thenCompose(tail -> tail.equals(Tail.NONE) ? storage.readOwnership(id) : none())
-        .thenApply(now -> now.filter(end.row()::isUnchangedIn).map(same -> end.state()));
+        .thenApply(now -> now.filter(end.row()::isUnchangedIn).map(same -> end.state(stream.sizes)));
   }
 
   /** Empty unless the stream is sealed, and as its seal promises. */
@@ -92,8 +93,8 @@ final class ColdStreams {
   private CompletionStage<Optional<End>> findEnd(
       CachedStream stream, StreamOwnership row, @Nullable Seal seal) {
     String id = stream.persistenceId;
-    return storage
-        .readTail(id, row.head(), row.deletedTo())
+    return stream
+        .readTail(storage, row)
         .thenCompose(
             tail ->
                 isSettled(id, row, tail, seal != null)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.writerlog.BatchCopy;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -110,6 +111,16 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    */
   CompletionStage<Void> insert(
       Batch<R> batch, long batchFirst, long epoch, UUID writer, long logPosition);
+
+  /** The limit for the rows of this batch alone. Makes no request. */
+  default SizeBound sizesOf(Batch<R> batch) {
+    return SizeBound.NONE;
+  }
+
+  /** The limit that was stored with a row. */
+  default CompletionStage<SizeBound> readSizes(String persistenceId, long sequenceNr) {
+    return CompletableFuture.completedFuture(SizeBound.NONE);
+  }
 
   /**
    * The bytes of a batch's {@link BatchCopy}. Makes no request.

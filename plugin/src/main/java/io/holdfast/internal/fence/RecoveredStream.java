@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.SizeBound;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +12,23 @@ import org.jspecify.annotations.Nullable;
  * @param deletedTo events up to here are deleted; 0 for none
  * @param properties the data that the stream's actor keeps with the stream; {@code null} for
  *     nothing
+ * @param epoch of the stream's owner; 0 while it has none
  */
 public record RecoveredStream(
-    long highestSequenceNr, long deletedTo, @Nullable String properties) {}
+    long highestSequenceNr,
+    long deletedTo,
+    @Nullable String properties,
+    long epoch,
+    SizeBound sizes) {
+  /** A stream without an owner. */
+  public RecoveredStream(long highestSequenceNr, long deletedTo, @Nullable String properties) {
+    this(highestSequenceNr, deletedTo, properties, 0, SizeBound.NONE);
+  }
+
+  /** Whether both have the same events and properties, whoever owns them. */
+  public boolean hasContentOf(RecoveredStream other) {
+    return highestSequenceNr == other.highestSequenceNr
+        && deletedTo == other.deletedTo
+        && Objects.equals(properties, other.properties);
+  }
+}

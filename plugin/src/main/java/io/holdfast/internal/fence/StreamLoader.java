@@ -31,9 +31,6 @@ final class StreamLoader {
   /** The former writer. Its streams are taken over with the next request, without a recovery. */
   private volatile @Nullable StreamLoader predecessor;
 
-  /** The state of a stream, and the epoch in which its owner knows that state. */
-  private record Standing(long epoch, RecoveredStream state) {}
-
   StreamLoader(
       FenceStorage<?> storage,
       UUID id,
@@ -194,15 +191,15 @@ final class StreamLoader {
    * The state of a stream after all operations that are in flight on it. Fails if the stream must
    * be recovered. A replaced writer only reads for this, so it may be sealed.
    */
-  private CompletionStage<Standing> standing(String persistenceId) {
+  private CompletionStage<RecoveredStream> standing(String persistenceId) {
     return cache.inOrder(
         persistenceId,
-        stream -> loaded(stream).thenApply(known -> new Standing(known.epoch, known.recovered())));
+        stream -> loaded(stream).thenApply(CachedStream::recovered));
   }
 
   /** An owner in between may have given answers without changing the stream. */
-  private CompletionStage<CachedStream> unchanged(CachedStream stream, Standing known) {
-    if (stream.replacedEpoch == known.epoch() && stream.recovered().equals(known.state())) {
+  private CompletionStage<CachedStream> unchanged(CachedStream stream, RecoveredStream known) {
+    if (stream.replacedEpoch == known.epoch() && stream.recovered().hasContentOf(known)) {
       return completedFuture(stream);
     }
     stream.inDoubt = true;
@@ -240,8 +237,8 @@ final class StreamLoader {
     if (stream.known && stream.epoch == current.epoch()) {
       return completedFuture(stream);
     }
-    return storage
-        .readTail(persistenceId, current.head(), current.deletedTo())
+    return stream
+        .readTail(storage, current)
         .thenCompose(
             tail ->
                 storage

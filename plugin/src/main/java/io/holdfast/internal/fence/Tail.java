@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.writerlog.StoredBatch;
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param headerlessTo the highest sequence number of a row without a header that was passed over; 0
  *     for none
  * @param single the batch, if the row that was read is all of it and complete; else {@code null}
+ * @param sizes the limit that was stored with the batch
  */
 public record Tail(
-    long batchFirstSequenceNr, long sequenceNr, long headerlessTo, @Nullable StoredBatch single) {
+    long batchFirstSequenceNr, long sequenceNr, long headerlessTo, @Nullable StoredBatch single, SizeBound sizes) {
   /** No row follows the head. */
   public static final Tail NONE = new Tail(0, 0);
 
   public Tail(long batchFirstSequenceNr, long sequenceNr) {
-    this(batchFirstSequenceNr, sequenceNr, 0, null);
+    this(batchFirstSequenceNr, sequenceNr, 0, null, SizeBound.NONE);
   }
 
   /** Whether the batch is followed by rows that do not say which batch they belong to. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.StorageException;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,12 @@ public sealed interface OwnerAnswer extends NoSerializationVerificationNeeded {
   /** This actor system owned the stream at some moment after the request was sent. */
   record Confirmed(long correlation) implements OwnerAnswer {}
 
-  /** All events are stored, and this actor system owned the stream. */
-  record Appended(long correlation) implements OwnerAnswer {}
+  /**
+   * All events are stored, and this actor system owned the stream.
+   *
+   * @param sizes of these events
+   */
+  record Appended(long correlation, SizeBound sizes) implements OwnerAnswer {}
 
   /** The events exceed a limit. They are not stored and never will be. */
   record Rejected(long correlation, Exception cause) implements OwnerAnswer {}
@@ -26,9 +31,10 @@ public sealed interface OwnerAnswer extends NoSerializationVerificationNeeded {
    * @param deletedTo the events up to this sequence number are deleted; 0 if none are
    * @param properties the properties that are stored with the stream; {@code null} if there are
    *     none
+   * @param epoch changes with each claim of the stream; 0 for a stream without an owner
    */
   record State(
-      long correlation, long highestSequenceNr, long deletedTo, @Nullable String properties)
+      long correlation, long highestSequenceNr, long deletedTo, @Nullable String properties, long epoch, SizeBound sizes)
       implements OwnerAnswer {}
 
   /** The stream had this state after the request was sent. This actor system does not own it. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
@@ -108,7 +109,7 @@ public final class OwnerRequests {
   private static OwnerAnswer.State stateOf(OwnerRequest request, RecoveredStream stream) {
     RecoveredStream now = KeptDeletions.applyTo(stream);
     return new OwnerAnswer.State(
-        request.correlation(), now.highestSequenceNr(), now.deletedTo(), now.properties());
+        request.correlation(), now.highestSequenceNr(), now.deletedTo(), now.properties(), now.epoch(), now.sizes());
   }
 
   /** The event store keeps no deleted events, even in a stream that an actor has written. */
@@ -129,9 +130,17 @@ public final class OwnerRequests {
         .thenApply(
             written ->
                 written.rejections().isEmpty()
-                    ? new OwnerAnswer.Appended(request.correlation())
+                    ? appended(request, plan)
                     : new OwnerAnswer.Rejected(
                         request.correlation(), written.rejections().get(0).orElseThrow()));
+  }
+
+  private static OwnerAnswer appended(OwnerRequest request, WritePlan plan) {
+    SizeBound sizes = SizeBound.NONE;
+    for (Batch<EventRow> batch : plan.batches()) {
+      sizes = sizes.then(EventRow.sizesOf(batch));
+    }
+    return new OwnerAnswer.Appended(request.correlation(), sizes);
   }
 
   private WritePlan plan(String persistenceId, long highestSequenceNr, List<RecordedEvent> events) {
@@ -153,23 +162,20 @@ public final class OwnerRequests {
             part.prepared()
                 .get()
                 .thenApply(committed -> committed ? Decision.COMMIT : Decision.ABORT);
-    CompletionStage<Void> decided;
     if (part.events().isEmpty()) {
-      decided =
-          writer.change(
-              w -> w.check(part.persistenceId(), part.highestSequenceNr(), transaction, prepared));
-    } else {
+      return writer
+          .change(w -> w.check(part.persistenceId(), part.highestSequenceNr(), transaction, prepared))
+          .thenApply(decided -> new OwnerAnswer.Confirmed(part.correlation()));
+    }
       WritePlan plan = plan(part.persistenceId(), part.highestSequenceNr(), part.events());
       if (!plan.rejections().isEmpty()) {
         return CompletableFuture.completedFuture(
             new OwnerAnswer.Rejected(part.correlation(), plan.rejections().get(0).orElseThrow()));
       }
       Batch<EventRow> batch = plan.batches().get(0).asPartOf(transaction);
-      decided =
-          writer
+      return writer
               .change(w -> w.prepare(batch, prepared))
-              .thenRun(() -> storage.signalWrite(part.persistenceId()));
-    }
-    return decided.thenApply(done -> new OwnerAnswer.Appended(part.correlation()));
+              .thenRun(() -> storage.signalWrite(part.persistenceId()))
+      .thenApply(committed -> appended(part, plan));
   }
 }

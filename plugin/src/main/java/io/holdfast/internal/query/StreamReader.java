@@ -4,6 +4,7 @@ package io.holdfast.internal.query;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventOutlines;
@@ -54,16 +55,23 @@ public final class StreamReader implements StoredStreams {
    * @param reverse whether to begin with the highest version
    * @param oldestMillis the earliest timestamp to include, in milliseconds since 1970
    * @param filter selects events by type and tags; {@code null} for all
+   * @param sizes what is known of the stream's rows
    */
   public record Range(
       long fromVersion,
       long toVersion,
       boolean reverse,
       long oldestMillis,
-      @Nullable BiPredicate<String, Set<String>> filter) {
+      @Nullable BiPredicate<String, Set<String>> filter,
+      SizeBound sizes) {
     /** A range with all events of any age. */
     public static Range of(long fromVersion, long toVersion, boolean reverse) {
-      return new Range(fromVersion, toVersion, reverse, Long.MIN_VALUE, null);
+      return new Range(fromVersion, toVersion, reverse, Long.MIN_VALUE, null, SizeBound.NONE);
+    }
+
+    /** This range, with a limit for its rows. */
+    public Range with(SizeBound known) {
+      return new Range(fromVersion, toVersion, reverse, oldestMillis, filter, known);
     }
 
     /** Whether the range includes the event of every version. */
@@ -78,8 +86,8 @@ public final class StreamReader implements StoredStreams {
         return this;
       }
       return reverse
-          ? of(toVersion - events + 1, toVersion, true)
-          : of(fromVersion, fromVersion + events - 1, false);
+          ? of(toVersion - events + 1, toVersion, true).with(sizes)
+          : of(fromVersion, fromVersion + events - 1, false).with(sizes);
     }
 
     /** Whether the range includes an event at one of its versions. */
@@ -313,7 +321,8 @@ public final class StreamReader implements StoredStreams {
         range.isWhole() ? limit : Long.MAX_VALUE,
         pageSize(),
         range.reverse(),
-        row -> range.includes(row.timestampMillis(), row.type(), row.tags()));
+        row -> range.includes(row.timestampMillis(), row.type(), row.tags()),
+ range.sizes());
   }
 
   static VersionedEvent toEvent(String streamId, EventRow row) {

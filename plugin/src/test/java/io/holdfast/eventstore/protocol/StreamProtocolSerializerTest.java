@@ -16,11 +16,13 @@ import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.entity.SizedQuery;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
 import io.holdfast.serialization.SerializedPayload;
@@ -382,6 +384,20 @@ class StreamProtocolSerializerTest {
     assertThat(serializer.manifest(message)).isEqualTo(manifest);
     assertThat(serializer.fromBinary(bytes, manifest)).isEqualTo(message);
     return CBOR.readTree(bytes);
+  }
+
+  @Test
+  void writesASizedQueryAndItsAnswerAsThePlainOnesWithOneMoreField() throws IOException {
+    StreamCommand.GetInfo ask = (StreamCommand.GetInfo) Objects.requireNonNull(messages().get("get-info"));
+    ObjectNode query = (ObjectNode) fields(new SizedQuery(ask), "I1");
+    assertThat(query.remove("sized")).hasToString("true");
+    assertThat(query).isEqualTo(fields(ask, "I1"));
+
+    StreamReply.Info info = (StreamReply.Info) Objects.requireNonNull(messages().get("info"));
+    ObjectNode answer =
+        (ObjectNode) fields(new SizedQuery.Answer(info, new SizeBound(1, 9, 300)), "i1");
+    assertThat(answer.remove("sizes")).hasToString("{\"from\":1,\"to\":9,\"rowBytes\":300}");
+    assertThat(answer).isEqualTo(fields(info, "i1"));
   }
 
   @Test

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Admission;
+import io.holdfast.internal.attempt.OpenTerms;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.Unanswered;
@@ -53,6 +55,7 @@ class AttemptSearchTest {
      */
     NOTICES,
     TERM_OUTLIVES_RECOVERY,
+    TERM_OUTLIVES_OWNERSHIP,
     RETRY_ENDS_NO_TERM,
     RETRY_NAMES_ONLY_THE_LAST_TERM,
     BLANK_STREAM_IS_NOT_CREATED,
@@ -255,7 +258,10 @@ class AttemptSearchTest {
               world.recoveries()));
       attempt(world, next);
       if (world.recoveries() < bounds.recoveries()) {
-        next.accept(recover(world));
+        next.accept(recover(world, null));
+        if (world.actor().known() != null && world.actor().write() == null) {
+          next.accept(recover(world, new OpenTerms.Term(epochOf(world.actor()), world.actor().term())));
+        }
       }
       if (bug == Bug.NOTICES) {
         world.network().stream()
@@ -301,11 +307,20 @@ class AttemptSearchTest {
       }
     }
 
-    private World recover(World world) {
+    /** Only whether two epochs are equal matters. A blank stream has none. */
+    private static long epochOf(Actor actor) {
+      return requireNonNull(actor.known()).isBlank() ? 0 : 1;
+    }
+
+    /**
+     * @param left the term of the actor, if it was evicted while it was idle
+     */
+    private World recover(World world, OpenTerms.@Nullable Term left) {
       Stored stored = world.stored();
       Admission admission = new Admission(world::unusedTerm, world.actor().term(), false);
       if (bug != Bug.TERM_OUTLIVES_RECOVERY || world.actor().known() == null) {
-        admission.beginTerm(stored.isBlank());
+        boolean keepsEpoch = world.actor().owns() || bug == Bug.TERM_OUTLIVES_OWNERSHIP;
+        admission.recovered(stored.isBlank(), stored.isBlank() ? 0 : keepsEpoch ? 1 : 2, left);
       }
       Actor other = world.other();
       return new World(

@@ -12,11 +12,13 @@ import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.StreamTakenException;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
+import io.holdfast.internal.attempt.OpenTerms;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.Unanswered;
@@ -58,6 +60,7 @@ class StreamEntityTest {
   private final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
   private final BlockingQueue<Object> replies = new LinkedBlockingQueue<>();
   private final LocalStreams local = new LocalStreams();
+  private final OpenTerms terms = new OpenTerms(Duration.ofDays(1), System::nanoTime);
   private ActorSystem<Object> system;
   private ActorRef<Object> journal;
   private ActorRef<Object> client;
@@ -82,7 +85,8 @@ class StreamEntityTest {
                 Adapter.toClassic(journal),
                 new StreamReader(system, "holdfast"),
                 InstantSource.system(),
-                local),
+                local,
+ terms, CallQueue.unlimited()),
             system.ignoreRef()),
         name,
         Props.empty());
@@ -146,7 +150,7 @@ class StreamEntityTest {
   }
 
   private void answerWithVersion(OwnerRequest recover, long version) {
-    answer(recover, new OwnerAnswer.State(recover.correlation(), version, 0, null));
+    answer(recover, new OwnerAnswer.State(recover.correlation(), version, 0, null, 1, SizeBound.NONE));
   }
 
   /** The event store's own appends are not checked in full before they are sent. */
@@ -187,10 +191,41 @@ class StreamEntityTest {
     reply(StreamReply.Rejected.class);
     assertThat(requests).isEmpty();
 
-    answer(write, new OwnerAnswer.Appended(write.correlation()));
+    answer(write, new OwnerAnswer.Appended(write.correlation(), SizeBound.NONE));
     assertThat(reply(StreamReply.Appended.class).currentVersion()).isEqualTo(11);
     answerWithVersion(request(OwnerRequest.Recover.class), 11);
     assertThat(request(OwnerRequest.Append.class).highestSequenceNr()).isEqualTo(11);
+  }
+
+  private void appendFromAnotherNode(long term) {
+    StreamCommand append =
+        new StreamCommand.Append(
+            Answers.event("a"), ExpectedVersion.exactly(10), OptionalLong.of(0), client.unsafeUpcast());
+    stream.unsafeUpcast().tell(new Attempt(append, new Stamp(term, Unanswered.NONE, null)));
+  }
+
+  private void answerInEpoch(long epoch) throws InterruptedException {
+    OwnerRequest recover = request(OwnerRequest.Recover.class);
+    answer(
+        recover, new OwnerAnswer.State(recover.correlation(), 10, 0, null, epoch, SizeBound.NONE));
+  }
+
+  @Test
+  void aTicketOutlivesItsActorOnlyWithinOneOwnership() throws Exception {
+    appendFromAnotherNode(Ticket.NO_TERM);
+    answerInEpoch(1);
+    long first = reply(AttemptReply.Returned.class).ticket().term();
+
+    stream = startStream("after-a-claim");
+    appendFromAnotherNode(first);
+    answerInEpoch(2);
+    long second = reply(AttemptReply.Returned.class).ticket().term();
+    assertThat(second).isNotEqualTo(first);
+
+    stream = startStream("after-an-eviction");
+    appendFromAnotherNode(second);
+    answerInEpoch(2);
+    assertThat(request(OwnerRequest.Append.class).highestSequenceNr()).isEqualTo(10);
   }
 
   private void askForVersion(ReadConsistency consistency) {
@@ -199,7 +234,7 @@ class StreamEntityTest {
 
   private void answerLook(long version) throws InterruptedException {
     OwnerRequest.Look look = request(OwnerRequest.Look.class);
-    answer(look, new OwnerAnswer.Seen(new OwnerAnswer.State(look.correlation(), version, 0, null)));
+    answer(look, new OwnerAnswer.Seen(new OwnerAnswer.State(look.correlation(), version, 0, null, 1, SizeBound.NONE)));
     assertThat(reply(StreamReply.Version.class).version()).isEqualTo(version);
   }
 
@@ -244,14 +279,14 @@ class StreamEntityTest {
     answerTaken(request(OwnerRequest.Confirm.class), Effect.UNKNOWN);
     answerWithVersion(request(OwnerRequest.Recover.class), 12);
     OwnerRequest.Append write = request(OwnerRequest.Append.class);
-    answer(write, new OwnerAnswer.Appended(write.correlation()));
+    answer(write, new OwnerAnswer.Appended(write.correlation(), SizeBound.NONE));
     assertThat(reply(StreamReply.Appended.class).currentVersion()).isEqualTo(13);
 
     append("b", ExpectedVersion.any());
     answerTaken(request(OwnerRequest.Append.class), Effect.NONE);
     answerWithVersion(request(OwnerRequest.Recover.class), 20);
     write = request(OwnerRequest.Append.class);
-    answer(write, new OwnerAnswer.Appended(write.correlation()));
+    answer(write, new OwnerAnswer.Appended(write.correlation(), SizeBound.NONE));
     assertThat(reply(StreamReply.Appended.class).currentVersion()).isEqualTo(21);
 
     stream.tell(
@@ -339,7 +374,7 @@ class StreamEntityTest {
     OwnerRequest.Change creation = request(OwnerRequest.Change.class);
     answer(
         creation,
-        new OwnerAnswer.State(creation.correlation(), 0, 0, creation.properties().orElseThrow()));
+        new OwnerAnswer.State(creation.correlation(), 0, 0, creation.properties().orElseThrow(), 1, SizeBound.NONE));
     OwnerRequest.Confirm confirm = request(OwnerRequest.Confirm.class);
     answer(confirm, new OwnerAnswer.Confirmed(confirm.correlation()));
     reply(StreamReply.Conflict.class);
@@ -359,7 +394,7 @@ class StreamEntityTest {
     answerWithVersion(request(OwnerRequest.Recover.class), 10);
     OwnerRequest.Append write = request(OwnerRequest.Append.class);
     assertThat(write.highestSequenceNr()).isEqualTo(10);
-    answer(write, new OwnerAnswer.Appended(write.correlation()));
+    answer(write, new OwnerAnswer.Appended(write.correlation(), SizeBound.NONE));
     assertThat(reply(StreamReply.Appended.class).currentVersion()).isEqualTo(11);
   }
 
@@ -412,7 +447,7 @@ class StreamEntityTest {
     OwnerRequest.Append write = request(OwnerRequest.Append.class);
     // Readers may see the event already.
     stream.tell(new StreamCommand.GetVersion(ReadConsistency.LINEARIZABLE, client.unsafeUpcast()));
-    answer(write, new OwnerAnswer.Appended(write.correlation()));
+    answer(write, new OwnerAnswer.Appended(write.correlation(), SizeBound.NONE));
     reply(StreamReply.Appended.class);
     OwnerRequest.Confirm confirm = request(OwnerRequest.Confirm.class);
     answer(confirm, new OwnerAnswer.Confirmed(confirm.correlation()));
@@ -449,7 +484,7 @@ class StreamEntityTest {
 
     prepared.tell(new StreamCommand.EndTransaction(transaction, true, client.unsafeUpcast()));
     assertThat(Patience.get(decision)).isTrue();
-    answer(part, new OwnerAnswer.Appended(part.correlation()));
+    answer(part, new OwnerAnswer.Appended(part.correlation(), SizeBound.NONE));
     assertThat(reply(StreamReply.Appended.class).currentVersion()).isEqualTo(11);
     assertThat(request(OwnerRequest.Append.class).highestSequenceNr()).isEqualTo(11);
   }

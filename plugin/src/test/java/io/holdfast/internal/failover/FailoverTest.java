@@ -34,7 +34,7 @@ class FailoverTest {
 
   private static FailoverSettings settings(String role, int shards) {
     return new FailoverSettings(
-        true, "type", role, shards, Duration.ZERO, Duration.ZERO, Duration.ofSeconds(10));
+        true, "type", role, shards, Duration.ZERO, 100, Duration.ZERO, Duration.ofSeconds(10));
   }
 
   @Test

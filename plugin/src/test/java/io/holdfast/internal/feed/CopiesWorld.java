@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -333,6 +334,8 @@ final class CopiesWorld {
     @SuppressWarnings("unchecked")
     private @Nullable Object call(String method, Object[] a) {
       return switch (method) {
+        case "sizesOf" -> SizeBound.NONE;
+        case "readSizes" -> completedFuture(SizeBound.NONE);
         case "copyOf" -> ByteBuffer.allocate(0);
         // Copies arrive at any later time here, so delaying them would add no case.
         case "logsEarly" -> false;

@@ -4,6 +4,7 @@ package io.holdfast.internal.fence;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -1480,13 +1481,14 @@ final class ModelStorage {
             long headerless =
                 damage && fault != Fault.HEADERLESS_ROWS_IGNORED ? events.headerlessTo(pair) : 0;
             if (last == null || last.sequenceNr() <= head) {
-              return new Tail(0, 0, headerless, null);
+              return new Tail(0, 0, headerless, null, SizeBound.NONE);
             }
             return new Tail(
                 last.batchFirst(),
                 fault == Fault.EPOCH_READ_REPAIRS_ONE_ROW ? last.sequenceNr() : last.batchLast(),
                 headerless,
-                null);
+                null,
+                SizeBound.NONE);
           },
           tailPart());
     }

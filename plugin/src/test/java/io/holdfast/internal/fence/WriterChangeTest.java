@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import java.lang.reflect.Proxy;
@@ -41,6 +42,7 @@ class WriterChangeTest {
               : failedFuture(new StorageException("no answer", Effect.UNKNOWN));
       case "announce" -> failedFuture(new StorageException("no answer", Effect.UNKNOWN));
       case "readTail" -> completedFuture(Tail.NONE);
+      case "readSizes" -> completedFuture(SizeBound.NONE);
       case "removeCopies" -> completedFuture(null);
       case "recordChange" -> completedFuture(true);
       case "deleteEvents" ->
@@ -58,7 +60,7 @@ class WriterChangeTest {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {FenceStorage.class},
-            (proxy, method, arguments) -> answer(method.getName()));
+            (proxy, method, arguments) -> method.getName().equals("sizesOf") ? SizeBound.NONE : answer(method.getName()));
   }
 
   private Writer<String> writer(int maxRememberedStreams) {
@@ -86,6 +88,7 @@ class WriterChangeTest {
         .containsExactly(
             "readOwnership",
             "readTail",
+            "readSizes",
             "readOwnership",
             "removeCopies",
             "recordChange",
@@ -171,7 +174,7 @@ class WriterChangeTest {
     writer.deleteTo("s", 10).toCompletableFuture().join();
     requests.clear();
     assertThat(writer.skipTo("s", 20).toCompletableFuture().join())
-        .isEqualTo(new RecoveredStream(20, 20, null));
+        .matches(new RecoveredStream(20, 20, null)::hasContentOf);
     assertThat(requests).containsExactly("recordChange");
   }
 }

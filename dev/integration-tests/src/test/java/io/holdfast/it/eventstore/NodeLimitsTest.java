@@ -5,26 +5,40 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
+import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.protocol.StreamActors;
+import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.metrics.HoldfastMetrics;
+import io.holdfast.serialization.EventData;
+import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,7 +52,9 @@ class NodeLimitsTest {
 
   private static final int CONCURRENT = 10;
   private static final int QUEUED = 90;
-  private static final int ACTIVE = 40;
+
+  /** Fewer than the calls in flight, so that actors leave between a ticket and its attempt. */
+  private static final int ACTIVE = 4;
 
   private static final SimpleMeterRegistry METERS = new SimpleMeterRegistry();
   private static CqlGate gate;
@@ -82,6 +98,10 @@ class NodeLimitsTest {
     return AppendEventInput.of(stream, "Noted", "text");
   }
 
+  private static double refused() {
+    return METERS.get("holdfast.eventstore.calls.refused").counter().count();
+  }
+
   private static List<String> activeOn(int node) {
     Object state =
         get(
@@ -95,6 +115,7 @@ class NodeLimitsTest {
 
   @Test
   void aBurstIsRefusedBeyondTheLimitWithNothingStored() throws IOException {
+    double refusedBefore = refused();
     gate.holdAnswers(request -> request.cql().matches("INSERT INTO .*\\.events .*"));
     List<String> streams = ids("Burst", 150);
     List<CompletionStage<AppendOutcome>> outcomes = new ArrayList<>();
@@ -109,7 +130,7 @@ class NodeLimitsTest {
             one ->
                 assertThat(one)
                     .isCompletedWithValueMatching(AppendOutcome.Overloaded.class::isInstance));
-    assertThat(METERS.get("holdfast.eventstore.calls.refused").counter().count()).isEqualTo(51);
+    assertThat(refused() - refusedBefore).isEqualTo(51);
 
     gate.releaseAnswers();
     assertThat(outcomes.subList(0, admitted))
@@ -117,6 +138,47 @@ class NodeLimitsTest {
     assertThat(get(store.getStreamVersions(streams.subList(admitted, 150))).values())
         .containsOnly(0L);
     assertThat(get(store.streamExists("Late|1"))).isFalse();
+  }
+
+  @Test
+  void messagesOfActorsAreRefusedBeyondTheLimitOfTheStreamsNode() throws IOException {
+    gate.holdAnswers(request -> request.cql().matches("SELECT .*\\.streams .*"));
+    StreamActors actors = StreamActors.start(cluster.node(0).system());
+    EventData event =
+        new EventData("a", "Noted", SerializedPayload.json(1, ByteString.fromString("1")), null);
+    Map<String, CompletableFuture<StreamReply.ToAppend>> replies = new HashMap<>();
+    for (String id : ids("Told", 300)) {
+      CompletionStage<StreamReply.ToAppend> reply =
+          actors
+              .entityRef(id)
+              .ask(
+                  replyTo -> new StreamCommand.Append(event, ExpectedVersion.any(), replyTo),
+                  Patience.LIMIT);
+      replies.put(id, reply.toCompletableFuture());
+    }
+    int admitted = 2 * (CONCURRENT + QUEUED);
+    await().until(() -> replies.values().stream().filter(Future::isDone).count() >= 300 - admitted);
+    assertThat(replies.values())
+        .filteredOn(Future::isDone)
+        .allMatch(reply -> get(reply) instanceof StreamReply.Overloaded);
+
+    gate.releaseAnswers();
+    replies.values().forEach(reply -> get(reply));
+    replies.forEach(
+        (id, reply) -> {
+          assertThat(get(reply))
+              .isInstanceOfAny(StreamReply.Appended.class, StreamReply.Overloaded.class);
+          assertThat(get(store.streamExists(id)))
+              .isEqualTo(get(reply) instanceof StreamReply.Appended);
+        });
+    assertThat(replies.values()).anyMatch(reply -> get(reply) instanceof StreamReply.Appended);
+  }
+
+  @Test
+  void aTransactionMayHaveMoreStreamsThanStayInMemory() {
+    List<String> streams = ids("Part", 20);
+    get(store.appendAll(AppendToStreams.of(streams.stream().map(id -> AppendBatchInput.of(id, List.of(NewEvent.of("Noted", "text")))).toArray(AppendBatchInput[]::new))));
+    assertThat(get(store.getStreamVersions(streams)).values()).containsOnly(1L);
   }
 
   @Test
@@ -137,7 +199,7 @@ class NodeLimitsTest {
 
   @Test
   void absentStreamsKeepNoActorsAndOthersALimitedNumber() {
-    List<String> present = ids("Present", 4 * ACTIVE);
+    List<String> present = ids("Present", 160);
     get(
         Source.from(present)
             .mapAsyncUnordered(QUEUED, id -> store.append(event(id)))

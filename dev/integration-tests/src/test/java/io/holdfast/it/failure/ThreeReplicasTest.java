@@ -631,6 +631,15 @@ class ThreeReplicasTest {
   }
 
   @Test
+  void appendsReadsAndDeliveriesDoNotWaitForAFrozenReplica() throws Exception {
+    owner.store("before the frozen replica", 1, "1");
+    FrozenReplica.check(
+        c,
+        more ->
+            TestCluster.start(CASSANDRA, keyspace, EveryNode.settings(cassandra) + SETTINGS + more));
+  }
+
+  @Test
   void thirtyWritersRegisterAndRetireAtOnce() throws Exception {
     owner.store("before the writers", 1, "1");
     CassandraStorage storage = new CassandraStorage(owner.cluster.node(0).system());

@@ -2,6 +2,7 @@
 package io.holdfast.it.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -9,8 +10,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.internal.cassandra.events.EventHeader;
+import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.journal.OwnerAnswer;
 import io.holdfast.it.fixtures.JournalSystem;
+import io.holdfast.it.fixtures.StoredHeader;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
@@ -19,9 +23,11 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -242,6 +248,7 @@ class GoldenRowsTest {
       }
     }
     assertThat(stored(keyspace)).containsExactlyInAnyOrderElementsOf(expected);
+    assertNoRowExceedsItsSizes(keyspace);
   }
 
   private static List<JsonNode> stored(String keyspace) throws IOException {
@@ -249,10 +256,31 @@ class GoldenRowsTest {
     for (String table : List.of("events", "snapshots", "snapshot_chunks")) {
       for (Row row :
           CASSANDRA.session().execute("SELECT JSON * FROM %s.%s".formatted(keyspace, table))) {
-        rows.add(comparable(table, JSON.readTree(row.getString(0))));
+        rows.add(comparable(table, withoutSizes((ObjectNode) JSON.readTree(row.getString(0)))));
       }
     }
     return rows;
+  }
+
+  /** The golden rows end before the sizes, which any reader may ignore. */
+  private static JsonNode withoutSizes(ObjectNode row) {
+    if (!row.has("header")) {
+      return row;
+    }
+    byte[] header = HexFormat.of().parseHex(row.get("header").asText().substring(2));
+    int end = StoredHeader.withoutSizes(ByteBuffer.wrap(header)).remaining();
+    return row.put("header", "0x" + HexFormat.of().formatHex(header, 0, end));
+  }
+
+  private static void assertNoRowExceedsItsSizes(String keyspace) {
+    for (Row row : CASSANDRA.session().execute("SELECT * FROM %s.events".formatted(keyspace))) {
+      EventHeader header = EventHeader.decode(requireNonNull(row.getByteBuffer("header")));
+      long sequenceNr = row.getLong("seq_nr");
+      if (header.columns() != 0) {
+        assertThat(header.sizes().covers(sequenceNr, sequenceNr)).isTrue();
+        assertThat(header.sizes().rowBytes()).isGreaterThanOrEqualTo(Columns.sizeOf(row));
+      }
+    }
   }
 
   private static JsonNode comparable(String table, JsonNode row) {

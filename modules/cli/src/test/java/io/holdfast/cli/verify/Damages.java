@@ -7,6 +7,8 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.cli.Application;
+import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.cassandra.events.EventHeader;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.internal.writerlog.LogRow;
 import java.nio.ByteBuffer;
@@ -205,13 +207,17 @@ public final class Damages {
                 stream, version)
             .get(0);
     ByteBuffer header = requireNonNull(row.getByteBuffer(0));
+    SizeBound sizes = EventHeader.decode(header.duplicate()).sizes();
+    ByteBuffer storedSizes = ByteBuffer.allocate(10);
+    EventHeader.putLength(storedSizes, Math.toIntExact(sizes.to() - sizes.from() + 1));
+    EventHeader.putLength(storedSizes, sizes.rowBytes());
     execute(
         "INSERT INTO %s.events (persistence_id, partition_nr, seq_nr, header, event_id, event_type,"
             + " json) VALUES (?, 0, ?, ?, ?, ?, ?) USING TIMESTAMP "
             + epoch,
         toStream,
         to,
-        header.limit(header.limit() - 13),
+        header.limit(header.limit() - storedSizes.position() - 13),
         row.getString(1),
         row.getString(2),
         row.getString(3));

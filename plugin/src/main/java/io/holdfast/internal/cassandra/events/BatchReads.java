@@ -4,6 +4,7 @@ package io.holdfast.internal.cassandra.events;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.fence.StreamOwnership;
@@ -47,7 +48,8 @@ public final class BatchReads {
                     tail.batchFirstSequenceNr(),
                     tail.sequenceNr(),
                     headerless.get(),
-                    tail.single()));
+                    tail.single(),
+                    tail.sizes()));
   }
 
   /**
@@ -90,7 +92,7 @@ public final class BatchReads {
     }
     BatchRows batch = new BatchRows(persistenceId, tail);
     batch.add(last);
-    return new Tail(first, first, 0, batch.stored().orElse(null));
+    return new Tail(first, first, 0, batch.stored().orElse(null), tail.sizes());
   }
 
   /**
@@ -101,7 +103,20 @@ public final class BatchReads {
     EventHeader header = HeaderColumns.read(persistenceId, row);
     long sequenceNr = EventRows.sequenceNr(row);
     return new Tail(
-        header.batchFirstSequenceNr(), Math.max(sequenceNr, header.batchLastSequenceNr()));
+        header.batchFirstSequenceNr(), Math.max(sequenceNr, header.batchLastSequenceNr()), 0, null, header.sizes());
+  }
+
+  /** A damaged row gives no limit. A reader of that row reports the damage. */
+  public CompletionStage<SizeBound> readSizes(String persistenceId, long sequenceNr) {
+    return readRowAfter("read the sizes of", persistenceId, sequenceNr - 1)
+        .thenApply(
+            rows -> {
+              try {
+                return rows.isEmpty() ? SizeBound.NONE : HeaderColumns.read(rows.get(0)).sizes();
+              } catch (IllegalStateException changed) {
+                return SizeBound.NONE;
+              }
+            });
   }
 
   /**
@@ -235,13 +250,7 @@ public final class BatchReads {
   }
 
   public CompletionStage<Long> epochAfter(String persistenceId, long head) {
-    return readRow(
-            "read the epoch of",
-            EventsTable.SELECT_EPOCH,
-            persistenceId,
-            persistenceId,
-            table.partitions().after(head),
-            head + 1)
+    return readRowAfter("read the epoch of", persistenceId, head)
         .thenApply(
             rows -> {
               if (rows.isEmpty() || !HeaderColumns.isIn(rows.get(0))) {
@@ -251,6 +260,17 @@ public final class BatchReads {
               HeaderColumns.read(persistenceId, rows.get(0));
               return BatchRows.epoch(rows.get(0));
             });
+  }
+
+  /** Finds the row only in the partition of a batch that begins with it. */
+  private CompletionStage<List<Row>> readRowAfter(String operation, String persistenceId, long head) {
+    return readRow(
+        operation,
+        EventsTable.SELECT_EPOCH,
+        persistenceId,
+        persistenceId,
+        table.partitions().after(head),
+        head + 1);
   }
 
   private CompletionStage<List<Row>> readRow(

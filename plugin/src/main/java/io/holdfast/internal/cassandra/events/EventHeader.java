@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra.events;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.cassandra.events.EventRow.ActorEvent;
 import io.holdfast.internal.serialization.SerializedObject;
 import java.nio.BufferUnderflowException;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *     number of a rejected event; {@link #UNKNOWN} before schema version 3
  * @param transaction the transaction of which the row's batch is a part; {@code null} for none
  * @param checksums {@code null} in rows of earlier builds
+ * @param sizes of the stream's rows up to the end of the batch; stored only after checksums
  */
 public record EventHeader(
     long batchFirstSequenceNr,
@@ -56,7 +58,8 @@ public record EventHeader(
     @Nullable SerializedObject metadata,
     int columns,
     @Nullable UUID transaction,
-    @Nullable EventChecksums checksums) {
+    @Nullable EventChecksums checksums,
+    SizeBound sizes) {
   public static final int UNKNOWN = -1;
 
   private static final byte FORM = 1;
@@ -79,9 +82,10 @@ public record EventHeader(
       long batchLastSequenceNr,
       UUID writer,
       long logPosition,
-      @Nullable UUID transaction) {
+      @Nullable UUID transaction,
+      SizeBound sizes) {
     Place(long batchFirstSequenceNr, long batchLastSequenceNr, UUID writer, long logPosition) {
-      this(batchFirstSequenceNr, batchLastSequenceNr, writer, logPosition, null);
+      this(batchFirstSequenceNr, batchLastSequenceNr, writer, logPosition, null, SizeBound.NONE);
     }
   }
 
@@ -103,7 +107,8 @@ public record EventHeader(
         row.metadata(),
         columns,
         place.transaction(),
-        checksums);
+        checksums,
+        place.sizes());
   }
 
   /** The header of a row that fills the sequence number of a rejected event. */
@@ -121,7 +126,8 @@ public record EventHeader(
         null,
         0,
         place.transaction(),
-        checksums);
+        checksums,
+        place.sizes());
   }
 
   /**
@@ -172,6 +178,10 @@ public record EventHeader(
     if (checksums != null) {
       bytes.putInt(checksums.names()).putInt(checksums.content());
       bytes.putInt(checksumFrom(0, bytes));
+      if (!sizes.equals(SizeBound.NONE)) {
+        putLength(bytes, (int) Math.min(Integer.MAX_VALUE, sizes.to() - sizes.from() + 1));
+        putLength(bytes, sizes.rowBytes());
+      }
     }
     return bytes.flip();
   }
@@ -196,11 +206,11 @@ public record EventHeader(
       size += Integer.BYTES + maxSize(metadata.manifest());
       size += MAX_LENGTH_BYTES + metadata.bytes().size();
     }
-    return size + TRANSACTION_BYTES + CHECKSUM_BYTES;
+    return size + TRANSACTION_BYTES + CHECKSUM_BYTES + 2 * MAX_LENGTH_BYTES;
   }
 
   /** No character takes more than three bytes. */
-  private static int maxSize(String text) {
+  static int maxSize(String text) {
     return MAX_LENGTH_BYTES + 3 * text.length();
   }
 
@@ -269,7 +279,21 @@ public record EventHeader(
         metadata,
         columns,
         transaction,
-        hasChecksums ? checksums(start, bytes) : null);
+        hasChecksums ? checksums(start, bytes) : null,
+        sizes(batchLast, bytes));
+  }
+
+  /** No checksum covers these bytes. They decide nothing about events, so bad ones are ignored. */
+  private static SizeBound sizes(long batchLast, ByteBuffer bytes) {
+    try {
+      int rows = bytes.hasRemaining() ? length(bytes) : 0;
+      int rowBytes = rows > 0 ? length(bytes) : 0;
+      return rowBytes > 0
+          ? new SizeBound(batchLast - rows + 1, batchLast, rowBytes)
+          : SizeBound.NONE;
+    } catch (BufferUnderflowException cut) {
+      return SizeBound.NONE;
+    }
   }
 
   private static EventChecksums checksums(int start, ByteBuffer bytes) {

@@ -9,6 +9,7 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.session.Request;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.cassandra.events.RangeCursor.Gap;
 import io.holdfast.internal.cassandra.session.PageCursor;
 import io.holdfast.internal.cassandra.session.Requests;
@@ -38,6 +39,7 @@ public final class EventPages implements PageCursor<EventRow> {
    * @param maxPageRows the most rows in a page, from 1
    * @param reverse whether the highest comes first
    * @param filter selects the rows that will be used. The others are read, but not held
+   * @param sizes what is known of the stream's rows
    */
   public record Range(
       long from,
@@ -45,10 +47,16 @@ public final class EventPages implements PageCursor<EventRow> {
       long limit,
       int maxPageRows,
       boolean reverse,
-      Predicate<EventRow> filter) {
+      Predicate<EventRow> filter,
+      SizeBound sizes) {
     /** All rows of the range. */
     public Range(long from, long to, long limit, int maxPageRows, boolean reverse) {
-      this(from, to, limit, maxPageRows, reverse, row -> true);
+      this(from, to, limit, maxPageRows, reverse, row -> true, SizeBound.NONE);
+    }
+
+    /** This range, with a limit for its rows. */
+    public Range with(SizeBound known) {
+      return new Range(from, to, limit, maxPageRows, reverse, filter, known);
     }
   }
 
@@ -120,8 +128,12 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   public PageSize size() {
-    return table.pageSize(
-        largestRow, Math.min(range.maxPageRows(), Math.min(cursor.left(), remaining)));
+    long maxRows = Math.min(range.maxPageRows(), Math.min(cursor.left(), remaining));
+    PageSize estimated = table.pageSize(largestRow, maxRows);
+    SizeBound sizes = range.sizes();
+    return sizes.covers(range.from(), range.to()) && largestRow <= sizes.rowBytes()
+        ? estimated.limitedTo(sizes.rowBytes(), maxRows)
+        : estimated;
   }
 
   /** Reads a page that holds at most this many bytes, which the caller has reserved. */

@@ -3,7 +3,9 @@ package io.holdfast.internal.cassandra.events;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.serialization.ObjectSerialization;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.serialization.EventData;
@@ -35,6 +37,9 @@ public record EventRow(
     Set<String> tags,
     Content content,
     @Nullable SerializedObject metadata) {
+  /** More than the key and the header's numbers take. */
+  private static final int FIXED_BYTES = 160;
+
   public EventRow {
     requireNonNull(persistenceId, "persistenceId");
     requireNonNull(writerUuid, "writerUuid");
@@ -59,6 +64,28 @@ public record EventRow(
     return content instanceof StreamEvent stream
         ? stream.data().sizeInBytes()
         : ((ActorEvent) content).event().bytes().size();
+  }
+
+  /** The limit for the rows of a batch, as Cassandra returns them. */
+  public static SizeBound sizesOf(Batch<EventRow> batch) {
+    int largest = 0;
+    for (EventRow row : batch.rows()) {
+      largest = Math.max(largest, row.maxStoredBytes());
+    }
+    return new SizeBound(batch.firstSequenceNr(), batch.lastSequenceNr(), FIXED_BYTES + largest);
+  }
+
+  private int maxStoredBytes() {
+    int size = sizeInBytes() + EventHeader.maxSize(writerUuid) + EventHeader.maxSize(manifest);
+    for (String tag : tags) {
+      size += EventHeader.maxSize(tag);
+    }
+    if (content instanceof ActorEvent actor) {
+      size += EventHeader.maxSize(actor.event().manifest());
+    }
+    return metadata == null
+        ? size
+        : size + metadata.bytes().size() + EventHeader.maxSize(metadata.manifest());
   }
 
   /** The event as an object. Fails with any exception that its serializer throws. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.ObjectColumns;
 import java.time.Instant;
@@ -49,7 +50,8 @@ final class FormerRows {
         ObjectColumns.metadata(row),
         EventHeader.UNKNOWN,
         null,
-        null);
+        null,
+        SizeBound.NONE);
   }
 
   /**

@@ -4,7 +4,7 @@ package io.holdfast.internal.cassandra.session;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.ReadsOverloadedException;
+import io.holdfast.internal.OverloadException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -276,7 +276,7 @@ public final class ReadBudget {
     /**
      * Gives up all bytes, and waits for room. Only one call at a time is allowed. Fails with a
      * {@link StorageException} of effect {@code NONE}. Its cause is a {@link
-     * ReadsOverloadedException} if there was no room.
+     * OverloadException} if there was no room.
      */
     public CompletionStage<Void> reserve(Need need) {
       CompletableFuture<Void> admitted = new CompletableFuture<>();
@@ -341,7 +341,7 @@ public final class ReadBudget {
                 detail);
       }
       close();
-      return new StorageException(message, Effect.NONE, new ReadsOverloadedException(message));
+      return new StorageException(message, Effect.NONE, new OverloadException(message));
     }
 
     /** Holds the size that has arrived. Returns false, and changes nothing, if there is no room. */

@@ -47,6 +47,15 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
         held(1, largest));
   }
 
+  /** This page, if no row can be larger than {@code largest}. */
+  public PageSize limitedTo(long largest, long maxRows) {
+    long room = held(1, largest);
+    return new PageSize(
+        Math.max(rows, Math.min(BYTES / largest, maxRows)),
+        Math.min(rowBytes, room),
+        Math.min(largestBytes, room));
+  }
+
   static int firstRows(long lately) {
     if (lately == 0) {
       return USUAL_FIRST_ROWS;

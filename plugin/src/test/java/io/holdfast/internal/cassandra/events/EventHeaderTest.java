@@ -4,6 +4,7 @@ package io.holdfast.internal.cassandra.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.serialization.SerializedObject;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -37,7 +38,8 @@ class EventHeaderTest {
             new SerializedObject(Integer.MIN_VALUE, "", ByteString.fromArray(new byte[] {1, -128})),
             0x3f,
             null,
-            CHECKSUMS));
+            CHECKSUMS,
+            new SizeBound(Long.MAX_VALUE - 300, Long.MAX_VALUE, 70_000)));
   }
 
   @Test
@@ -57,7 +59,8 @@ class EventHeaderTest {
               null,
               1,
               null,
-              CHECKSUMS));
+              CHECKSUMS,
+              SizeBound.NONE));
     }
   }
 
@@ -65,7 +68,7 @@ class EventHeaderTest {
   void namesTheTransactionOfItsBatch() {
     UUID transaction = UUID.fromString("b5f0a3f2-6a0e-4a52-9d5f-7f3f6c1d2e4b");
     EventHeader.Place single = new EventHeader.Place(7, 300, WRITER, 9);
-    EventHeader.Place part = new EventHeader.Place(7, 300, WRITER, 9, transaction);
+    EventHeader.Place part = new EventHeader.Place(7, 300, WRITER, 9, transaction, SizeBound.NONE);
     assertSurvives(EventHeader.ofFiller(part, null));
     assertThat(EventHeader.ofFiller(part, null).encode().remaining())
         .as("only parts of transactions are longer")
@@ -76,7 +79,7 @@ class EventHeaderTest {
   void noticesEachChangedBitAndCutChecksums() {
     for (UUID transaction : Arrays.asList(null, WRITER)) {
       EventHeader header =
-          EventHeader.ofFiller(new EventHeader.Place(7, 300, WRITER, 9, transaction), CHECKSUMS);
+          EventHeader.ofFiller(new EventHeader.Place(7, 300, WRITER, 9, transaction, SizeBound.NONE), CHECKSUMS);
       assertSurvives(header);
       int size = header.encode().remaining();
       for (int bit = 0; bit < 8 * size; bit++) {
@@ -97,13 +100,27 @@ class EventHeaderTest {
   @Test
   void appendsItsChecksumsToWhatEarlierBuildsRead() {
     for (UUID transaction : Arrays.asList(null, WRITER)) {
-      EventHeader.Place place = new EventHeader.Place(7, 300, WRITER, 9, transaction);
+      EventHeader.Place place = new EventHeader.Place(7, 300, WRITER, 9, transaction, SizeBound.NONE);
       ByteBuffer earlier = EventHeader.ofFiller(place, null).encode();
       ByteBuffer checked = EventHeader.ofFiller(place, CHECKSUMS).encode();
       assertThat(checked.slice(0, earlier.limit())).isEqualTo(earlier);
       if (transaction == null) {
         assertThat(checked.get(earlier.limit())).isZero();
       }
+    }
+  }
+
+  @Test
+  void appendsTheSizesToWhatEarlierBuildsReadAndIgnoresCutOnes() {
+    EventHeader plain = EventHeader.ofFiller(new EventHeader.Place(7, 300, WRITER, 9), CHECKSUMS);
+    EventHeader sized =
+        EventHeader.ofFiller(
+            new EventHeader.Place(7, 300, WRITER, 9, null, new SizeBound(1, 300, 400)), CHECKSUMS);
+    assertSurvives(sized);
+    int size = plain.encode().remaining();
+    assertThat(sized.encode().limit(size)).isEqualTo(plain.encode());
+    for (int kept = size; kept < sized.encode().remaining(); kept++) {
+      assertThat(EventHeader.decode(sized.encode().limit(kept))).isEqualTo(plain);
     }
   }
 

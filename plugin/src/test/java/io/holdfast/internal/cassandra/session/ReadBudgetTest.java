@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.session.Request;
-import io.holdfast.internal.ReadsOverloadedException;
+import io.holdfast.internal.OverloadException;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.session.ReadBudget.Holder;
 import io.holdfast.internal.cassandra.session.ReadBudget.Need;
@@ -149,7 +149,7 @@ class ReadBudgetTest {
     assertThat(failure(refused))
         .cause()
         .isInstanceOf(StorageException.class)
-        .hasCauseInstanceOf(ReadsOverloadedException.class)
+        .hasCauseInstanceOf(OverloadException.class)
         .hasMessageContaining("read events of stream 'a'")
         .hasMessageContaining("700 bytes of at most 1,000 (store.cassandra.max-read-bytes)")
         .hasMessageContaining("store.cassandra.read-queue-timeout");
@@ -167,7 +167,7 @@ class ReadBudgetTest {
     assertThat(waiting).isNotDone();
     assertThat(failure(refused))
         .cause()
-        .hasCauseInstanceOf(ReadsOverloadedException.class)
+        .hasCauseInstanceOf(OverloadException.class)
         .hasMessageContaining("store.cassandra.max-queued-reads");
   }
 
