@@ -9,6 +9,7 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +30,8 @@ public final class CallQueue {
   private final Duration readTimeout;
   private final Clocks clocks;
   private final Runnable onRefusal;
+  private final StreamReply.Overloaded tooManyCalls;
+  private final StreamReply.Overloaded tooManyBytes;
 
   // Guarded by this object.
   private final Set<Waiting<?>> waiting = new LinkedHashSet<>();
@@ -43,6 +46,14 @@ public final class CallQueue {
     this.readTimeout = readTimeout;
     this.clocks = clocks;
     this.onRefusal = onRefusal;
+    this.tooManyCalls =
+        overloaded(
+            "%s calls wait on this node, the limit (%s.max-queued-calls)"
+                .formatted(limits.maxQueuedCalls(), limits.section()));
+    this.tooManyBytes =
+        overloaded(
+            "the calls of this node would exceed %s bytes (%s.max-call-bytes)"
+                .formatted(limits.maxCallBytes(), limits.section()));
   }
 
   /** A queue in which no call waits. */
@@ -104,13 +115,11 @@ public final class CallQueue {
       Function<StreamReply.ToAny, R> refused) {
     Waiting<R> next = new Waiting<>(eventBytes + CALL_BYTES, call);
     boolean begins;
-    boolean hasBytes;
-    boolean isAdmitted;
+    StreamReply.Overloaded full;
     synchronized (this) {
-      begins = waiting.isEmpty() && !isStarting && inFlight < limits.maxConcurrentCalls();
-      hasBytes = bytes == 0 || bytes + next.size <= limits.maxCallBytes();
-      isAdmitted = hasBytes && (begins || waiting.size() < limits.maxQueuedCalls());
-      if (isAdmitted) {
+      begins = mayBegin();
+      full = refusalOf(next.size);
+      if (full == null) {
         bytes += next.size;
         if (begins) {
           inFlight++;
@@ -119,9 +128,9 @@ public final class CallQueue {
         }
       }
     }
-    if (!isAdmitted) {
+    if (full != null) {
       onRefusal.run();
-      return completedFuture(refused.apply(overloaded(hasBytes)));
+      return completedFuture(refused.apply(full));
     } else if (begins) {
       next.begin();
     } else {
@@ -137,6 +146,27 @@ public final class CallQueue {
           });
     }
     return next.result;
+  }
+
+  /**
+   * Refuses a call before its events are serialized, if there is no room even for an empty one.
+   * Under overload, serializing the refused calls would take the CPU from the others.
+   */
+  public Optional<StreamReply.Overloaded> refuseIfFull() {
+    Optional<StreamReply.Overloaded> full = Optional.ofNullable(refusalOf(CALL_BYTES));
+    full.ifPresent(refusal -> onRefusal.run());
+    return full;
+  }
+
+  private synchronized boolean mayBegin() {
+    return waiting.isEmpty() && !isStarting && inFlight < limits.maxConcurrentCalls();
+  }
+
+  private synchronized StreamReply.@Nullable Overloaded refusalOf(long size) {
+    if (bytes > 0 && bytes + size > limits.maxCallBytes()) {
+      return tooManyBytes;
+    }
+    return mayBegin() || waiting.size() < limits.maxQueuedCalls() ? null : tooManyCalls;
   }
 
   private synchronized boolean withdraw(Waiting<?> call) {
@@ -170,19 +200,7 @@ public final class CallQueue {
     return next;
   }
 
-  /** Not formatted, because a refusal must cost much less than a call. */
-  private StreamReply.Overloaded overloaded(boolean hasBytes) {
-    String limit =
-        hasBytes
-            ? limits.maxQueuedCalls()
-                + " calls wait on this node, the limit ("
-                + limits.section()
-                + ".max-queued-calls)"
-            : "the calls of this node would exceed "
-                + limits.maxCallBytes()
-                + " bytes ("
-                + limits.section()
-                + ".max-call-bytes)";
+  private static StreamReply.Overloaded overloaded(String limit) {
     return new StreamReply.Overloaded(
         limit + "; try again with backoff, and keep fewer calls in flight");
   }

@@ -40,8 +40,9 @@ final class Refusals {
       return new RejectedException(
           streamId, "stream '%s': %s".formatted(streamId, rejected.reason()));
     } else if (reply instanceof StreamReply.Overloaded overloaded) {
+      // Not formatted, because a refusal must cost much less than a call.
       return new OverloadedException(
-          streamId, "stream '%s' is overloaded: %s".formatted(streamId, overloaded.reason()));
+          streamId, "stream '" + streamId + "' is overloaded: " + overloaded.reason());
     } else if (reply instanceof StreamReply.Unavailable unavailable) {
       return damageIn(streamId, unavailable.reason())
           .orElseGet(

@@ -18,6 +18,7 @@ import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.serialization.EventData;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,14 +50,17 @@ record StreamAppends(
    * append passes.
    *
    * @param append appends with the codec that has the keys
-   * @param refused converts the reason why the keys are not there. Nothing was sent then
+   * @param refused converts the reason why the keys are not there, or why the node has no room. Nothing was sent then
    */
   <T> CompletionStage<T> withKeys(
       String streamId,
       List<? extends NewEvent<?>> events,
       Function<StreamAppends, CompletionStage<T>> append,
       Function<EventStoreException, T> refused) {
-    if (codec.encryption() == null) {
+    Optional<StreamReply.Overloaded> full = attempts.streams().calls().refuseIfFull();
+    if (full.isPresent()) {
+      return CompletableFuture.completedFuture(refused.apply(Refusals.of(streamId, full.get())));
+    } else if (codec.encryption() == null) {
       return append.apply(this);
     }
     Moment began = attempts.clocks().now();

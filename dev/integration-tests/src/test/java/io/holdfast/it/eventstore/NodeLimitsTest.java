@@ -132,6 +132,10 @@ class NodeLimitsTest {
                     .isCompletedWithValueMatching(AppendOutcome.Overloaded.class::isInstance));
     assertThat(refused() - refusedBefore).isEqualTo(51);
 
+    assertThat(get(store.tryAppend(AppendEventInput.of("Unread|1", "Noted", new Object()))))
+        .as("refused before the serializer, which would reject the payload")
+        .isInstanceOf(AppendOutcome.Overloaded.class);
+
     gate.releaseAnswers();
     assertThat(outcomes.subList(0, admitted))
         .allMatch(one -> get(one) instanceof AppendOutcome.Appended);

@@ -212,6 +212,38 @@ class StandInsTest {
     }
   }
 
+  @Test
+  void aNodeKeepsOnlyALimitedNumberOfStandIns() {
+    String settings =
+        """
+        holdfast.event-store.max-active-streams = 1
+        pekko.cluster.down-removal-margin = 1 hour
+        pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 1500 ms
+        """;
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 2, SETTINGS + settings)) {
+      Node a = cluster.node(0);
+      Node b = cluster.node(1);
+      SimpleMeterRegistry meters = new SimpleMeterRegistry();
+      HoldfastMetrics.get(a.system()).bindTo(meters);
+      List.of(a, b).forEach(node -> get(node.store().ready()));
+      appendToAll(a, 1);
+      List<String> lost = STREAMS.stream().filter(stream -> hosts(b, stream)).toList();
+      assertThat(lost).hasSizeGreaterThan(1);
+
+      link(a, List.of(b), false);
+      Cluster.get(a.system()).down(address(b));
+      Cluster.get(b.system()).down(address(b));
+      await().until(() -> Cluster.get(a.system()).state().members().size() == 1);
+      for (long version : List.of(2L, 3L)) {
+        lost.forEach(stream -> assertThat(get(append(a, stream))).isEqualTo(version));
+      }
+
+      assertThat(meters.get("holdfast.failover.streams").counter().count())
+          .as("each stand-in has left before its stream's next append")
+          .isEqualTo(2 * lost.size());
+    }
+  }
+
   /** No fence stops a handler, so the node that is cut off must get time to shut itself down. */
   @Test
   @Tag("exhaustive")
