@@ -2,6 +2,7 @@
 package io.holdfast.benchmarks;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.benchmarks.ReadModelRebuilds.Case;
 import io.holdfast.benchmarks.ReadModelRebuilds.Paid;
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
@@ -10,6 +11,7 @@ import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.test.Postgres;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.apache.pekko.stream.javadsl.Source;
@@ -23,15 +25,28 @@ import picocli.CommandLine.Option;
         "Rebuilds a table in PostgreSQL with holdfast-jdbc and with Pekko Projection's grouped JDBC handler. It starts a server of the installed PostgreSQL.",
     mixinStandardHelpOptions = true)
 final class ReadModelCommand implements Callable<Integer> {
-  private static final int EVENTS_OF_A_STREAM = 20;
   private static final int IN_FLIGHT = 200;
 
   @Option(
       names = "--streams",
       paramLabel = "N",
       defaultValue = "2500",
-      description = "Streams of 20 events each (default: ${DEFAULT-VALUE}).")
+      description = "Streams (default: ${DEFAULT-VALUE}).")
   private int streams;
+
+  @Option(
+      names = "--events",
+      paramLabel = "N",
+      defaultValue = "50",
+      description = "Events of each stream (default: ${DEFAULT-VALUE}).")
+  private int eventsOfAStream;
+
+  @Option(
+      names = "--cases",
+      paramLabel = "CASE",
+      split = ",",
+      description = "Some of ${COMPLETION-CANDIDATES} (default: all).")
+  private List<Case> cases = List.of(Case.values());
 
   @Option(
       names = "--rounds",
@@ -42,9 +57,9 @@ final class ReadModelCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (streams < 1 || rounds < 1) {
+    if (streams < 1 || eventsOfAStream < 1 || rounds < 1) {
       throw new IllegalArgumentException(
-          "--streams is %s and --rounds is %s; both must be at least 1".formatted(streams, rounds));
+          "--streams is %s, --events is %s and --rounds is %s; each must be at least 1".formatted(streams, eventsOfAStream, rounds));
     }
     Results results = new Results();
     try (Postgres postgres = new Postgres();
@@ -60,7 +75,7 @@ final class ReadModelCommand implements Callable<Integer> {
       EventStore store = EventStore.start(node.system(), Paid.class);
       Blocking.await(store.ready());
       TypedStreams<Paid> accounts = store.streams("Account", Paid.class);
-      int events = streams * EVENTS_OF_A_STREAM;
+      int events = Math.multiplyExact(streams, eventsOfAStream);
       // Scattered order costs holdfast-jdbc most: each event of a transaction has another stream.
       Blocking.await(
           Source.range(0, events - 1)
@@ -70,13 +85,15 @@ final class ReadModelCommand implements Callable<Integer> {
       ReadModelRebuilds rebuilds = new ReadModelRebuilds(node.system(), pool, accounts, events);
       for (int round = 0; round <= rounds; round++) {
         System.err.printf("Round %s of %s%n", round, rounds);
-        rebuilds.measure(round == 0 ? new Results() : results);
+        for (Case measured : cases) {
+          rebuilds.measure(measured, round % 2 == 1, round == 0 ? new Results() : results);
+        }
       }
     }
     System.out.println(Tables.blocks(results));
     results.writeJson(
         RunOptions.folder().resolve("read-model.json"),
-        Map.of("rounds", rounds, "streams", streams));
+        Map.of("rounds", rounds, "streams", streams, "events", eventsOfAStream));
     return 0;
   }
 }

@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -33,10 +34,34 @@ import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 
 /**
  * Fills one table from the same feed with the same SQL, by holdfast-jdbc and by Pekko Projection.
- * Each has one instance. The time runs from the start of a subject until the table has all events.
+ * The time runs from the start of a subject until the table has all events.
  */
 final class ReadModelRebuilds {
   record Paid(long cents) {}
+
+  /** The sizes are the default groups of Pekko Projection, and the default batches of Holdfast. */
+  enum Case {
+    BATCH_1000("executeBatch, groups of 1,000", true, 1_000),
+    UPDATE_1000("executeUpdate for each event, groups of 1,000", false, 1_000),
+    BATCH_20("executeBatch, groups of 20", true, 20),
+    UPDATE_20("executeUpdate for each event, groups of 20", false, 20),
+    /** Compares eight instances of holdfast-jdbc with one. All events change the same few rows. */
+    SHARED_ROWS("ten shared rows", false, 1_000);
+
+    final String scenario;
+    final boolean isBatched;
+    final int group;
+
+    Case(String scenario, boolean isBatched, int group) {
+      this.scenario = scenario;
+      this.isBatched = isBatched;
+      this.group = group;
+    }
+
+    String row(String stream) {
+      return this == SHARED_ROWS ? stream.substring(stream.length() - 1) : stream;
+    }
+  }
 
   static final String SETTINGS =
       """
@@ -50,9 +75,6 @@ final class ReadModelRebuilds {
   private static final String SQL =
       "INSERT INTO balances VALUES (?, ?) ON CONFLICT (account) DO UPDATE SET cents = balances.cents + excluded.cents";
   private static final String RATE = "events/s";
-
-  /** The default groups of Pekko Projection, and the default batches of holdfast-jdbc. */
-  private static final List<Integer> GROUPS = List.of(20, 1_000);
 
   private final ActorSystem<?> system;
   private final DataSource pool;
@@ -75,28 +97,36 @@ final class ReadModelRebuilds {
         "ALTER TABLE pekko_projection_offset_store ALTER manifest TYPE TEXT, ALTER current_offset TYPE TEXT");
   }
 
-  void measure(Results results) throws Exception {
-    for (boolean isBatched : List.of(false, true)) {
-      String scenario = isBatched ? "executeBatch" : "executeUpdate for each event";
-      results.add(scenario, RATE, "holdfast-jdbc", holdfast(isBatched));
-      for (int group : GROUPS) {
-        results.add(scenario, RATE, "projection-" + group, projection(isBatched, group));
-      }
-    }
+  /**
+   * @param isReversed whether the subject runs after the one that it is compared with
+   */
+  void measure(Case measured, boolean isReversed, Results results) throws Exception {
+    boolean isShared = measured == Case.SHARED_ROWS;
+    Callable<Double> other = () -> isShared ? holdfast(measured, 1) : projection(measured);
+    double before = isReversed ? other.call() : 0;
+    double own = holdfast(measured, isShared ? 8 : 1);
+    results.add(measured.scenario, RATE, isShared ? "8 instances" : "holdfast-jdbc", own);
+    results.add(
+        measured.scenario,
+        RATE,
+        isShared ? "1 instance" : "projection",
+        isReversed ? before : other.call());
   }
 
-  private double holdfast(boolean isBatched) throws Exception {
+  private double holdfast(Case measured, int instances) throws Exception {
     long began = begin();
     JdbcReadModel model =
         JdbcReadModel.builder(pool, "run-" + runs)
-            .buildInBatches(accounts, (connection, batch) -> write(connection, batch, isBatched))
+            .instances(instances)
+            .batchSize(measured.group)
+            .buildInBatches(accounts, (connection, batch) -> write(connection, batch, measured))
             .start(system);
     double rate = awaitRate(began);
     Blocking.await(model.subscription().pause());
     return rate;
   }
 
-  private double projection(boolean isBatched, int group) throws Exception {
+  private double projection(Case measured) throws Exception {
     long began = begin();
     JdbcHandler<List<EventEnvelope<StreamDomainEvent<Paid>>>, Session> handler =
         new JdbcHandler<>() {
@@ -107,7 +137,7 @@ final class ReadModelRebuilds {
             write(
                 session.connection(),
                 envelopes.stream().map(EventEnvelope::event).toList(),
-                isBatched);
+                measured);
           }
         };
     ActorRef<ProjectionBehavior.Command> running =
@@ -120,7 +150,7 @@ final class ReadModelRebuilds {
                         this::session,
                         () -> handler,
                         system)
-                    .withGroup(group, Duration.ofMillis(100))),
+                    .withGroup(measured.group, Duration.ofMillis(100))),
             "run-" + runs,
             Props.empty());
     double rate = awaitRate(began);
@@ -128,13 +158,13 @@ final class ReadModelRebuilds {
     return rate;
   }
 
-  private void write(Connection connection, List<StreamDomainEvent<Paid>> batch, boolean isBatched)
+  private void write(Connection connection, List<StreamDomainEvent<Paid>> batch, Case measured)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(SQL)) {
       for (StreamDomainEvent<Paid> event : batch) {
-        statement.setString(1, event.streamId());
+        statement.setString(1, measured.row(event.streamId()));
         statement.setLong(2, event.payload().cents());
-        if (isBatched) {
+        if (measured.isBatched) {
           statement.addBatch();
         } else {
           statement.executeUpdate();
