@@ -90,6 +90,7 @@
     <spring-boot.version>3.5.7</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <spring.version>6.2.12</spring.version>
+    <spring-data.version>3.5.5</spring-data.version>
     <tomcat.version>10.1.48</tomcat.version>
 
     <junit.version>5.14.4</junit.version>
@@ -212,6 +213,11 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>3.5.6</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>
@@ -453,6 +459,31 @@
         <groupId>org.springframework</groupId>
         <artifactId>spring-jdbc</artifactId>
         <version>${spring.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-orm</artifactId>
+        <version>${spring.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.data</groupId>
+        <artifactId>spring-data-commons</artifactId>
+        <version>${spring-data.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.data</groupId>
+        <artifactId>spring-data-jpa</artifactId>
+        <version>${spring-data.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>jakarta.persistence</groupId>
+        <artifactId>jakarta.persistence-api</artifactId>
+        <version>3.1.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hibernate.orm</groupId>
+        <artifactId>hibernate-core</artifactId>
+        <version>6.6.33.Final</version>
       </dependency>
       <dependency>
         <groupId>org.springframework</groupId>

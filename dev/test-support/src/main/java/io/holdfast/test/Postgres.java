@@ -121,6 +121,20 @@ public final class Postgres implements AutoCloseable {
     Files.move(folder.resolve("backup"), folder.resolve("data"));
   }
 
+  /** Dumps one schema with {@code pg_dump}. */
+  public void dump(String schema) {
+    run(
+        programs.resolve("pg_dump"),
+        "-U test -h 127.0.0.1 -p %s -Fc -f dump -n %s postgres".formatted(port, schema));
+  }
+
+  /** Restores the last {@link #dump} into the running server, with {@code pg_restore --clean}. */
+  public void restoreDump() {
+    run(
+        programs.resolve("pg_restore"),
+        "-U test -h 127.0.0.1 -p %s --clean -d postgres dump".formatted(port));
+  }
+
   private void run(Path program, String arguments) {
     List<String> command =
         new ArrayList<>(

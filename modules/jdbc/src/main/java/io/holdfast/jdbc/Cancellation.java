@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Ends the transaction of a call that is given up. Drivers ignore interrupts, and the transaction's
- * lock would hold every later attempt. Thread-safe.
+ * Ends the transaction of a call that is given up, and frees its connection. Drivers ignore
+ * interrupts, and so may the handler. Thread-safe.
  */
-final class Cancellation implements AutoCloseable {
+final class Cancellation {
   private final Connection connection;
   private final List<Statement> statements = new ArrayList<>();
-  private boolean isClosed;
+  private boolean isOver;
 
   Cancellation(Connection connection) {
     this.connection = connection;
@@ -23,11 +23,14 @@ final class Cancellation implements AutoCloseable {
     statements.add(statement);
   }
 
-  /** A server may not notice a closed connection while it runs a statement, so both are needed. */
-  synchronized void cancel() {
-    if (!isClosed) {
+  /**
+   * @param abort reaches the statements that a framework has created
+   */
+  synchronized void cancel(JdbcWork abort) {
+    if (!isOver) {
       statements.forEach(statement -> attempt(unused -> statement.cancel()));
-      attempt(open -> open.abort(Runnable::run));
+      attempt(abort);
+      attempt(Connection::close);
     }
   }
 
@@ -39,9 +42,9 @@ final class Cancellation implements AutoCloseable {
     }
   }
 
-  /** Prevents a cancellation, because the connection may go back to its pool. */
-  @Override
-  public synchronized void close() {
-    isClosed = true;
+  /** Prevents a cancellation, because the connection goes back to its pool. */
+  synchronized void prevent() {
+    isOver = true;
+    statements.clear();
   }
 }

@@ -5,8 +5,8 @@ import java.sql.Connection;
 import javax.sql.DataSource;
 
 /**
- * Lets a framework use the transactions of a {@link JdbcReadModel}. The Spring Boot starter has one
- * for Spring.
+ * Lets a framework use the transactions of a {@link JdbcReadModel}. The framework learns nothing of
+ * their commits; to let it run the transactions itself, use a {@link TransactionRunner}.
  */
 @FunctionalInterface
 public interface ConnectionBinding {

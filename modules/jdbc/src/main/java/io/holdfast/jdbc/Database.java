@@ -1,202 +1,213 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import static java.util.Objects.requireNonNull;
+import static io.holdfast.internal.subscription.SubscriptionFailures.ALL_STREAMS;
 
-import io.holdfast.internal.subscription.HandlerCalls;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
-import java.util.regex.Pattern;
+import io.holdfast.jdbc.Transaction.Culprit;
+import io.holdfast.jdbc.Transaction.Failure;
+import io.holdfast.jdbc.Transaction.Work;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * Runs transactions, and decides whose fault a failure is. Only the application's code and the
- * commit can fail because of an event. Every other failure is a {@link DatabaseException}.
- * Thread-safe.
+ * Runs the transactions of a read model on one node, and decides whose fault a failure is.
+ *
+ * <p>A failure is that of the events if it comes from the application's part of a transaction in
+ * which Holdfast's own statements have worked, unless the connection is lost or the database names
+ * another cause. Every other failure is a {@link DatabaseException}. Thread-safe.
  */
 final class Database {
-  /**
-   * The classes of SQLSTATE that an event can cause: no data, cardinality, bad data, a constraint,
-   * a trigger, a check option, a value above a limit, and errors that procedures raise. A missing
-   * table or right would fail all events alike.
-   */
-  private static final Pattern ABOUT_DATA = Pattern.compile("(02|21|22|23|27|44|45|54|P0)...");
-
-  private static final int VALIDATION_SECONDS = 5;
-
-  interface Transaction<T> {
-    T run(Ledger ledger) throws Exception;
-  }
-
-  /** Carries a failure that counts against the events out of its transaction. */
-  private static final class BlamedException extends Exception {
-    private static final long serialVersionUID = 1L;
-    private final Exception failure;
-
-    BlamedException(Exception failure) {
-      super(null, failure);
-      this.failure = failure;
-    }
-  }
-
   private final Definition definition;
-  private final ConnectionBinding binding;
+  private final TransactionRunner runner;
+  private final Transaction.Binding binding;
+  private final OffsetMemory memory;
+  private final Turns turns = new Turns();
+  private final TransactionQueue questions = new TransactionQueue("an earlier query");
 
-  /** False again after a failure, because the database may have been replaced. */
-  private volatile boolean hasTables;
-
-  Database(Definition definition, ConnectionBinding binding) {
+  Database(
+      Definition definition,
+      TransactionRunner runner,
+      Transaction.Binding binding,
+      OffsetMemory memory) {
     this.definition = definition;
+    this.runner = runner;
     this.binding = binding;
+    this.memory = memory;
   }
 
-  /** Runs a transaction with the isolation level of the data source. */
-  <T> T transaction(Transaction<T> work) throws Exception {
-    return connected(ledger -> commit(ledger, work));
-  }
-
-  /**
-   * Runs a transaction while no instance has one. It sees all that they committed while it waited.
-   */
-  <T> T exclusively(Transaction<T> work) throws Exception {
-    return connected(
-        ledger -> {
-          Connection connection = ledger.connection();
-          int isolation = connection.getTransactionIsolation();
-          connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-          try {
-            return commit(
-                ledger,
-                same -> {
-                  ledger.lockOffsets();
-                  return work.run(ledger);
-                });
-          } finally {
-            tidy(connection, used -> used.setTransactionIsolation(isolation));
-          }
-        });
-  }
-
-  private <T> T connected(Transaction<T> work) throws Exception {
-    try (Connection connection = definition.dataSource().getConnection()) {
-      return work.run(new Ledger(connection, LedgerSchema.key(definition.name())));
-    } catch (BlamedException e) {
-      throw e.failure;
-    } catch (DatabaseException e) {
-      throw e;
-    } catch (Exception e) {
-      hasTables = false;
-      throw new DatabaseException(e.toString(), e);
+  /** Whether the tables can be read. This needs no right to create tables. */
+  boolean hasTables() throws Exception {
+    Optional<Failure> failure =
+        attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.read(t.ledger()));
+    if (failure.isPresent()
+        && (!failure.get().hasConnection() || SqlFailures.isConflict(failure.get().cause()))) {
+      throw verdict(failure.get(), bookkeeping());
     }
+    return failure.isEmpty();
   }
 
-  private <T> T commit(Ledger ledger, Transaction<T> work) throws Exception {
-    Connection connection = ledger.connection();
-    boolean autoCommit = connection.getAutoCommit();
-    connection.setAutoCommit(false);
-    try {
-      if (!hasTables) {
-        LedgerSchema.require(connection, definition.createsTables());
-        hasTables = true;
-      }
-      T result = work.run(ledger);
-      blaming(connection, Connection::commit); // It checks deferred constraints.
-      return result;
-    } finally {
-      tidy(
-          connection,
-          used -> {
-            used.rollback();
-            used.setAutoCommit(autoCommit);
-          });
-    }
-  }
-
-  private static void tidy(Connection connection, JdbcWork work) throws SQLException {
-    try {
-      work.run(connection);
-    } catch (Exception broken) {
-      connection.close(); // The first failure says more than this one.
-    }
-  }
-
-  /** Runs the application's code within a transaction. */
-  void run(Connection connection, JdbcWork work) throws Exception {
-    try (Cancellation cancellation = new Cancellation(connection)) {
-      HandlerCalls.whenGivenUp(cancellation::cancel);
-      binding.run(definition.dataSource(), guarded(connection, cancellation), work);
-    }
-  }
-
-  /** Like {@link #run}, for code that may fail because of an event. */
-  void call(Ledger ledger, JdbcWork work) throws Exception {
-    blaming(ledger.connection(), connection -> run(connection, work));
-  }
-
-  private static void blaming(Connection connection, JdbcWork work) throws Exception {
-    try {
-      work.run(connection);
-    } catch (Exception e) {
-      throw mayBeAboutData(e) && isAlive(connection) ? new BlamedException(e) : e;
-    }
-  }
-
-  /** Frameworks wrap the exceptions of the driver. */
-  private static boolean mayBeAboutData(Exception failure) {
-    Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    boolean isSql = false;
-    for (Throwable next = failure; next != null && seen.add(next); next = next.getCause()) {
-      if (next instanceof SQLException sql) {
-        isSql = true;
-        if (sql.getSQLState() != null) {
-          return ABOUT_DATA.matcher(sql.getSQLState()).matches();
-        }
+  /** Makes sure that the tables exist and can work. */
+  void prepare(boolean mayBegin) throws Exception {
+    if (mayBegin && definition.createsTables() && !hasTables()) {
+      Optional<Failure> refusal =
+          attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.create(t.ledger()));
+      // Another instance may have created them at the same time.
+      if (refusal.isPresent() && !hasTables()) {
+        throw LedgerSchema.unreadable(refusal.get().cause());
       }
     }
-    return !isSql;
+    Optional<Failure> failure =
+        attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.requireFit(t.ledger()));
+    if (failure.isPresent()) {
+      throw mayBegin && SqlFailures.isMissingTable(failure.get().cause())
+          ? LedgerSchema.unreadable(failure.get().cause())
+          : verdict(failure.get(), bookkeeping());
+    }
   }
 
-  static boolean isAlive(Connection connection) throws SQLException {
-    return connection.isValid(VALIDATION_SECONDS);
+  /** Runs a transaction that answers a question. All questions share one connection. */
+  void read(Work work) throws Exception {
+    questions.run(bookkeeping().answer(), () -> write(work));
   }
 
-  /** A handler that ended the transaction would separate its effects from the offset. */
-  private static Connection guarded(Connection connection, Cancellation cancellation) {
-    return (Connection)
-        Proxy.newProxyInstance(
-            Database.class.getClassLoader(),
-            new Class<?>[] {Connection.class},
-            (proxy, method, arguments) -> {
-              String called = method.getName();
-              if (called.equals("commit")
-                  || (called.equals("rollback") && arguments == null)
-                  || (called.equals("setAutoCommit") && arguments[0].equals(true))) {
-                throw new SQLException(
-                    "%s is not allowed: the read model ends the transaction. Return to commit, or throw to roll back"
-                        .formatted(called),
-                    "2D000");
-              }
-              try {
-                return switch (called) {
-                  case "close" -> null;
-                  case "equals" -> proxy == arguments[0];
-                  default -> {
-                    Object result = method.invoke(connection, arguments);
-                    if (result instanceof Statement statement) {
-                      cancellation.add(statement);
-                    }
-                    yield result;
-                  }
-                };
-              } catch (InvocationTargetException e) {
-                throw requireNonNull(e.getCause());
-              }
-            });
+  /** Runs a transaction without the application's code. */
+  void write(Work work) throws Exception {
+    run(PlainTransactions::run, bookkeeping(), work);
+  }
+
+  /** Runs a transaction that replaces the offset of one of some instances. */
+  void batch(OffsetChange change, int instances, Work work) throws Exception {
+    Limits limits = Limits.ofBatch(definition.handlerTimeout());
+    if (instances == 1) {
+      run(runner, limits, advancing(change, work));
+    } else if (turns.areTaken() || conflicts(limits, change, work)) {
+      Work inTurn =
+          transaction -> {
+            transaction.ledger().lockOffset(0); // This row is the turn among the nodes.
+            advancing(change, work).run(transaction);
+          };
+      turns.queue.run(exclusive().lock(), () -> run(runner, limits, inTurn));
+    }
+    memory.remember();
+  }
+
+  /** Runs a batch beside those of other instances, and tells whether they were in its way. */
+  private boolean conflicts(Limits limits, OffsetChange change, Work work) throws Exception {
+    Work impatient =
+        transaction -> {
+          transaction.ledger().dialect().noticeDeadlocksEarly();
+          work.run(transaction);
+        };
+    Optional<Failure> failure = attempt(runner, limits, advancing(change, impatient));
+    if (failure.isEmpty()) {
+      return false;
+    } else if (!failure.get().hasOffset() || !SqlFailures.isConflict(failure.get().cause())) {
+      throw verdict(failure.get(), limits);
+    }
+    turns.conflicted();
+    return true;
+  }
+
+  private Work advancing(OffsetChange change, Work work) {
+    return transaction -> {
+      if (change.before().isEmpty()) {
+        memory.check(transaction.ledger()::contents);
+      }
+      transaction.advance(change);
+      work.run(transaction);
+    };
+  }
+
+  /** Runs a transaction that begins by locking all offsets. */
+  void exclusively(Work work) throws Exception {
+    run(runner, exclusive(), work);
+  }
+
+  /** Like {@link #exclusively}, with the failures of {@link JdbcReadModel#rebuild}. */
+  void rebuild(Work work) {
+    try {
+      prepare(true);
+    } catch (Exception e) {
+      throw new UnavailableException(ALL_STREAMS, unchanged(e), e);
+    }
+    Limits limits = Limits.ofRebuild(definition.handlerTimeout());
+    Failure failure = attempt(runner, limits, work).orElse(null);
+    if (failure == null) {
+      memory.remember();
+      return;
+    }
+    Exception cause = failure.cause();
+    if (failure.isCommitting()) {
+      throw new UnknownOutcomeException(
+          ALL_STREAMS,
+          "read model '%s' may have begun its rebuild; call rebuild again: %s"
+              .formatted(definition.name(), cause),
+          cause);
+    } else if (failure.culprit() == Culprit.APPLICATION) {
+      throw new RejectedException(ALL_STREAMS, unchanged(cause), cause);
+    } else if (cause instanceof RejectedException rejected) {
+      throw rejected;
+    }
+    throw new UnavailableException(ALL_STREAMS, unchanged(verdict(failure, limits)), cause);
+  }
+
+  private String unchanged(Exception failure) {
+    return "read model '%s' is unchanged, because its rebuild has failed: %s"
+        .formatted(definition.name(), failure);
+  }
+
+  private void run(TransactionRunner through, Limits limits, Work work) throws Exception {
+    Optional<Failure> failure = attempt(through, limits, work);
+    if (failure.isPresent()) {
+      throw verdict(failure.get(), limits);
+    }
+  }
+
+  private Optional<Failure> attempt(TransactionRunner through, Limits limits, Work work) {
+    return new Transaction(definition, binding, limits, work).runWith(through);
+  }
+
+  private Exception verdict(Failure failure, Limits limits) {
+    Exception cause = failure.cause();
+    if (cause instanceof DatabaseException || cause instanceof ParkEventException) {
+      return cause;
+    } else if (failure.culprit() == Culprit.APPLICATION && !SqlFailures.isOutage(cause)) {
+      return SqlFailures.violatesForeignKey(cause) ? new ForeignKeyException(cause) : cause;
+    } else if (!failure.hasOffset() && SqlFailures.isConflict(cause)) {
+      return new DatabaseException(
+          "waits for a lock on holdfast_offsets, held by %s: %s"
+              .formatted(holders(limits), cause.getMessage()),
+          null);
+    } else if (!failure.hasOffset() && SqlFailures.isMissingTable(cause)) {
+      return memory.hasHadOffset() ? OffsetMemory.missing() : LedgerSchema.unreadable(cause);
+    }
+    return new DatabaseException(cause.toString(), cause);
+  }
+
+  private String holders(Limits limits) {
+    List<String> found = new ArrayList<>();
+    Optional<Failure> unknown =
+        attempt(
+            PlainTransactions::run,
+            bookkeeping(),
+            transaction -> found.addAll(transaction.ledger().confrontHolders(limits)));
+    return unknown.isPresent() || found.isEmpty()
+        ? "another transaction"
+        : String.join(" and ", found);
+  }
+
+  private Limits bookkeeping() {
+    return Limits.ofBookkeeping(definition.handlerTimeout());
+  }
+
+  private Limits exclusive() {
+    return Limits.ofExclusive(definition.handlerTimeout());
   }
 }

@@ -4,7 +4,9 @@ package io.holdfast.jdbc;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /** The application's configuration of a read model. */
@@ -13,6 +15,7 @@ record Definition(
     String name,
     boolean createsTables,
     int batchSize,
+    Optional<Duration> handlerTimeout,
     DurableSubscriptionBuilder subscription,
     EventStore store,
     JdbcHandler<List<StreamDomainEvent<?>>> handler) {}

@@ -27,7 +27,7 @@ import java.util.Set;
  */
 record Effects(
     LocalSubscription local,
-    Database database,
+    Transaction transaction,
     Ledger ledger,
     Versions versions,
     JdbcHandler<List<StreamDomainEvent<?>>> handler) {
@@ -132,9 +132,7 @@ record Effects(
       }
     }
     if (!fresh.isEmpty()) {
-      database.call(ledger, connection -> handler.handle(connection, fresh));
-      // After the handler: if that has swallowed an error, PostgreSQL fails here, but not at the
-      // commit.
+      transaction.call(connection -> handler.handle(connection, fresh));
       versions.store(ledger, after);
     }
   }

@@ -21,6 +21,7 @@ import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
+import scala.concurrent.ExecutionContextExecutor;
 
 /**
  * Keeps tables of a SQL database up to date with events. Each event takes effect exactly once, in
@@ -70,7 +71,7 @@ public final class JdbcReadModel {
     return new JdbcReadModelBuilder(requireNonNull(dataSource, "dataSource"), name);
   }
 
-  /** The SQL script that creates the tables which all read models share, for PostgreSQL and H2. */
+  /** The SQL script that creates the tables which all read models share, for PostgreSQL, MariaDB and H2. Keep its comments, because MariaDB reads them. */
   public static String schema() {
     return String.join(";\n", LedgerSchema.STATEMENTS) + ";\n";
   }
@@ -83,22 +84,41 @@ public final class JdbcReadModel {
    * @throws IllegalStateException if it is started already, or if a subscription with its name is
    */
   public JdbcReadModel start(ActorSystem<?> system) {
-    return start(system, (dataSource, connection, work) -> work.run(connection));
+    return startWith(system, PlainTransactions::run);
   }
 
   /**
    * Starts the read model like {@link #start(ActorSystem)}, and shares its transactions with a
    * framework.
    */
-  public synchronized JdbcReadModel start(ActorSystem<?> system, ConnectionBinding binding) {
+  public JdbcReadModel start(ActorSystem<?> system, ConnectionBinding binding) {
+    requireNonNull(binding, "binding");
+    return start(
+        system,
+        PlainTransactions::run,
+        (connection, work) -> binding.run(definition.dataSource(), connection, work));
+  }
+
+  /**
+   * Starts the read model like {@link #start(ActorSystem)}, and lets a framework run the
+   * transactions of the handler and of rebuilds.
+   */
+  public JdbcReadModel startWith(ActorSystem<?> system, TransactionRunner runner) {
+    return start(
+        system, requireNonNull(runner, "runner"), (connection, work) -> work.run(connection));
+  }
+
+  private synchronized JdbcReadModel start(
+      ActorSystem<?> system, TransactionRunner runner, Transaction.Binding binding) {
     if (started != null) {
       throw new IllegalStateException(
           "read model '%s' is started already. Start it once; the Spring Boot starter does that for a bean"
               .formatted(definition.name()));
     }
-    LedgerTransactions transactions =
-        new LedgerTransactions(
-            new Database(definition, requireNonNull(binding, "binding")), definition.handler());
+    OffsetMemory memory = new OffsetMemory();
+    Database database = new Database(definition, runner, binding, memory);
+    LedgerTransactions transactions = new LedgerTransactions(database, memory, definition.handler());
+    ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     started =
         new Started(
             definition
@@ -106,7 +126,8 @@ public final class JdbcReadModel {
                 .startInTransactions(
                     system, definition.store(), definition.batchSize(), transactions),
             transactions,
-            system.dispatchers().lookup(DispatcherSelector.blocking()));
+            blocking);
+    memory.watch(database, system.scheduler(), blocking);
     return this;
   }
 

@@ -14,6 +14,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class JdbcReadModelBuilder {
   private @Nullable DurableSubscriptionBuilder subscription;
   private FeedFilter filter = FeedFilter.all();
   private int batchSize = 1_000;
+  private Optional<Duration> handlerTimeout = Optional.empty();
   private boolean createsTables = true;
 
   JdbcReadModelBuilder(DataSource dataSource, String name) {
@@ -87,6 +89,7 @@ public final class JdbcReadModelBuilder {
    */
   public JdbcReadModelBuilder handlerTimeout(Duration timeout) {
     subscription().handlerTimeout(timeout);
+    handlerTimeout = Optional.of(timeout);
     return this;
   }
 
@@ -150,6 +153,7 @@ public final class JdbcReadModelBuilder {
             name,
             createsTables,
             batchSize,
+            handlerTimeout,
             subscription().filter(filter),
             requireNonNull(store, "store"),
             requireNonNull(handler, "handler"));

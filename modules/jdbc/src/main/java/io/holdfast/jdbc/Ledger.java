@@ -29,12 +29,14 @@ import java.util.stream.Stream;
  *
  * @param name the {@linkplain LedgerSchema#key key} of the read model
  */
-record Ledger(Connection connection, String name) {
+record Ledger(Dialect dialect, String name) {
   /** Some databases allow no longer list after {@code IN}. */
   private static final int MAX_LIST = 1_000;
 
   private static final String OFFSET =
       "SELECT feed_offset FROM holdfast_offsets WHERE read_model = ? AND instance_nr = ?";
+  private static final String UPDATE_OFFSET =
+      "UPDATE holdfast_offsets SET feed_offset = ? WHERE read_model = ? AND instance_nr = ?";
   private static final String VERSIONS =
       "SELECT stream_key, version FROM holdfast_streams WHERE read_model = ? AND stream_key ";
   private static final String INSERT_VERSIONS =
@@ -51,6 +53,38 @@ record Ledger(Connection connection, String name) {
 
   private interface RowReader {
     void read(ResultSet row) throws SQLException;
+  }
+
+  record Contents(Map<Integer, String> offsets, Map<String, Set<Long>> parked) {}
+
+  Connection connection() {
+    return dialect.connection;
+  }
+
+  /** One statement reads both, so they belong together. */
+  Contents contents() throws SQLException {
+    Map<Integer, String> offsets = new HashMap<>();
+    Map<String, Set<Long>> parked = new HashMap<>();
+    query(
+        "SELECT 0, instance_nr, feed_offset FROM holdfast_offsets WHERE read_model = ?"
+            + " UNION ALL SELECT 1, version, encoded_stream_id FROM holdfast_parked WHERE read_model = ?",
+        row -> {
+          if (row.getInt(1) == 0) {
+            offsets.put(row.getInt(2), row.getString(3));
+          } else {
+            parked
+                .computeIfAbsent(
+                    URLDecoder.decode(row.getString(3), UTF_8), added -> new HashSet<>())
+                .add(row.getLong(2));
+          }
+        },
+        name);
+    LedgerSchema.requireRestored(this);
+    return new Contents(offsets, parked);
+  }
+
+  List<String> confrontHolders(Limits limits) throws SQLException {
+    return dialect.confrontHolders(name, limits);
   }
 
   Optional<String> offset(int instance) throws SQLException {
@@ -77,13 +111,30 @@ record Ledger(Connection connection, String name) {
     return found;
   }
 
-  /** Replaces an offset that this transaction has locked. */
-  void storeOffset(OffsetChange change) throws SQLException {
-    execute(
-        change.before().isEmpty()
-            ? "INSERT INTO holdfast_offsets (feed_offset, read_model, instance_nr) VALUES (?, ?, ?)"
-            : "UPDATE holdfast_offsets SET feed_offset = ? WHERE read_model = ? AND instance_nr = ?",
-        List.of(List.of(change.after(), name, change.instance())));
+  /** Locks an offset and replaces it. Returns false if it is not the expected one. */
+  boolean storeOffset(OffsetChange change) throws SQLException {
+    if (change.before().isEmpty()) {
+      update(
+          "INSERT INTO holdfast_offsets (read_model, instance_nr, feed_offset) VALUES (?, ?, ?)",
+          change.instance(),
+          change.after());
+      return true;
+    }
+    if (!isPostgres()) {
+      // Other databases may compare long strings without their case, or not at all.
+      boolean isExpected = lockOffset(change.instance()).equals(change.before());
+      if (isExpected) {
+        execute(UPDATE_OFFSET, List.of(List.of(change.after(), name, change.instance())));
+      }
+      return isExpected;
+    }
+    try (PreparedStatement statement =
+        connection()
+            .prepareStatement(
+                UPDATE_OFFSET + " AND feed_offset = ?")) {
+      bind(statement, List.of(change.after(), name, change.instance(), change.before().get()));
+      return statement.executeUpdate() == 1;
+    }
   }
 
   /**
@@ -94,12 +145,12 @@ record Ledger(Connection connection, String name) {
   void overwriteOffset(int instance, String offset) throws SQLException {
     Optional<String> before = lockOffset(instance);
     if (before.isEmpty()) {
-      Savepoint withoutRow = connection.setSavepoint();
+      Savepoint withoutRow = connection().setSavepoint();
       try {
         storeOffset(new OffsetChange(instance, before, offset));
         return;
       } catch (SQLException refused) {
-        connection.rollback(withoutRow);
+        connection().rollback(withoutRow);
         before = Optional.of(lockOffset(instance).orElseThrow(() -> refused));
       }
     }
@@ -130,18 +181,28 @@ record Ledger(Connection connection, String name) {
    * takes some of them.
    */
   List<String> takeBatches(Share share) throws SQLException {
-    List<String> found = new ArrayList<>();
-    List<List<?>> keys = new ArrayList<>();
+    List<Long> ids = new ArrayList<>();
     query(
-        "SELECT id, versions" + BATCHES + " ORDER BY id FOR UPDATE",
-        row -> {
-          keys.add(List.of(name, row.getLong(1)));
-          found.add(row.getString(2));
-        },
+        "SELECT id" + BATCHES + " ORDER BY id",
+        row -> ids.add(row.getLong(1)),
         share.instance(),
         share.instances());
-    execute("DELETE FROM holdfast_batches WHERE read_model = ? AND id = ?", keys);
+    List<String> found = new ArrayList<>();
+    for (long id : ids) {
+      // One by one, because MariaDB would lock all rows that it scans, also of other instances.
+      query(
+          "SELECT versions FROM holdfast_batches WHERE read_model = ? AND id = ? FOR UPDATE",
+          row -> found.add(row.getString(1)),
+          id);
+    }
+    deleteBatches(ids.stream());
     return found;
+  }
+
+  void deleteBatches(Stream<Long> ids) throws SQLException {
+    execute(
+        "DELETE FROM holdfast_batches WHERE read_model = ? AND id = ?",
+        ids.<List<?>>map(id -> List.of(name, id)).toList());
   }
 
   /** The versions in {@code holdfast_streams}, by the keys of streams. */
@@ -150,7 +211,7 @@ record Ledger(Connection connection, String name) {
     Map<String, Long> found = new HashMap<>();
     RowReader reader = row -> found.put(row.getString(1), row.getLong(2));
     if (keys.length > 0 && isPostgres()) {
-      query(VERSIONS + "= ANY (?)", reader, connection.createArrayOf("varchar", keys));
+      query(VERSIONS + "= ANY (?)", reader, connection().createArrayOf("varchar", keys));
       return found;
     }
     for (int from = 0; from < keys.length; from += MAX_LIST) {
@@ -169,8 +230,8 @@ record Ledger(Connection connection, String name) {
       update(
           INSERT_VERSIONS
               + "SELECT ?, * FROM unnest(?, ?) ON CONFLICT (stream_key, read_model) DO UPDATE SET version = excluded.version",
-          connection.createArrayOf("varchar", versions.keySet().toArray(String[]::new)),
-          connection.createArrayOf("int8", versions.values().toArray(Long[]::new)));
+          connection().createArrayOf("varchar", versions.keySet().toArray(String[]::new)),
+          connection().createArrayOf("int8", versions.values().toArray(Long[]::new)));
       return;
     }
     Set<String> known = versions(versions.keySet()).keySet();
@@ -189,9 +250,9 @@ record Ledger(Connection connection, String name) {
     execute(INSERT_VERSIONS + "VALUES (?, ?, ?)", added);
   }
 
-  /** There, one statement with arrays replaces a statement for each stream. */
-  private boolean isPostgres() throws SQLException {
-    return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
+  /** There, one statement can replace several. */
+  private boolean isPostgres() {
+    return dialect instanceof PostgresDialect;
   }
 
   Set<String> parkedStreams() throws SQLException {
@@ -199,19 +260,6 @@ record Ledger(Connection connection, String name) {
     query(
         "SELECT DISTINCT encoded_stream_id FROM holdfast_parked WHERE read_model = ?",
         row -> found.add(URLDecoder.decode(row.getString(1), UTF_8)));
-    return found;
-  }
-
-  /** The parked versions of each stream that has any. */
-  Map<String, Set<Long>> parked() throws SQLException {
-    Map<String, Set<Long>> found = new HashMap<>();
-    query(
-        "SELECT encoded_stream_id, version FROM holdfast_parked WHERE read_model = ?",
-        row ->
-            found
-                .computeIfAbsent(
-                    URLDecoder.decode(row.getString(1), UTF_8), added -> new HashSet<>())
-                .add(row.getLong(2)));
     return found;
   }
 
@@ -250,7 +298,7 @@ record Ledger(Connection connection, String name) {
   }
 
   private void query(String sql, RowReader reader, Object... afterName) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+    try (PreparedStatement statement = connection().prepareStatement(sql)) {
       bind(statement, withName(afterName));
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
@@ -269,7 +317,15 @@ record Ledger(Connection connection, String name) {
   }
 
   private void execute(String sql, List<List<?>> rows) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+    if (rows.isEmpty()) {
+      return;
+    }
+    try (PreparedStatement statement = connection().prepareStatement(sql)) {
+      if (rows.size() == 1) {
+        bind(statement, rows.get(0));
+        statement.executeUpdate();
+        return;
+      }
       for (List<?> row : rows) {
         bind(statement, row);
         statement.addBatch();

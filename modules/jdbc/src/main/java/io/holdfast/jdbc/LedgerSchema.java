@@ -3,48 +3,61 @@ package io.holdfast.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The tables of the {@link Ledger}. */
 final class LedgerSchema {
   // With the name first in the key of holdfast_streams, a planner without statistics reads all rows
-  // of the name.
+  // of the name. MariaDB reads the comments that begin with "!" as part of the statement.
   static final List<String> STATEMENTS =
       List.of(
           """
           CREATE TABLE IF NOT EXISTS holdfast_offsets (
             read_model VARCHAR(255) NOT NULL,
             instance_nr INT NOT NULL,
-            feed_offset TEXT NOT NULL,
-            PRIMARY KEY (read_model, instance_nr))""",
+            feed_offset TEXT /*! (16777215) */ NOT NULL,
+            PRIMARY KEY (read_model, instance_nr))
+          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */""",
           """
           CREATE TABLE IF NOT EXISTS holdfast_streams (
             read_model VARCHAR(255) NOT NULL,
             stream_key VARCHAR(255) NOT NULL,
             version BIGINT NOT NULL,
-            PRIMARY KEY (stream_key, read_model))""",
+            PRIMARY KEY (stream_key, read_model))
+          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */""",
           """
           CREATE TABLE IF NOT EXISTS holdfast_batches (
             read_model VARCHAR(255) NOT NULL,
             id BIGINT NOT NULL,
             instance_nr INT NOT NULL,
             instances INT NOT NULL,
-            versions TEXT NOT NULL,
-            PRIMARY KEY (read_model, id))""",
+            versions TEXT /*! (16777215) */ NOT NULL,
+            PRIMARY KEY (read_model, id))
+          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */""",
           """
           CREATE TABLE IF NOT EXISTS holdfast_parked (
             read_model VARCHAR(255) NOT NULL,
             stream_key VARCHAR(255) NOT NULL,
             version BIGINT NOT NULL,
-            encoded_stream_id TEXT NOT NULL,
-            PRIMARY KEY (read_model, stream_key, version))""");
+            encoded_stream_id TEXT /*! (16777215) */ NOT NULL,
+            PRIMARY KEY (read_model, stream_key, version))
+          /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */""");
+
+  /** A query for the tables, each with its key and its column for long strings. */
+  static final String TABLES_AS_ROWS =
+      """
+      SELECT 'holdfast_offsets' AS name, 'read_model, instance_nr' AS key_columns, 'feed_offset' AS text_column
+      UNION ALL SELECT 'holdfast_streams', 'stream_key, read_model', ''
+      UNION ALL SELECT 'holdfast_batches', 'read_model, id', 'versions'
+      UNION ALL SELECT 'holdfast_parked', 'read_model, stream_key, version', 'encoded_stream_id'""";
+
+  /** The versions of the largest batch need less room. */
+  static final int MIN_TEXT_LENGTH = 3_000_000;
 
   private static final int MAX_KEY_LENGTH = 255;
 
@@ -74,35 +87,46 @@ final class LedgerSchema {
     return !text.isEmpty() && text.length() <= MAX_KEY_LENGTH && text.charAt(0) != '#';
   }
 
-  /** Makes sure that the tables exist. If they do, this needs no right to create tables. */
-  static void require(Connection connection, boolean mayCreate) throws SQLException {
-    List<String> read =
-        List.of(
-            "SELECT 1 FROM holdfast_offsets, holdfast_streams, holdfast_batches, holdfast_parked WHERE 1 = 0");
-    SQLException failure = attempt(connection, read);
-    if (failure != null && mayCreate) {
-      failure = attempt(connection, STATEMENTS);
-    }
-    // Another instance may have created them at the same time.
-    if (failure != null && attempt(connection, read) != null) {
-      throw new SQLException(
-          "the tables holdfast_offsets, holdfast_streams, holdfast_batches and holdfast_parked cannot be read. If they are missing, run the script of JdbcReadModel.schema(): "
-              + failure.getMessage(),
-          failure);
+  static void create(Ledger ledger) throws SQLException {
+    for (String sql : STATEMENTS) {
+      Dialect.run(ledger.connection(), sql);
     }
   }
 
-  private static @Nullable SQLException attempt(Connection connection, List<String> script)
-      throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      for (String sql : script) {
-        statement.execute(sql);
-      }
-      connection.commit();
-      return null;
-    } catch (SQLException e) {
-      connection.rollback();
-      return e;
+  static void read(Ledger ledger) throws SQLException {
+    Dialect.run(
+        ledger.connection(),
+        "SELECT 1 FROM holdfast_offsets, holdfast_streams, holdfast_batches, holdfast_parked WHERE 1 = 0");
+  }
+
+  static DatabaseException unreadable(Exception failure) {
+    return new DatabaseException(
+        "the tables holdfast_offsets, holdfast_streams, holdfast_batches and holdfast_parked cannot be read. If they are missing, run the script of JdbcReadModel.schema(): "
+            + failure.getMessage(),
+        null);
+  }
+
+  static void requireFit(Ledger ledger) throws SQLException {
+    read(ledger);
+    refuse(
+        "Holdfast's tables need transactions, primary keys, case-sensitive keys, and room for long strings",
+        ledger.dialect().repairs());
+  }
+
+  /**
+   * A restore may bring the offsets back before the application's rows. Call this after a statement
+   * on {@code holdfast_offsets}, whose lock keeps a restore from beginning.
+   */
+  static void requireRestored(Ledger ledger) throws SQLException {
+    refuse("Holdfast's tables lack their primary keys", ledger.dialect().unfinished());
+  }
+
+  private static void refuse(String reason, List<String> repairs) {
+    if (!repairs.isEmpty()) {
+      throw new DatabaseException(
+          "%s. Unless a restore is still filling them, run: %s;"
+              .formatted(reason, String.join("; ", repairs)),
+          null);
     }
   }
 }

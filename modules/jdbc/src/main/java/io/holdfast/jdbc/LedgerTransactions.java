@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,8 @@ final class LedgerTransactions implements LedgerHandler {
   }
 
   private final Database database;
+  private final OffsetMemory memory;
+  private volatile boolean isPrepared;
   private final JdbcHandler<List<StreamDomainEvent<?>>> handler;
 
   /**
@@ -53,7 +56,8 @@ final class LedgerTransactions implements LedgerHandler {
 
   private volatile @Nullable LocalSubscription attached;
 
-  LedgerTransactions(Database database, JdbcHandler<List<StreamDomainEvent<?>>> handler) {
+  LedgerTransactions(Database database, OffsetMemory memory, JdbcHandler<List<StreamDomainEvent<?>>> handler) {
+    this.memory = memory;
     this.database = database;
     this.handler = handler;
   }
@@ -66,21 +70,26 @@ final class LedgerTransactions implements LedgerHandler {
   /** Each event before the returned offset is in the database, parked, or discarded. */
   @Override
   public CompletionStage<Optional<String>> offset(int instance) throws Exception {
+    if (!isPrepared || !memory.hasHadOffset()) {
+      database.prepare(!memory.hasHadOffset());
+      isPrepared = true;
+    }
     Map<String, Set<Long>> parked = new HashMap<>();
-    Optional<String> offset =
-        database.transaction(
-            ledger -> {
-              parked.putAll(ledger.parked());
-              return offsets(ledger).read(instance);
-            });
-    Set<String> incomplete = copies().incomplete(instance, parked);
+    AtomicReference<Optional<String>> offset = new AtomicReference<>();
+    Transaction.Work read =
+        transaction -> {
+          parked.putAll(memory.check(transaction.ledger()::contents).parked());
+          offset.set(offsets(transaction.ledger()).read(instance));
+        };
+    database.read(read);
+    Set<String> incomplete = Set.copyOf(copies().incomplete(instance, parked));
     for (String stream : incomplete) {
       reconcile(instance, stream);
     }
-    return completedStage(
-        incomplete.isEmpty()
-            ? offset
-            : database.transaction(ledger -> offsets(ledger).read(instance)));
+    if (!incomplete.isEmpty()) {
+      database.read(read);
+    }
+    return completedStage(offset.get());
   }
 
   /**
@@ -97,16 +106,15 @@ final class LedgerTransactions implements LedgerHandler {
           WithheldFailures.describe(e));
     }
     // This commits first. If this node then dies, the instance restores the rows itself.
-    boolean lacksRows =
-        database.exclusively(
-            ledger -> {
-              if (copies().missing(ledger, stream).isEmpty()) {
-                return false;
-              }
-              offsets(ledger).disturb(instance);
-              return true;
-            });
-    if (lacksRows) {
+    AtomicBoolean lacksRows = new AtomicBoolean();
+    exclusively(
+        effects -> {
+          if (!copies().missing(effects.ledger(), stream).isEmpty()) {
+            offsets(effects.ledger()).disturb(instance);
+            lacksRows.set(true);
+          }
+        });
+    if (lacksRows.get()) {
       exclusively(effects -> copies().restore(effects.ledger(), stream));
     }
   }
@@ -120,11 +128,13 @@ final class LedgerTransactions implements LedgerHandler {
     if (!batch.events().isEmpty()) {
       return advance(change, effects -> effects.apply(batch.events()));
     }
-    return database.transaction(
-        ledger -> {
-          offsets(ledger).move(change);
-          return DONE;
+    database.write(
+        transaction -> {
+          memory.check(transaction.ledger()::contents);
+          offsets(transaction.ledger()).move(change);
         });
+    memory.remember();
+    return DONE;
   }
 
   private CompletionStage<?> replay(List<FeedEvent> parts) throws Exception {
@@ -149,26 +159,31 @@ final class LedgerTransactions implements LedgerHandler {
     Ledger.Share share =
         new Ledger.Share(
             change.instance(), OffsetText.parse(Optional.of(change.after())).instances());
-    return database.transaction(
-        ledger -> {
-          offsets(ledger).replace(change);
+    database.batch(
+        change,
+        share.instances(),
+        transaction -> {
+          Ledger ledger = transaction.ledger();
           Versions versions = Versions.of(ledger, share, remembered.remove(share.instance()));
           try {
-            step.run(new Effects(local(), database, ledger, versions, handler));
+            step.run(new Effects(local(), transaction, ledger, versions, handler));
           } finally {
             remembered.put(share.instance(), versions);
           }
-          return DONE;
         });
+    return DONE;
   }
 
   private void exclusively(Step step) throws Exception {
     database.exclusively(
-        ledger -> {
-          step.run(
-              new Effects(
-                  local(), database, ledger, Versions.of(ledger, Ledger.Share.ALL, null), handler));
-          return Done.getInstance();
+        transaction -> {
+          Ledger ledger = transaction.ledger();
+          if (ledger.lockOffsets().isEmpty() && memory.hasHadOffset()) {
+            throw OffsetMemory.missing();
+          }
+          LedgerSchema.requireRestored(ledger);
+          Versions versions = Versions.of(ledger, Ledger.Share.ALL, null);
+          step.run(new Effects(local(), transaction, ledger, versions, handler));
         });
   }
 
@@ -177,44 +192,15 @@ final class LedgerTransactions implements LedgerHandler {
    * them.
    */
   void rebuild(Optional<FeedOffset> from, JdbcWork clear) {
-    AtomicBoolean isCommitting = new AtomicBoolean();
-    try {
-      database.exclusively(
-          ledger -> {
-            offsets(ledger).reset(from);
-            clear(ledger, clear);
-            copies().removeAll(ledger);
-            ledger.forgetEvents();
-            isCommitting.set(true);
-            return Done.getInstance();
-          });
-    } catch (Exception e) {
-      if (!isCommitting.get() && e.getCause() instanceof RejectedException rejected) {
-        throw rejected;
-      }
-      throw isCommitting.get()
-          ? new UnknownOutcomeException(
-              ALL_STREAMS,
-              "read model '%s' may have begun its rebuild; call rebuild again: %s"
-                  .formatted(local().name(), e.getMessage()),
-              e)
-          : new UnavailableException(ALL_STREAMS, unchanged(e), e);
-    }
-  }
-
-  private void clear(Ledger ledger, JdbcWork clear) throws Exception {
-    try {
-      database.run(ledger.connection(), clear);
-    } catch (Exception e) {
-      throw Database.isAlive(ledger.connection())
-          ? new RejectedException(ALL_STREAMS, unchanged(e), e)
-          : e;
-    }
-  }
-
-  private String unchanged(Exception failure) {
-    return "read model '%s' is unchanged, because its rebuild has failed: %s"
-        .formatted(local().name(), failure);
+    database.rebuild(
+        transaction -> {
+          Ledger ledger = transaction.ledger();
+          ledger.lockOffsets();
+          offsets(ledger).reset(from);
+          transaction.call(clear);
+          copies().removeAll(ledger);
+          ledger.forgetEvents();
+        });
   }
 
   private Offsets offsets(Ledger ledger) {

@@ -51,11 +51,10 @@ record Offsets(LocalSubscription local, Ledger ledger) {
 
   /** Locks an offset and replaces it, if it is the expected one. */
   void replace(OffsetChange change) throws SQLException {
-    if (!ledger.lockOffset(change.instance()).equals(change.before())) {
+    if (!ledger.storeOffset(change)) {
       throw new DatabaseException(
           "the offset of instance %s has changed".formatted(change.instance()), null);
     }
-    ledger.storeOffset(change);
   }
 
   /**

@@ -100,7 +100,7 @@ record ParkedCopies(LocalSubscription local) {
 
   /** Removes all rows, before the commit of a rebuild. */
   void removeAll(Ledger ledger) throws SQLException {
-    for (Map.Entry<String, Set<Long>> stream : ledger.parked().entrySet()) {
+    for (Map.Entry<String, Set<Long>> stream : ledger.contents().parked().entrySet()) {
       for (ParkedEvent event :
           Blocking.await(
               rows()

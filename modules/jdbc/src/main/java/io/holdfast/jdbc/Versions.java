@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * transaction packs its versions into one row of {@code holdfast_batches}, and the instance
  * remembers them. It trusts its memory only if the rows that may have its streams are exactly those
  * that it wrote; a rollback, a restore, and a transaction of anybody else all change that.
- * Otherwise, and when the rows become too many, it moves their versions to {@code holdfast_streams}
- * and begins anew.
+ * Otherwise it moves the rows' versions to {@code holdfast_streams}, and begins anew. It also moves
+ * them when they become too many.
  */
 final class Versions {
   private static final int MAX_ROWS = 100;
@@ -27,7 +28,13 @@ final class Versions {
   private static final int MAX_STREAMS = 20_000;
 
   private final Ledger.Share share;
+
+  /** The versions that this instance has stored, in either table. */
+  private final Map<String, Long> known = new HashMap<>();
+
+  /** Those that are only in {@code holdfast_batches}, by the keys of streams. */
   private final Map<String, Long> packed = new HashMap<>();
+
   private long lastId = UUID.randomUUID().getLeastSignificantBits() >>> 2;
   private int rows;
 
@@ -40,9 +47,8 @@ final class Versions {
       throws SQLException {
     if (remembered != null
         && remembered.share.equals(share)
-        && remembered.rows < MAX_ROWS
-        && remembered.packed.size() < MAX_STREAMS / share.instances()
         && ledger.hasBatches(share, remembered.rows, remembered.lastId)) {
+      remembered.unpackIfFull(ledger);
       return remembered;
     }
     Map<String, Long> moved = new HashMap<>();
@@ -60,12 +66,25 @@ final class Versions {
     return new Versions(share);
   }
 
+  private void unpackIfFull(Ledger ledger) throws SQLException {
+    boolean isLarge = known.size() >= MAX_STREAMS / share.instances();
+    if (isLarge || rows >= MAX_ROWS) {
+      ledger.deleteBatches(LongStream.rangeClosed(lastId - rows + 1, lastId).boxed());
+      ledger.storeVersions(packed);
+      rows = 0;
+      packed.clear();
+      if (isLarge) {
+        known.clear();
+      }
+    }
+  }
+
   /** The versions of those streams that have one. */
   Map<String, Long> read(Ledger ledger, Collection<String> streams) throws SQLException {
     Map<String, Long> found = new HashMap<>();
     Map<String, String> others = new HashMap<>();
     for (String stream : streams) {
-      Long version = packed.get(stream);
+      Long version = known.get(stream);
       if (version == null) {
         others.put(LedgerSchema.key(stream), stream);
       } else {
@@ -86,15 +105,14 @@ final class Versions {
   void store(Ledger ledger, Map<String, Long> versions) throws SQLException {
     StringBuilder batch = new StringBuilder();
     versions.forEach(
-        (stream, version) ->
-            batch
-                .append(LedgerSchema.key(stream))
-                .append(' ')
-                .append(version.longValue())
-                .append('\n'));
+        (stream, version) -> {
+          String key = LedgerSchema.key(stream);
+          batch.append(key).append(' ').append(version.longValue()).append('\n');
+          packed.put(key, version);
+        });
     rows++;
     lastId++;
-    packed.putAll(versions);
+    known.putAll(versions);
     ledger.addBatch(share, lastId, batch.toString());
   }
 }

@@ -4,6 +4,17 @@ package io.holdfast.spring;
 import static io.holdfast.test.Patience.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.awaitility.Awaitility.await;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.event.TransactionalEventListenerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.TypedStreams;
@@ -35,7 +46,7 @@ class ReadModelsTest {
   private final EventStore store = InMemoryEventStore.create(Greeted.class);
   private final TypedStreams<Greeted> people = store.streams("Person", Greeted.class);
   private final DataSource database =
-      new DriverManagerDataSource("jdbc:h2:mem:greetings;DB_CLOSE_DELAY=-1");
+      new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
   private final ApplicationContextRunner application =
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(HoldfastAutoConfiguration.class))
@@ -85,6 +96,95 @@ class ReadModelsTest {
               get(subscription.awaitCaughtUp(Patience.LIMIT));
               assertThat(jdbc.queryForList("SELECT nr FROM calls", Integer.class))
                   .containsExactly(4, 4);
+            });
+  }
+
+  static class Listener {
+    final List<String> names = new CopyOnWriteArrayList<>();
+
+    @TransactionalEventListener
+    void committed(Greeted event) {
+      names.add(event.name());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void callbacksRunAfterEachCommitAndAfterNoRollback() {
+    AtomicInteger calls = new AtomicInteger();
+    List<Integer> committed = new CopyOnWriteArrayList<>();
+    CompletableFuture<ApplicationEventPublisher> events = new CompletableFuture<>();
+    DataSourceTransactionManager own = new DataSourceTransactionManager(database);
+    JdbcReadModel model =
+        JdbcReadModel.of(
+            database,
+            "greetings",
+            people,
+            (connection, event) -> {
+              int call = calls.incrementAndGet();
+              get(events).publishEvent(event.payload());
+              new TransactionTemplate(own)
+                  .executeWithoutResult(
+                      status ->
+                          TransactionSynchronizationManager.registerSynchronization(
+                              new TransactionSynchronization() {
+                                @Override
+                                public void afterCommit() {
+                                  committed.add(call);
+                                }
+                              }));
+              if (call <= 3) {
+                throw new IllegalStateException("not handled, on purpose");
+              }
+            });
+    application
+        .withBean(JdbcReadModel.class, () -> model)
+        .withBean(Listener.class)
+        .withBean(TransactionalEventListenerFactory.class)
+        .withBean("own", PlatformTransactionManager.class, () -> own)
+        .withBean(
+            "ofAnotherDatabase",
+            PlatformTransactionManager.class,
+            () -> new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")),
+            bean -> bean.setPrimary(true))
+        .run(
+            context -> {
+              events.complete(context);
+              List<String> names = List.of("a", "b", "c", "d", "e");
+              for (String name : names) {
+                get(
+                    model
+                        .subscription()
+                        .awaitHandled(get(people.append("1", new Greeted(name))), Patience.LIMIT));
+              }
+              await().until(() -> committed.contains(8));
+              assertThat(committed).containsExactly(4, 5, 6, 7, 8);
+              await().untilAsserted(() -> assertThat(context.getBean(Listener.class).names).isEqualTo(names));
+            });
+  }
+
+  @Test
+  @Tag("slow")
+  void anInterruptionEndsAStatementOfAJdbcTemplate() {
+    JdbcTemplate jdbc = new JdbcTemplate(database);
+    String endless = "SELECT MAX(RAND()) FROM SYSTEM_RANGE(1, 1000000000000)";
+    String running = "SELECT 1 FROM information_schema.sessions WHERE executing_statement = ?";
+    AtomicInteger calls = new AtomicInteger();
+    JdbcReadModel model =
+        JdbcReadModel.of(
+            database,
+            "greetings",
+            people,
+            (connection, event) -> jdbc.execute(calls.incrementAndGet() == 1 ? endless : "SELECT 1"));
+    application
+        .withBean(JdbcReadModel.class, () -> model)
+        .run(
+            context -> {
+              get(people.append("1", new Greeted("Ada")));
+              await().until(() -> !jdbc.queryForList(running, endless).isEmpty());
+              get(model.subscription().interrupt());
+              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+              await().until(() -> jdbc.queryForList(running, endless).isEmpty());
             });
   }
 

@@ -5,11 +5,14 @@ import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 class H2ReadModelTest extends ReadModelContract {
   private final ActorSystem<Void> system =
@@ -24,6 +27,16 @@ class H2ReadModelTest extends ReadModelContract {
   @AfterEach
   void stop() {
     Stages.end(system);
+  }
+
+  @Test
+  @Tag("slow")
+  void refusesKeysThatIgnoreCaseAndShortOffsets() {
+    log.execute(
+        JdbcReadModel.schema()
+            .replace("stream_key VARCHAR", "stream_key VARCHAR_IGNORECASE")
+            .replace("feed_offset TEXT", "feed_offset VARCHAR(255)"));
+    assertRefusesUntilMended("ALTER TABLE holdfast_streams", "ALTER TABLE holdfast_offsets");
   }
 
   @Override

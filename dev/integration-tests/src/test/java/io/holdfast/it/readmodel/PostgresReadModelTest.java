@@ -1,7 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.readmodel;
 
+import static io.holdfast.it.fixtures.Stages.failure;
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.subscription.NotHandledException;
+import io.holdfast.it.readmodel.Booking.Booked;
+import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.it.fixtures.Page;
+import io.holdfast.it.readmodel.Booking.Upgraded;
+import io.holdfast.it.readmodel.ReadModelsGuideTest.CustomerRegistered;
+import io.holdfast.it.readmodel.ReadModelsGuideTest.Invoices;
+import io.holdfast.it.readmodel.ReadModelsGuideTest.OrderPaid;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.test.Postgres;
@@ -47,6 +72,98 @@ class PostgresReadModelTest extends ReadModelContract {
   @Test
   void aTimeoutEndsAStatementThatHangs() {
     assertATimeoutEnds("SELECT pg_sleep(3600)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void parksAnEventWhoseHandlerSwallowsAnError(boolean goesOn) {
+    assertParks(
+        connection -> {
+          try {
+            EffectLog.execute(connection, "SELECT 1 / 0");
+          } catch (SQLException swallowed) {
+            if (goesOn) {
+              EffectLog.execute(connection, "SELECT 1");
+            }
+          }
+        },
+        "transaction is aborted");
+  }
+
+  @Test
+  void refusesATableWithoutItsKeyAndShortOffsets() {
+    log.execute(JdbcReadModel.schema().replace("feed_offset TEXT", "feed_offset VARCHAR(255)"));
+    log.execute("ALTER TABLE holdfast_streams DROP CONSTRAINT holdfast_streams_pkey");
+    assertRefusesUntilMended("ALTER TABLE holdfast_streams", "ALTER TABLE holdfast_offsets");
+  }
+
+  /** The tables load in the order of their names: one stalls before the offsets, one after them. */
+  @ParameterizedTest
+  @ValueSource(strings = {"guests", "rooms"})
+  void waitsForTheEndOfPgRestore(String stalling) throws SQLException {
+    log.execute(
+        """
+        CREATE FUNCTION gate() RETURNS BOOLEAN AS 'SELECT pg_advisory_xact_lock(7) IS NOT NULL' LANGUAGE SQL;
+        CREATE TABLE %1$s (nr INT CHECK (gate()));
+        INSERT INTO %1$s VALUES (1);
+        CREATE TABLE totals AS SELECT 0 AS total"""
+            .formatted(stalling));
+    then =
+        (connection, event) -> EffectLog.execute(connection, "UPDATE totals SET total = total + 1");
+    appendBookings(100);
+    JdbcReadModel model = start();
+    catchUp(model);
+    postgres.dump(name);
+    appendBookings(50);
+    catchUp(model);
+
+    CompletionStage<Void> restored;
+    try (Connection gate = DriverManager.getConnection(postgres.url())) {
+      EffectLog.execute(gate, "SELECT pg_advisory_lock(7)");
+      restored = CompletableFuture.runAsync(postgres::restoreDump, task -> new Thread(task).start());
+      await().until(() -> log.count("pg_locks WHERE locktype = 'advisory' AND NOT granted") > 0);
+      awaitError(model, "restore");
+      failure(
+          model.subscription().awaitCaughtUp(Duration.ofSeconds(1)), NotHandledException.class);
+      assertThat(calls).hasValue(150);
+    }
+    get(restored);
+    assertComplete(model);
+    assertThat(log.count("effects")).isEqualTo(150);
+    assertThat(log.count("totals WHERE total = 150")).isEqualTo(1);
+  }
+
+  /** Each upgrade stands for an order, which is appended after the booking of its customer. */
+  @Test
+  void theRecipeForForeignKeysGetsThroughARebuildFromTheStreams() {
+    log.execute(Page.ofDocs("read-models.md").blocks("sql").get(1).code());
+    AtomicBoolean followsRecipe = new AtomicBoolean();
+    then =
+        (connection, event) -> {
+          if (event.payload() instanceof Booked booked) {
+            Invoices.apply(connection, new CustomerRegistered("c" + booked.seat(), "Ada"));
+          } else if (event.payload() instanceof Upgraded order && followsRecipe.get()) {
+            Invoices.apply(connection, new OrderPaid("c" + order.seat(), 1));
+          } else if (event.payload() instanceof Upgraded order) {
+            Invoices.run(connection, "INSERT INTO invoices VALUES (?, 1)", "c" + order.seat());
+          }
+        };
+    for (int i = 0; i < 20; i++) {
+      append("customer" + i, new Booked(i));
+      append("order" + i, new Upgraded(i));
+    }
+    builder.onFailure(FailurePolicy.retryForever()).from(FeedOffset.now());
+    JdbcReadModel model = start();
+
+    get(model.rebuild(FeedOffset.streamsFirst(), EffectLog::clear));
+    awaitError(model, "|order", "docs/read-models.md, \"Foreign keys\"");
+    followsRecipe.set(true);
+    assertComplete(model);
+    assertThat(log.count("invoices JOIN customers ON id = customer WHERE name = 'Ada'")).isEqualTo(20);
+  }
+
+  private void appendBookings(int count) {
+    append("a", Collections.nCopies(count, new Booked(1)).toArray(Booking[]::new));
   }
 
   @Override

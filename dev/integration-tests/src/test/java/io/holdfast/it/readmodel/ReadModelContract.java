@@ -23,6 +23,7 @@ import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
+import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
@@ -32,6 +33,7 @@ import io.holdfast.it.readmodel.Booking.Upgraded;
 import io.holdfast.jdbc.JdbcHandler;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.jdbc.JdbcReadModelBuilder;
+import io.holdfast.jdbc.JdbcWork;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -44,7 +46,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
@@ -57,10 +58,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -70,20 +77,21 @@ abstract class ReadModelContract {
       "holdfast.subscription { poll-interval = 100 ms, heartbeat-interval = 1 s, max-attempts = 2, min-backoff = 10 ms, max-backoff = 50 ms }\n";
 
   private static final List<String> TABLES =
-      List.of("holdfast_streams", "holdfast_batches", "holdfast_parked", "effects");
+      List.of(
+          "holdfast_offsets", "holdfast_streams", "holdfast_batches", "holdfast_parked", "effects");
   private static final AtomicInteger NAMES = new AtomicInteger();
 
-  private final String name = "bookings" + NAMES.incrementAndGet();
+  final String name = "bookings" + NAMES.incrementAndGet();
   private final Set<String> streams = new HashSet<>();
-  private final AtomicInteger calls = new AtomicInteger();
-  private HikariDataSource pool;
+  final AtomicInteger calls = new AtomicInteger();
+  HikariDataSource pool;
   private CutCommits commits;
-  private EffectLog log;
+  EffectLog log;
   private TypedStreams<Booking> bookings;
-  private JdbcReadModelBuilder builder;
+  JdbcReadModelBuilder builder;
 
   /** Runs after each effect. */
-  private volatile JdbcHandler<StreamDomainEvent<Booking>> then = (connection, event) -> {};
+  volatile JdbcHandler<StreamDomainEvent<Booking>> then = (connection, event) -> {};
 
   abstract ActorSystem<?> system();
 
@@ -142,7 +150,7 @@ abstract class ReadModelContract {
     pool.close();
   }
 
-  private JdbcReadModel start() {
+  JdbcReadModel start() {
     return builder
         .build(
             bookings,
@@ -154,7 +162,7 @@ abstract class ReadModelContract {
         .start(system());
   }
 
-  private AppendBatchResult append(String id, Booking... events) {
+  AppendBatchResult append(String id, Booking... events) {
     streams.add(bookings.streamId(id));
     return get(bookings.append(id, events));
   }
@@ -165,17 +173,28 @@ abstract class ReadModelContract {
     }
   }
 
-  private static void catchUp(JdbcReadModel model) {
+  static void catchUp(JdbcReadModel model) {
     get(model.subscription().awaitCaughtUp(Patience.LIMIT));
   }
 
-  private void assertComplete(JdbcReadModel model) {
+  void assertComplete(JdbcReadModel model) {
     catchUp(model);
     log.assertEqualTo(store(), streams);
   }
 
-  private static InstanceStatus status(JdbcReadModel model) {
+  static InstanceStatus status(JdbcReadModel model) {
     return get(model.subscription().status()).instances().get(0);
+  }
+
+  /** Waits until the first instance retries with an error that has all of some strings. */
+  static String awaitError(JdbcReadModel model, String... parts) {
+    InstanceStatus failing =
+        await()
+            .until(
+                () -> status(model),
+                status -> Stream.of(parts).allMatch(status.error().orElse("")::contains));
+    assertThat(failing.state()).isEqualTo(State.RETRYING);
+    return failing.error().orElseThrow();
   }
 
   private void refuseUpgrades() {
@@ -187,7 +206,6 @@ abstract class ReadModelContract {
   }
 
   private void backUp() {
-    log.execute("CREATE TABLE old_offsets AS SELECT * FROM holdfast_offsets");
     TABLES.forEach(
         table -> log.execute("CREATE TABLE old_" + table + " AS SELECT * FROM " + table));
   }
@@ -198,11 +216,6 @@ abstract class ReadModelContract {
             status -> {
               // In the order of the read model, so that there is no deadlock.
               log.execute("SELECT * FROM holdfast_offsets ORDER BY instance_nr FOR UPDATE");
-              // In place: a transaction that waits for a deleted row would go on without a lock.
-              log.execute(
-                  "DELETE FROM holdfast_offsets WHERE instance_nr NOT IN (SELECT instance_nr FROM old_offsets)");
-              log.execute(
-                  "UPDATE holdfast_offsets o SET feed_offset = (SELECT b.feed_offset FROM old_offsets b WHERE b.instance_nr = o.instance_nr)");
               for (String table : TABLES) {
                 log.execute("DELETE FROM " + table);
                 log.execute("INSERT INTO " + table + " SELECT * FROM old_" + table);
@@ -212,17 +225,17 @@ abstract class ReadModelContract {
 
   @Test
   void appliesEachEventOnceWithOneRowForEachStream() {
-    for (String id : List.of("a", "A", "a ", "nul\0'; --", "語".repeat(400))) {
+    for (String id : List.of("ab", "aB", "ab ", "nul\0'; --", "語".repeat(400))) {
       append(id, new Booked(1), new Upgraded(1));
       get(store().append(AppendEventInput.of(bookings.streamId(id), "Pair", Map.of("seat", 2))));
     }
-    append("a", Collections.nCopies(100, new Booked(1)).toArray(Booking[]::new));
+    append("ab", Collections.nCopies(100, new Booked(1)).toArray(Booking[]::new));
     builder.batchSize(1);
     JdbcReadModel model = start();
     assertComplete(model);
 
-    log.execute("DELETE FROM holdfast_offsets"); // So the feed repeats all events.
-    append("a", new Booked(3));
+    log.execute("UPDATE holdfast_offsets SET feed_offset = '1/'"); // The feed repeats all events.
+    append("ab", new Booked(3));
     assertComplete(model);
     assertThat(log.count("effects")).isEqualTo(121);
     assertThat(log.count("holdfast_batches")).isLessThanOrEqualTo(100);
@@ -294,17 +307,12 @@ abstract class ReadModelContract {
     then =
         (connection, event) -> {
           if (calls.get() == 1) {
-            try (Statement statement = connection.createStatement()) {
-              statement.execute(endlessStatement);
-            }
+            EffectLog.execute(connection, endlessStatement);
           }
         };
     builder.handlerTimeout(Duration.ofSeconds(2));
     append("a", new Booked(1));
-    start();
-    // awaitCaughtUp would fail if its own read of the offset took longer than the timeout.
-    await().until(() -> log.count("effects") > 0);
-    log.assertEqualTo(store(), streams);
+    assertComplete(start());
   }
 
   @Test
@@ -616,6 +624,235 @@ abstract class ReadModelContract {
     assertThat(failure(model.rebuild(EffectLog::clear), UnavailableException.class))
         .hasMessageContaining("JdbcReadModel.schema()");
     log.execute(JdbcReadModel.schema());
+    assertComplete(model);
+  }
+
+  @Test
+  void createsNoTableThatWasDroppedUntilARebuild() {
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    catchUp(model);
+    TABLES.subList(0, 4).forEach(table -> log.execute("DROP TABLE " + table));
+    append("a", new Booked(2));
+
+    awaitError(model, "no offset", "rebuild");
+    assertThatThrownBy(() -> log.count("holdfast_offsets"))
+        .isInstanceOf(BadSqlGrammarException.class);
+    assertThat(calls).hasValue(1);
+
+    failure(model.rebuild(Connection::commit), RejectedException.class);
+    awaitError(model, "no offset", "rebuild");
+    assertThat(calls).hasValue(1);
+    get(model.rebuild(EffectLog::clear));
+    assertComplete(model);
+  }
+
+  @Test
+  @Tag("slow")
+  void waitsUntilAMissingOffsetIsBack() {
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    catchUp(model);
+    backUp();
+    TABLES.subList(0, 4).forEach(table -> log.execute("DELETE FROM " + table));
+    append("a", new Booked(2));
+
+    awaitError(model, "no offset", "rebuild");
+    assertThat(calls).hasValue(1);
+    restore();
+    assertComplete(model);
+  }
+
+  @Test
+  @Tag("slow")
+  void commitsNoOffsetAfterARollbackUnderTheHandler() {
+    then =
+        (connection, event) -> {
+          if (calls.get() == 2) {
+            EffectLog.execute(connection, "ROLLBACK");
+          }
+        };
+    append("a", new Booked(1), new Booked(2), new Booked(3));
+    assertComplete(start());
+  }
+
+  @Test
+  @Tag("slow")
+  void commitsNoRebuildAfterARollbackUnderIt() {
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    catchUp(model);
+    failure(
+        model.rebuild(
+            connection -> {
+              EffectLog.execute(connection, "ROLLBACK");
+              EffectLog.clear(connection);
+            }),
+        UnavailableException.class);
+    assertComplete(model);
+  }
+
+  /** The handler fails at the first event of the stream "bad". */
+  void failAtOneEvent(JdbcWork failing) {
+    then =
+        (connection, event) -> {
+          if (event.payload() instanceof Upgraded) {
+            failing.run(connection);
+          }
+        };
+    append("bad", new Upgraded(1));
+    append("good", new Booked(1));
+  }
+
+  void assertParks(JdbcWork failing, String error) {
+    failAtOneEvent(failing);
+    JdbcReadModel model = start();
+    catchUp(model);
+    assertThat(get(model.subscription().parked()))
+        .singleElement()
+        .satisfies(
+            parked -> {
+              assertThat(parked.streamId()).isEqualTo(bookings.streamId("bad"));
+              assertThat(parked.error()).contains(error);
+            });
+    assertThat(log.count("effects")).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void parksAnEventThatFailsWithoutAState() {
+    assertParks(
+        connection -> {
+          throw new SQLException("no such customer");
+        },
+        "no such customer");
+  }
+
+  @Test
+  @Tag("slow")
+  void parksAnEventWhoseStatementIsMalformed() {
+    assertParks(connection -> EffectLog.execute(connection, "SELECT FROM WHERE"), "WHERE");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT FROM WHERE", "SELECT * FROM missing"})
+  @Tag("slow")
+  void parksOnDemandWhateverTheCause(String sql) {
+    assertParks(
+        connection -> {
+          try {
+            EffectLog.execute(connection, sql);
+          } catch (SQLException e) {
+            throw new ParkEventException("hopeless", e);
+          }
+        },
+        "hopeless");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT FROM WHERE", "SELECT * FROM missing", "SELECT added FROM effects"})
+  @Tag("slow")
+  void namesTheEventThatItRetriesUntilItsStreamIsDeleted(String sql) {
+    builder.onFailure(
+        sql.contains("WHERE") ? FailurePolicy.retryForever() : FailurePolicy.parkStream());
+    failAtOneEvent(connection -> EffectLog.execute(connection, sql));
+    JdbcReadModel model = start();
+    awaitRetries(model);
+    awaitError(model, "event 1 of stream '%s'".formatted(bookings.streamId("bad")));
+
+    get(store().deleteStream(bookings.streamId("bad")));
+    catchUp(model);
+    assertThat(log.count("effects")).isEqualTo(1);
+    assertThat(get(model.subscription().parked())).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void namesALockAndLeavesThePoolUsable() throws SQLException {
+    builder.handlerTimeout(Duration.ofSeconds(2));
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    catchUp(model);
+    try (Connection other = pool.getConnection()) {
+      other.setAutoCommit(false);
+      EffectLog.execute(other, "SELECT * FROM holdfast_offsets FOR UPDATE");
+      append("a", new Booked(2));
+
+      awaitError(model, "lock", "holdfast_offsets");
+      await().until(() -> status(model).attempts() >= 3);
+      assertThat(log.count(blockedSessions())).isLessThanOrEqualTo(1);
+      other.rollback();
+    }
+    assertComplete(model);
+  }
+
+  @Test
+  @Tag("slow")
+  void freesTheConnectionOfAHandlerThatIgnoresItsTimeout() {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    then =
+        (connection, event) -> {
+          if (calls.get() <= 3) {
+            released.join();
+          }
+        };
+    pool.setMaximumPoolSize(2);
+    builder.handlerTimeout(Duration.ofSeconds(1));
+    append("a", new Booked(1));
+    try {
+      assertComplete(start());
+    } finally {
+      released.complete(null);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void instancesThatShareRowsTakeTurns() {
+    int rows = 5;
+    log.execute("CREATE TABLE totals (nr INT PRIMARY KEY, total INT NOT NULL)");
+    IntStream.range(0, rows).forEach(nr -> log.execute("INSERT INTO totals VALUES (" + nr + ", 0)"));
+    AtomicInteger conflicts = new AtomicInteger();
+    then =
+        (connection, event) -> {
+          try {
+            int row = Math.floorMod(event.streamId().hashCode() + event.version(), rows);
+            EffectLog.execute(connection, "UPDATE totals SET total = total + 1 WHERE nr = " + row);
+          } catch (SQLException e) {
+            conflicts.incrementAndGet();
+            throw e;
+          }
+        };
+    for (int i = 0; i < 40; i++) {
+      append("n" + i * 7919, Collections.nCopies(20, new Booked(1)).toArray(Booking[]::new));
+    }
+    builder.instances(8).batchSize(10);
+    assertComplete(start());
+    assertThat(log.count("totals WHERE total = 160")).isEqualTo(rows);
+    // Each instance may fail beside the others, and in its first turn while they still run.
+    assertThat(conflicts).hasValueLessThanOrEqualTo(16);
+  }
+
+  @Test
+  @Tag("slow")
+  void aViolatedForeignKeyPointsToTheManual() {
+    log.execute("CREATE TABLE customers (id INT PRIMARY KEY)");
+    log.execute("CREATE TABLE orders (id INT, FOREIGN KEY (id) REFERENCES customers (id))");
+    builder.onFailure(FailurePolicy.retryForever());
+    failAtOneEvent(connection -> EffectLog.execute(connection, "INSERT INTO orders VALUES (1)"));
+    awaitError(start(), "|bad'", "no common order", "docs/read-models.md, \"Foreign keys\"");
+  }
+
+  /** Shows that the read model changes nothing before the statements in its status have run. */
+  void assertRefusesUntilMended(String... statements) {
+    append("ab", new Booked(1));
+    append("aB", new Booked(1));
+    builder.batchSize(1);
+    JdbcReadModel model = start();
+    String error = awaitError(model, statements);
+    assertThat(calls).hasValue(0);
+
+    log.execute(error.substring(error.indexOf("ALTER TABLE"), error.lastIndexOf(';')));
     assertComplete(model);
   }
 

@@ -15,7 +15,10 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import java.sql.Connection;
+import java.sql.SQLException;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.Stages;
@@ -83,6 +86,37 @@ class ReadModelsGuideTest {
     }
   }
 
+record CustomerRegistered(String id, String name) {}
+
+static class Invoices {
+  static JdbcReadModel start(ActorSystem<?> system, DataSource database, EventStore store) {
+    return JdbcReadModel.builder(database, "invoices")
+        .filter(FeedFilter.all().eventType("CustomerRegistered", "OrderPaid"))
+        .build(store, (connection, event) -> apply(connection, event.payload()))
+        .start(system);
+  }
+
+  static void apply(Connection connection, Object event) throws SQLException {
+    String placeholder = "INSERT INTO customers (id) VALUES (?) ON CONFLICT DO NOTHING";
+    if (event instanceof CustomerRegistered customer) {
+      run(connection, placeholder, customer.id());
+      run(connection, "UPDATE customers SET name = ? WHERE id = ?", customer.name(), customer.id());
+    } else if (event instanceof OrderPaid paid) {
+      run(connection, placeholder, paid.customer());
+      run(connection, "INSERT INTO invoices VALUES (?, ?)", paid.customer(), paid.cents());
+    }
+  }
+
+  static void run(Connection connection, String sql, Object... values) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      statement.executeUpdate();
+    }
+  }
+}
+
   interface Broker {
     /** Completes when the broker has stored the message. */
     CompletionStage<?> publish(String key, String messageId, Object payload);
@@ -131,7 +165,7 @@ class ReadModelsGuideTest {
               .withFallback(TestConfig.PATIENT)
               .withFallback(ConfigFactory.load()));
   private final EventStore store =
-      InMemoryEventStore.create(OrderPaid.class, ParcelRequested.class);
+      InMemoryEventStore.create(OrderPaid.class, ParcelRequested.class, CustomerRegistered.class);
   private final TypedStreams<OrderPaid> orders = store.streams("Order", OrderPaid.class);
 
   @AfterEach
@@ -152,6 +186,21 @@ class ReadModelsGuideTest {
     get(Maintenance.rebuild(payments));
     get(payments.subscription().awaitCaughtUp(Patience.LIMIT));
     assertThat(jdbc.queryForList("SELECT cents FROM payments", Long.class)).containsExactly(1200L);
+  }
+
+  @Test
+  void aPlaceholderLetsAnOrderComeBeforeItsCustomer() {
+    Guide.assertStandsIn("read-models.md", Invoices.class);
+    DataSource database =
+        new DriverManagerDataSource("jdbc:h2:mem:invoices;MODE=PostgreSQL;DB_CLOSE_DELAY=-1");
+    JdbcTemplate jdbc = new JdbcTemplate(database);
+    jdbc.execute(Page.ofDocs("read-models.md").blocks("sql").get(1).code());
+    get(orders.append("17", new OrderPaid("7", 1200)));
+    get(store.streams("Customer", CustomerRegistered.class).append("7", new CustomerRegistered("7", "Ada")));
+
+    get(Invoices.start(system, database, store).subscription().awaitCaughtUp(Patience.LIMIT));
+    assertThat(jdbc.queryForList("SELECT name FROM invoices JOIN customers ON id = customer", String.class))
+        .containsExactly("Ada");
   }
 
   /** The broker is down for more than max-attempts, and then loses one acknowledgement. */

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.readmodel;
+
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.it.fixtures.Stages;
+import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.it.readmodel.Booking.Booked;
+import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.test.MariaDb;
+import io.holdfast.testkit.InMemoryEventStore;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+/** The contract on MariaDB, with the events in memory. */
+@Tag("slow")
+@EnabledIf("io.holdfast.test.MariaDb#canTest")
+class MariaDbReadModelTest extends ReadModelContract {
+  private static MariaDb server;
+
+  private final ActorSystem<Void> system =
+      ActorSystem.create(
+          Behaviors.empty(),
+          "memory",
+          ConfigFactory.parseString(SETTINGS + "pekko.actor.provider = local")
+              .withFallback(TestConfig.PATIENT)
+              .withFallback(ConfigFactory.load()));
+  private final EventStore store = configured(InMemoryEventStore.builder()).start();
+
+  @BeforeAll
+  static void startServer() throws IOException {
+    server = new MariaDb();
+  }
+
+  @AfterEach
+  void stop() {
+    Stages.end(system);
+  }
+
+  @AfterAll
+  static void stopServer() {
+    server.close();
+  }
+
+  @Test
+  void aTimeoutEndsAStatementThatHangs() {
+    assertATimeoutEnds("SELECT SLEEP(3600)");
+  }
+
+  /** MariaDB rolls back the whole of the smaller transaction, and then begins another one. */
+  @Test
+  void losesNothingIfTheHandlerCatchesADeadlock() throws SQLException {
+    log.execute("CREATE TABLE locks (nr INT PRIMARY KEY) AS SELECT seq AS nr FROM seq_1_to_2000");
+    CompletableFuture<Void> caught = new CompletableFuture<>();
+    then =
+        (connection, event) -> {
+          if (calls.get() == 49) {
+            EffectLog.execute(connection, "DELETE FROM locks WHERE nr = 1");
+            try {
+              EffectLog.execute(connection, "DELETE FROM locks WHERE nr = 2");
+            } catch (SQLTransactionRollbackException deadlock) {
+              caught.complete(null);
+              EffectLog.execute(connection, "DELETE FROM locks WHERE nr = 2");
+            }
+          }
+        };
+    append("a", Collections.nCopies(51, new Booked(1)).toArray(Booking[]::new));
+    JdbcReadModel model;
+    try (Connection other = pool.getConnection()) {
+      other.setAutoCommit(false);
+      EffectLog.execute(other, "DELETE FROM locks WHERE nr > 1");
+      model = start();
+      await().until(() -> log.count(blockedSessions()) > 0);
+      EffectLog.execute(other, "DELETE FROM locks WHERE nr = 1");
+      get(caught);
+      other.rollback();
+    }
+    assertComplete(model);
+    assertThat(log.count("effects")).isEqualTo(51);
+  }
+
+  /** Without its comments for MariaDB, the script makes the tables of earlier releases. */
+  @Test
+  void refusesTablesThatIgnoreCaseOrHaveNoTransactions() {
+    log.execute(JdbcReadModel.schema().replaceAll("/\\*.*?\\*/", ""));
+    log.execute("ALTER TABLE holdfast_offsets ENGINE = Aria, CONVERT TO CHARACTER SET ascii");
+    assertRefusesUntilMended(
+        "ALTER TABLE holdfast_offsets ENGINE",
+        "ALTER TABLE holdfast_streams",
+        "ALTER TABLE holdfast_batches",
+        "ALTER TABLE holdfast_parked");
+  }
+
+  @Test
+  void hasRoomForTheVersionsOfManyLongIds() {
+    for (int i = 0; i < 400; i++) {
+      append(i + "x".repeat(200), new Booked(1));
+    }
+    assertComplete(start());
+    assertThat(log.count("holdfast_batches WHERE LENGTH(versions) > 65535")).isPositive();
+  }
+
+  @Test
+  void leavesTheSettingsOfItsConnectionsAsTheyWere() {
+    pool.setMaximumPoolSize(1);
+    log.execute("SET innodb_lock_wait_timeout = 77");
+    append("a", new Booked(1));
+    assertComplete(start());
+    assertThat(
+            log.count(
+                "DUAL WHERE @@innodb_lock_wait_timeout = 77 AND @@idle_transaction_timeout = 0"))
+        .isEqualTo(1);
+  }
+
+  @Override
+  ActorSystem<?> system() {
+    return system;
+  }
+
+  @Override
+  EventStore store() {
+    return store;
+  }
+
+  @Override
+  String newSchema(String schema) {
+    return server.url(schema);
+  }
+
+  /** MariaDB refreshes its tables about locks only if nobody has read them for a while. */
+  @Override
+  String blockedSessions() {
+    return "information_schema.global_status, seq_1_to_10"
+        + " WHERE variable_name = 'INNODB_ROW_LOCK_CURRENT_WAITS' AND seq <= variable_value";
+  }
+}

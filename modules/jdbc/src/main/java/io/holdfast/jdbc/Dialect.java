@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+
+/**
+ * The steps of one transaction that standard JDBC lacks. This class itself serves unknown
+ * databases, which keep their own limits and whose tables are not checked.
+ */
+class Dialect {
+  final Connection connection;
+
+  Dialect(Connection connection) {
+    this.connection = connection;
+  }
+
+  static Dialect of(Connection connection) throws SQLException {
+    DatabaseMetaData database = connection.getMetaData();
+    return switch (database.getDatabaseProductName()) {
+      case "PostgreSQL" -> new PostgresDialect(connection);
+      case "H2" -> new H2Dialect(connection);
+      default ->
+          // MySQL's driver gives its own name to each server.
+          database.getDatabaseProductVersion().contains("MariaDB")
+              ? new MariaDbDialect(connection)
+              : new Dialect(connection);
+    };
+  }
+
+  /** Whether a transaction must lower its isolation level to see what its locks have waited for. */
+  boolean needsReadCommitted() throws SQLException {
+    return false;
+  }
+
+  /** Bounds the waits. It is the first statement of a transaction of the named read model. */
+  void begin(String name, Limits limits) throws SQLException {}
+
+  /** Undoes the settings of {@link #begin} that outlast the transaction. */
+  void end() throws SQLException {}
+
+  /** Lets the remaining statements fail soon if they wait for another instance in a cycle. */
+  void noticeDeadlocksEarly() throws SQLException {}
+
+  /** The statements that the ledger's tables need before they can work. */
+  List<String> repairs() throws SQLException {
+    return List.of();
+  }
+
+  /** Like {@link #repairs}, for the faults that tables have while a restore fills them. */
+  List<String> unfinished() throws SQLException {
+    return List.of();
+  }
+
+  /**
+   * Describes the sessions that have long held offsets of a read model, and ends those of silent
+   * nodes.
+   */
+  List<String> confrontHolders(String name, Limits limits) throws SQLException {
+    return List.of();
+  }
+
+  /** Ends the transaction from another thread, also if a framework runs a statement in it. */
+  void abort(Connection own, DataSource others) throws SQLException {
+    own.abort(Runnable::run);
+  }
+
+  /** The first column of a statement's rows; empty if it is no query. */
+  static List<String> run(Connection connection, String sql, Object... values) throws SQLException {
+    List<String> found = new ArrayList<>();
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      if (statement.execute()) {
+        try (ResultSet rows = statement.getResultSet()) {
+          while (rows.next()) {
+            found.add(rows.getString(1));
+          }
+        }
+      }
+    }
+    return found;
+  }
+}

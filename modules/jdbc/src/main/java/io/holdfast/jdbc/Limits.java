@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The bounds of the waits in a transaction. They decide only when it is tried again, never whether
+ * an event takes effect.
+ *
+ * @param lock how long a statement waits for a lock
+ * @param answer how long the node waits for the server, unless the driver has a socket timeout
+ * @param silence how long the server waits for a node that holds locks
+ * @param isExclusive whether the transaction locks all offsets. It must then see all that was
+ *     committed while it waited
+ */
+record Limits(Duration lock, Duration answer, Duration silence, boolean isExclusive) {
+  private static final Duration LOCK = Duration.ofSeconds(5);
+  private static final Duration SILENCE = Duration.ofSeconds(30);
+
+  /** For transactions without the application's code. */
+  static Limits ofBookkeeping(Optional<Duration> handlerTimeout) {
+    Limits batch = ofBatch(handlerTimeout);
+    return new Limits(batch.lock, Duration.ofSeconds(30), batch.silence, false);
+  }
+
+  /** A lock fails before the handler's timeout, so that the status names the lock. */
+  static Limits ofBatch(Optional<Duration> handlerTimeout) {
+    return new Limits(
+        handlerTimeout
+            .map(timeout -> timeout.dividedBy(2))
+            .filter(half -> half.compareTo(LOCK) < 0)
+            .orElse(LOCK),
+        longer(Duration.ofMinutes(5), handlerTimeout),
+        longer(SILENCE, handlerTimeout),
+        false);
+  }
+
+  /** It waits for the batches in flight. */
+  static Limits ofExclusive(Optional<Duration> handlerTimeout) {
+    Limits batch = ofBatch(handlerTimeout);
+    return new Limits(batch.silence.multipliedBy(2), batch.answer, batch.silence, true);
+  }
+
+  /** Its statements delete whole tables. */
+  static Limits ofRebuild(Optional<Duration> handlerTimeout) {
+    Limits exclusive = ofExclusive(handlerTimeout);
+    return new Limits(
+        exclusive.lock, longer(Duration.ofHours(1), handlerTimeout), exclusive.silence, true);
+  }
+
+  private static Duration longer(Duration usual, Optional<Duration> handlerTimeout) {
+    Duration most = Duration.ofDays(10); // Twice as much fits an int of milliseconds.
+    return Stream.concat(Stream.of(usual), handlerTimeout.stream())
+        .map(limit -> limit.compareTo(most) < 0 ? limit : most)
+        .max(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  /** Databases and drivers take 0 for "no limit". */
+  static int millis(Duration limit) {
+    return (int) Math.max(1, limit.toMillis());
+  }
+
+  static int seconds(Duration limit) {
+    return (millis(limit) + 999) / 1_000;
+  }
+}

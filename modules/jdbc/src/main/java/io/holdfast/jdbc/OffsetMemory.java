@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.Scheduler;
+import scala.concurrent.ExecutionContext;
+
+/**
+ * Whether this node has seen an offset of the read model. From then on, a database without one is
+ * damaged or being restored. Its other tables may still have the effects, so it is no beginning.
+ *
+ * <p>Single instances may lack an offset, because a backup may be from a time with fewer of them.
+ * The versions of the streams then keep events from being applied twice. Thread-safe.
+ */
+final class OffsetMemory {
+  interface Query {
+    Ledger.Contents run() throws SQLException;
+  }
+
+  private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
+
+  private final CompletableFuture<Boolean> seen = new CompletableFuture<>();
+
+  boolean hasHadOffset() {
+    return seen.isDone();
+  }
+
+  void remember() {
+    seen.complete(true);
+  }
+
+  /** Looks for the first offset, because a node that runs no instance may take one over later. */
+  void watch(Database database, Scheduler scheduler, ExecutionContext blocking) {
+    Runnable look =
+        () -> {
+          try {
+            database.read(transaction -> check(transaction.ledger()::contents));
+          } catch (Exception ignored) {
+            // The instances report the failures of the database.
+          }
+        };
+    Cancellable watch =
+        scheduler.scheduleWithFixedDelay(Duration.ZERO, WATCH_INTERVAL, look, blocking);
+    seen.minimalCompletionStage().thenRun(watch::cancel);
+  }
+
+  /** Runs a query, and fails if the offsets have vanished. */
+  Ledger.Contents check(Query query) throws SQLException {
+    boolean isExpected = hasHadOffset(); // The first offset may be committed during the query.
+    Ledger.Contents contents = query.run();
+    if (!contents.offsets().isEmpty()) {
+      remember();
+    } else if (isExpected) {
+      throw missing();
+    }
+    return contents;
+  }
+
+  static DatabaseException missing() {
+    return new DatabaseException(
+        "the database has no offset of this read model any more, or lacks one of Holdfast's tables. The read model waits until a restore brings them back. To begin again instead, call rebuild",
+        null);
+  }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+
+/** Transactions without a framework. */
+final class PlainTransactions {
+  private PlainTransactions() {}
+
+  static void run(DataSource dataSource, TransactionRunner.Participant participant)
+      throws Exception {
+    try (Connection connection = dataSource.getConnection()) {
+      boolean autoCommit = connection.getAutoCommit();
+      connection.setAutoCommit(false);
+      try {
+        participant.work(connection);
+        participant.beforeCommit();
+        connection.commit();
+      } finally {
+        try {
+          connection.rollback();
+          connection.setAutoCommit(autoCommit);
+        } catch (SQLException ignored) {
+          // The connection is broken, and the first failure says more than this one.
+        } finally {
+          participant.afterCompletion();
+        }
+      }
+    }
+  }
+}

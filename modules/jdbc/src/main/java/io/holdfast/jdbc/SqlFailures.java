@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * Reads what a database says about a failure. Each test looks at all causes, because frameworks
+ * wrap the exceptions of the driver. Error codes are those of MariaDB, whose SQLSTATEs say less.
+ */
+final class SqlFailures {
+  /** The SQLSTATE of a handler's attempt to commit, which it makes at each event alike. */
+  static final String ENDS_THE_TRANSACTION = "2D000";
+
+  /** A deadlock, a serialization failure, and the lock timeouts of PostgreSQL and H2. */
+  private static final Pattern CONFLICT = Pattern.compile("40001|40P01|55P03|HYT00");
+
+  private static final Pattern MISSING_TABLE = Pattern.compile("42P01|42S0[234]|3[DF]000");
+
+  /**
+   * The connection, the login, resources, an operator, the server's files; a read-only server; and
+   * a column, right, function, type, key or schema that a migration or a restore has yet to add.
+   */
+  private static final Pattern ENVIRONMENT =
+      Pattern.compile(
+          "(08|28|53|57|58|70|XX)...|25006|2D000|40003|42703|42S22|42501|42883|42704|42P10|900(22|79|96|97)");
+
+  /** Full disks and tables, lack of memory, a read-only server, and missing rights or routines. */
+  private static final Set<Integer> ENVIRONMENT_CODES =
+      Set.of(1021, 1030, 1037, 1041, 1114, 1290, 1836, 1044, 1142, 1143, 1370, 1305);
+
+  private SqlFailures() {}
+
+  /** Whether another transaction was in the way. */
+  static boolean isConflict(Throwable failure) {
+    return any(failure, sql -> has(sql, CONFLICT) || mariaDbCode(sql) == 1205);
+  }
+
+  static boolean isMissingTable(Throwable failure) {
+    return any(failure, sql -> has(sql, MISSING_TABLE));
+  }
+
+  /** Whether the database names a cause outside the events, although its connection may work. */
+  static boolean isOutage(Throwable failure) {
+    return isConflict(failure)
+        || isMissingTable(failure)
+        || any(
+            failure,
+            sql ->
+                has(sql, ENVIRONMENT)
+                    || ENVIRONMENT_CODES.contains(mariaDbCode(sql))
+                    || sql instanceof SQLNonTransientConnectionException
+                    || sql instanceof SQLRecoverableException
+                    // An exhausted pool. Some drivers give this type to all states unknown to them.
+                    || (sql instanceof SQLTransientException && sql.getSQLState() == null));
+  }
+
+  /** Whether PostgreSQL refuses statements, because an earlier one has failed. */
+  static boolean isAborted(Throwable failure) {
+    return any(failure, sql -> "25P02".equals(sql.getSQLState()));
+  }
+
+  static boolean violatesForeignKey(Throwable failure) {
+    return any(
+        failure,
+        sql ->
+            "23503".equals(sql.getSQLState())
+                || "23506".equals(sql.getSQLState())
+                || mariaDbCode(sql) == 1451
+                || mariaDbCode(sql) == 1452);
+  }
+
+  private static boolean has(SQLException failure, Pattern states) {
+    return failure.getSQLState() != null && states.matcher(failure.getSQLState()).matches();
+  }
+
+  /** 0 unless the SQLSTATE is one that MariaDB gives to many errors. */
+  private static int mariaDbCode(SQLException failure) {
+    String state = String.valueOf(failure.getSQLState());
+    return Set.of("HY000", "42000", "23000").contains(state) ? failure.getErrorCode() : 0;
+  }
+
+  private static boolean any(Throwable failure, Predicate<SQLException> test) {
+    Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Throwable next = failure; next != null && seen.add(next); next = next.getCause()) {
+      if (next instanceof SQLException sql && test.test(sql)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.internal.subscription.HandlerCalls;
+import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One transaction of a read model, on one thread.
+ *
+ * <p>A database may roll a transaction back under the application's code, and silently begin
+ * another one. So a unique mark is written into an offset before that code runs, and the last
+ * statement replaces the mark with the real offset. If the mark is gone, nothing is committed.
+ */
+final class Transaction implements TransactionRunner.Participant {
+  private static final int VALIDATION_SECONDS = 5;
+
+  interface Work {
+    void run(Transaction transaction) throws Exception;
+  }
+
+  /** Lets a framework see the connection while the application's code runs. */
+  interface Binding {
+    void run(Connection connection, JdbcWork work) throws Exception;
+  }
+
+  /** The party whose code has failed. */
+  enum Culprit {
+    /** Holdfast's statements, or the connection. */
+    DATABASE,
+    /** The application's code, its callbacks, or the commit of its changes. */
+    APPLICATION
+  }
+
+  /**
+   * A failure, and how far the transaction had come.
+   *
+   * @param hasOffset whether it had marked an offset. If not, no code of the application has run
+   * @param isCommitting whether it may be committed all the same
+   */
+  record Failure(
+      Exception cause,
+      Culprit culprit,
+      boolean hasConnection,
+      boolean hasOffset,
+      boolean isCommitting) {}
+
+  private final Definition definition;
+  private final Binding binding;
+  private final Limits limits;
+  private final Work work;
+
+  /** Gives the connection its former settings. */
+  private final Deque<JdbcWork> undo = new ArrayDeque<>();
+
+  private @Nullable Connection connection;
+  private @Nullable Ledger ledger;
+  private @Nullable OffsetChange fromMark;
+  private boolean hasCalled;
+  private boolean isCommitting;
+  private Culprit culprit = Culprit.DATABASE;
+  private @Nullable Exception firstFailure;
+
+  Transaction(Definition definition, Binding binding, Limits limits, Work work) {
+    this.definition = definition;
+    this.binding = binding;
+    this.limits = limits;
+    this.work = work;
+  }
+
+  /** Runs the transaction; empty if it is committed. */
+  Optional<Failure> runWith(TransactionRunner runner) {
+    try {
+      runner.run(definition.dataSource(), this);
+      if (!isCommitting) {
+        throw new IllegalStateException(runner + " has not called beforeCommit");
+      }
+      return Optional.empty();
+    } catch (Exception e) {
+      // A failure of the rollback may have replaced the first one.
+      Exception cause = firstFailure == null ? e : firstFailure;
+      return Optional.of(
+          new Failure(cause, culprit, connection != null, fromMark != null, isCommitting));
+    }
+  }
+
+  Ledger ledger() {
+    return requireNonNull(ledger);
+  }
+
+  /** Locks an offset if it is the expected one, and replaces it at the end of the transaction. */
+  void advance(OffsetChange change) throws SQLException {
+    // The mark is a valid offset, because a statement such as CREATE TABLE may commit it.
+    String mark =
+        change.before().map(Transaction::marked).orElseGet(() -> beginningLike(change.after()));
+    if (!ledger().storeOffset(new OffsetChange(change.instance(), change.before(), mark))) {
+      throw new DatabaseException(
+          "the offset of instance %s has changed".formatted(change.instance()), null);
+    }
+    LedgerSchema.requireRestored(ledger());
+    fromMark = new OffsetChange(change.instance(), Optional.of(mark), change.after());
+  }
+
+  private static String marked(String offset) {
+    return beginningLike(offset) + offset.substring(offset.indexOf('/') + 1);
+  }
+
+  /** Offsets have the form "instances/place". A comment after the number does not change them. */
+  private static String beginningLike(String offset) {
+    return offset.split("[#/]", 2)[0] + "#" + UUID.randomUUID() + "/";
+  }
+
+  /** Runs the application's code. An offset must be locked. */
+  void call(JdbcWork code) throws Exception {
+    if (fromMark == null) {
+      Map.Entry<Integer, String> any = ledger().lockOffsets().entrySet().iterator().next();
+      advance(new OffsetChange(any.getKey(), Optional.of(any.getValue()), any.getValue()));
+    }
+    hasCalled = true;
+    culprit = Culprit.APPLICATION;
+    binding.run(ledger().connection(), code);
+    culprit = Culprit.DATABASE;
+  }
+
+  @Override
+  public void work(Connection given) throws Exception {
+    connection = given;
+    step(
+        unused -> {
+          begin(given);
+          work.run(this);
+        });
+  }
+
+  private void begin(Connection given) throws SQLException {
+    Cancellation cancellation = new Cancellation(given);
+    Connection guarded = GuardedConnection.of(given, cancellation::add);
+    Dialect dialect = Dialect.of(guarded);
+    ledger = new Ledger(dialect, LedgerSchema.key(definition.name()));
+    limitAnswers(given);
+    if (limits.isExclusive() || dialect.needsReadCommitted()) {
+      int isolation = given.getTransactionIsolation();
+      given.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+      undo.push(used -> used.setTransactionIsolation(isolation));
+    }
+    undo.push(used -> dialect.end());
+    undo.push(used -> cancellation.prevent());
+    HandlerCalls.whenGivenUp(
+        () -> cancellation.cancel(own -> dialect.abort(own, definition.dataSource())));
+    dialect.begin(ledger().name(), limits);
+  }
+
+  private void limitAnswers(Connection given) {
+    try {
+      if (given.getNetworkTimeout() == 0) {
+        given.setNetworkTimeout(Runnable::run, Limits.millis(limits.answer()));
+        undo.push(used -> used.setNetworkTimeout(Runnable::run, 0));
+      }
+    } catch (SQLException ignored) {
+      // The driver lacks this limit, or the next statement fails, too.
+    }
+  }
+
+  @Override
+  public void beforeCommit() throws Exception {
+    step(
+        unused -> {
+          if (fromMark != null && !ledger().storeOffset(fromMark)) {
+            throw new SQLTransactionRollbackException(
+                "the transaction was rolled back while the application's code ran, perhaps after a deadlock. That code should not catch such a failure",
+                "40001");
+          }
+        });
+    isCommitting = true;
+  }
+
+  /** Runs Holdfast's part. A failure after it comes from callbacks or deferred constraints. */
+  private void step(JdbcWork step) throws Exception {
+    Connection used = requireNonNull(connection);
+    culprit = Culprit.DATABASE;
+    try {
+      step.run(used);
+    } catch (Exception e) {
+      firstFailure = e;
+      boolean mayBeOfApplication =
+          culprit == Culprit.APPLICATION || (hasCalled && SqlFailures.isAborted(e));
+      culprit = mayBeOfApplication && isAlive(used) ? Culprit.APPLICATION : Culprit.DATABASE;
+      throw e;
+    }
+    culprit = hasCalled ? Culprit.APPLICATION : Culprit.DATABASE;
+  }
+
+  private static boolean isAlive(Connection connection) {
+    try {
+      return connection.isValid(VALIDATION_SECONDS);
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public void afterCompletion() {
+    for (JdbcWork step : undo) {
+      try {
+        step.run(requireNonNull(connection));
+      } catch (Exception ignored) {
+        // The connection is broken, so its pool drops it.
+      }
+    }
+  }
+}

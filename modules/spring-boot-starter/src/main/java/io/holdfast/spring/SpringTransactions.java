@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.jdbc.TransactionRunner;
+import java.sql.Connection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Runs a read model's transactions with the application's transaction manager for its data source.
+ * Without such a bean, it uses Spring's manager for JDBC.
+ *
+ * @param managers in the order of preference
+ */
+record SpringTransactions(List<PlatformTransactionManager> managers) implements TransactionRunner {
+  private static final boolean HAS_JPA =
+      Stream.of("org.springframework.orm.jpa.JpaDialect", "jakarta.persistence.EntityManager")
+          .allMatch(name -> ClassUtils.isPresent(name, SpringTransactions.class.getClassLoader()));
+
+  /** Carries a checked exception through Spring. */
+  private static final class ParticipantException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    ParticipantException(Exception cause) {
+      super(null, cause);
+    }
+  }
+
+  private interface Step {
+    void run() throws Exception;
+  }
+
+  /** Prefers the manager that {@code @Transactional} uses, and then those that also serve JPA. */
+  static TransactionRunner of(ApplicationContext context) {
+    ObjectProvider<PlatformTransactionManager> beans =
+        context.getBeanProvider(PlatformTransactionManager.class);
+    return new SpringTransactions(
+        Stream.concat(
+                Stream.ofNullable(beans.getIfUnique()),
+                beans
+                    .orderedStream()
+                    .sorted(Comparator.comparing(DataSourceTransactionManager.class::isInstance)))
+            .toList());
+  }
+
+  @Override
+  public void run(DataSource given, Participant participant) {
+    // It knows the data source behind a TransactionAwareDataSourceProxy.
+    DataSourceTransactionManager fallback = new DataSourceTransactionManager(given);
+    DataSource dataSource = requireNonNull(fallback.getDataSource());
+    PlatformTransactionManager manager =
+        managers.stream()
+            .filter(candidate -> dataSource.equals(dataSourceOf(candidate)))
+            .findFirst()
+            .orElse(fallback);
+    new TransactionTemplate(manager)
+        .executeWithoutResult(status -> take(connectionOf(manager, dataSource), participant));
+  }
+
+  private static @Nullable DataSource dataSourceOf(PlatformTransactionManager manager) {
+    if (manager instanceof DataSourceTransactionManager jdbc) {
+      return jdbc.getDataSource();
+    }
+    return HAS_JPA && manager instanceof JpaTransactionManager jpa ? jpa.getDataSource() : null;
+  }
+
+  private static Connection connectionOf(PlatformTransactionManager manager, DataSource source) {
+    if (!TransactionSynchronizationManager.hasResource(source)) {
+      throw new IllegalStateException(
+          "%s does not share its JDBC connection. Give it the JpaDialect of your JPA provider"
+              .formatted(manager.getClass().getName()));
+    }
+    return DataSourceUtils.getConnection(source);
+  }
+
+  private static void take(Connection connection, Participant participant) {
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCompletion(int status) {
+            participant.afterCompletion();
+          }
+        });
+    unchecked(() -> participant.work(connection));
+    // It follows the callbacks of the handler, because it is registered after them.
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void beforeCommit(boolean readOnly) {
+            unchecked(participant::beforeCommit);
+          }
+        });
+  }
+
+  private static void unchecked(Step step) {
+    try {
+      step.run();
+    } catch (Exception e) {
+      throw new ParticipantException(e);
+    }
+  }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.spring.jpa;
+
+import static io.holdfast.test.Patience.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.spring.HoldfastAutoConfiguration;
+import io.holdfast.test.Patience;
+import io.holdfast.testkit.InMemoryEventStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.data.jpa.JpaRepositoriesAutoConfiguration;
+import org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** Runs the example for JPA in {@code docs/read-models.md}. */
+@Tag("slow")
+class JpaReadModelTest {
+  @AutoConfigurationPackage
+  static class Application {}
+
+  /** Writes with JPA and with a {@code JdbcTemplate}. */
+  static class Mixed {
+    @Bean
+    JdbcReadModel mixed(DataSource database, EventStore store, Receipts receipts) {
+      return JdbcReadModel.builder(database, "mixed")
+          .onFailure(FailurePolicy.parkStream())
+          .build(
+              store.streams("Order", OrderPaid.class),
+              (connection, event) -> {
+                new JdbcTemplate(database).update("INSERT INTO calls VALUES (1)");
+                receipts.save(new Receipt(event.payload().customer(), event.payload().cents()));
+              });
+    }
+  }
+
+  private final EventStore store = InMemoryEventStore.create(OrderPaid.class);
+  private final TypedStreams<OrderPaid> orders = store.streams("Order", OrderPaid.class);
+  private final DataSource database =
+      new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+  private final JdbcTemplate jdbc = new JdbcTemplate(database);
+  private final ApplicationContextRunner application =
+      new ApplicationContextRunner()
+          .withConfiguration(
+              AutoConfigurations.of(
+                  HoldfastAutoConfiguration.class,
+                  HibernateJpaAutoConfiguration.class,
+                  JpaRepositoriesAutoConfiguration.class))
+          .withUserConfiguration(Application.class)
+          .withBean(EventStore.class, () -> store)
+          .withBean(DataSource.class, () -> database)
+          .withPropertyValues(
+              "holdfast.spring.store=memory",
+              "holdfast.subscription.min-backoff=10ms",
+              "holdfast.subscription.max-backoff=50ms",
+              "holdfast.subscription.max-attempts=2");
+
+  @Test
+  void theManualShowsTheExample() throws IOException {
+    String source =
+        Files.readString(Path.of("src/test/java/io/holdfast/spring/jpa/JpaReadModels.java"));
+    assertThat(Files.readString(Path.of("../../docs/read-models.md")))
+        .contains(source.substring(source.indexOf("import ")));
+  }
+
+  @Test
+  void aRepositorySavesInTheTransactionOfTheOffset() {
+    application
+        .withUserConfiguration(JpaReadModels.class)
+        .run(
+            context -> {
+              JdbcReadModel model = context.getBean(JdbcReadModel.class);
+              Receipts receipts = context.getBean(Receipts.class);
+              get(orders.append("1", new OrderPaid("Ada", 11)));
+              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+              String offset = jdbc.queryForObject("SELECT feed_offset FROM holdfast_offsets", String.class);
+              // The offset cannot pass an event, so its row must not be committed either.
+              jdbc.execute(
+                  "ALTER TABLE holdfast_offsets ADD CONSTRAINT halt CHECK (feed_offset LIKE '%#%' OR feed_offset = '"
+                      + offset
+                      + "') NOCHECK");
+              get(orders.append("1", new OrderPaid("Ada", 12)));
+              await()
+                  .until(() -> get(model.subscription().status()).instances().get(0).attempts() > 2);
+              assertThat(receipts.findAll()).hasSize(1);
+
+              jdbc.execute("ALTER TABLE holdfast_offsets DROP CONSTRAINT halt");
+              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+              assertThat(receipts.findAll()).extracting(row -> row.cents).containsExactlyInAnyOrder(11L, 12L);
+
+              jdbc.update("UPDATE receipt SET cents = 0");
+              get(model.rebuild(connection -> receipts.deleteAll()));
+              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+              assertThat(receipts.findAll()).extracting(row -> row.cents).containsExactlyInAnyOrder(11L, 12L);
+            });
+  }
+
+  @Test
+  void parksOnlyTheEventWhoseEntityIsRefusedAtTheCommit() {
+    jdbc.execute("CREATE TABLE calls (nr INT)");
+    application
+        .withUserConfiguration(Mixed.class)
+        .run(
+            context -> {
+              JdbcReadModel model = context.getBean(JdbcReadModel.class);
+              get(orders.append("1", new OrderPaid("Ada", 1)));
+              get(orders.append("2", new OrderPaid("too long".repeat(100), 2)));
+              get(orders.append("3", new OrderPaid("Bo", 3)));
+              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+
+              assertThat(get(model.subscription().parked()))
+                  .extracting(ParkedEvent::streamId)
+                  .containsExactly("Order|2");
+              assertThat(context.getBean(Receipts.class).findAll())
+                  .extracting(row -> row.id)
+                  .containsExactlyInAnyOrder("Ada", "Bo");
+              assertThat(jdbc.queryForList("SELECT nr FROM calls")).hasSize(2);
+            });
+  }
+}
