@@ -9,6 +9,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.serialization.Utf8;
 import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.EventHandling;
@@ -137,12 +138,11 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Starts the subscription for one type of entities. The handler gets the events of these streams
-   * that match the filter, with their type. It does not get {@linkplain ErasedPayload erased} ones.
+   * that match the filter, with their type. It does not get {@linkplain ErasedPayload erased} ones, or those of other classes that the serializer knows.
    * All else is as for the other {@code start}.
    *
    * @param handler completes with any value when the event is handled. If the stage fails, or if
-   *     the handler throws an exception, the event is tried again; see {@link FeedEventHandler}. An
-   *     event that does not have the type of the streams counts as such a failure
+   *     the handler throws an exception, the event is tried again; see {@link FeedEventHandler}. An event of a type that the serializer does not know counts as such a failure
    */
   public <E> DurableSubscription start(
       ActorSystem<?> system,
@@ -152,11 +152,9 @@ public final class DurableSubscriptionBuilder {
     return filter(filter.entityType(streams.entityType()))
         .start(
             system,
-            streams.store(),
-            event ->
-                event.event().payload() instanceof ErasedPayload
+            streams.store(), EventHandling.oneByOne(event -> event.event().payload() instanceof ErasedPayload
                     ? CompletableFuture.completedFuture(event)
-                    : handler.apply(streams.typed(event.event())));
+                    : handler.apply(streams.typed(event.event()))).of(streams.eventType()));
   }
 
   /**
@@ -211,7 +209,7 @@ public final class DurableSubscriptionBuilder {
                 name,
                 instances,
                 filter,
-                handling.with(policy, new HandlerCalls(HandlerCalls.threads(), handlerTimeout)),
+                handling.with(policy, new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout)),
                 store),
             from));
   }

@@ -56,7 +56,7 @@ public record Build(
    *
    * @param node the address of the node that has written it
    * @param token new with each write, so that a conditional write fails after any other one
-   * @param hasLedger whether the handler is a {@link LedgerHandler}
+   * @param hasLedger whether the handler is a {@link LedgerStore}
    */
   public record Stored(
       Build build, String node, Phase phase, UUID token, Lineage lineage, boolean hasLedger) {
@@ -93,7 +93,7 @@ public record Build(
         (type, highest) -> {
           if (wanted.isEmpty() || wanted.contains(type)) {
             for (int version = 1; version <= highest; version++) {
-              types.add(shortHash(version + " " + type));
+              types.add(typeHash(type, version));
             }
           }
         });
@@ -111,7 +111,11 @@ public record Build(
   }
 
   boolean knows(String type, int version) {
-    return types.contains(shortHash(version + " " + type));
+    return types.contains(typeHash(type, version));
+  }
+
+  static String typeHash(String type, int version) {
+    return shortHash(version + " " + type);
   }
 
   String shortId() {

@@ -4,7 +4,8 @@ package io.holdfast.internal.subscription;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import io.holdfast.internal.Stages;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
@@ -16,16 +17,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Reads the definitions of a node's subscriptions together, once in each interval. Thread-safe. */
-final class DefinitionPolls {
+public final class DefinitionPolls {
   /** Guardrails of Cassandra may limit the partitions of a query. */
   private static final int MAX_NAMES = 20;
 
   private final SubscriptionStore store;
+  private final Clocks clocks;
   private final Duration interval;
+
+  @GuardedBy("this")
   private final Map<String, CompletableFuture<Optional<Subscription>>> waiting = new HashMap<>();
 
-  DefinitionPolls(SubscriptionStore store, Duration interval) {
+  DefinitionPolls(SubscriptionStore store, Clocks clocks, Duration interval) {
     this.store = store;
+    this.clocks = clocks;
     this.interval = interval;
   }
 
@@ -38,7 +43,7 @@ final class DefinitionPolls {
       result = waiting.computeIfAbsent(name, added -> new CompletableFuture<>());
     }
     if (isFirst) {
-      Stages.after(interval).thenRun(this::poll);
+      clocks.pause(interval).thenRun(this::poll);
     }
     return result;
   }

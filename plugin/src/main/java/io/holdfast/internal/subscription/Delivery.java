@@ -57,16 +57,8 @@ public sealed interface Delivery {
     }
   }
 
-  /**
-   * An event for the handler.
-   *
-   * @param isStale whether it must be read again, because it may have been deleted or erased
-   */
-  record Given(FeedEvent event, boolean isStale) implements Delivery {
-    public Given(FeedEvent event) {
-      this(event, false);
-    }
-
+  /** An event for the handler. */
+  record Given(FeedEvent event) implements Delivery {
     @Override
     public String streamId() {
       return event.event().streamId();
@@ -88,7 +80,7 @@ public sealed interface Delivery {
     }
   }
 
-  /** An event that could not be deserialized. The source ends with it. */
+  /** An event that could not be deserialized. */
   record Unreadable(UnreadableEventException failure, FeedOffset offset) implements Delivery {
     @Override
     public String streamId() {

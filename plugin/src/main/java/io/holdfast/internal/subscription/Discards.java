@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Gives parked events up. A {@link LedgerHandler} has its own list of them, which a restore may
- * bring back. It applies each listed event that has no row any more, unless the event is marked
+ * Gives parked events up. A {@link LedgerStore} has its own list of them, which a restore may
+ * bring back. Each listed event that has no row any more is replayed, unless the event is marked
  * here as discarded. Thread-safe.
  */
 public record Discards(ParkedRows rows) {
@@ -50,8 +50,7 @@ public record Discards(ParkedRows rows) {
   }
 
   /**
-   * Must precede any other removal of a parked event, which may have been discarded before a
-   * rebuild.
+   * Must precede the removal of a row by a replay or a rebuild. The event may have been discarded before an earlier rebuild.
    */
   public CompletionStage<Void> unmark(String stream, long version) {
     return marks(stream, version).thenCompose(rows::removeRows);

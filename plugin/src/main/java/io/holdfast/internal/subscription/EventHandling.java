@@ -10,6 +10,7 @@ import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatchHandler;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.pekko.Done;
 
 /**
  * The application's handler. Thread-safe.
@@ -29,17 +29,15 @@ import org.apache.pekko.Done;
  *     event at a time, and each part of an event that an upcaster has split separately
  * @param handler handles events without their offset
  * @param transactional the same handler, if it stores the offset
+ * @param payloadType the handler gets no events of other known types
  */
 public record EventHandling(
     int maxEvents,
     FeedBatchHandler handler,
     Optional<TransactionalFeedHandler> transactional,
     FailurePolicy policy,
-    HandlerCalls calls) {
+    HandlerCalls calls, Class<?> payloadType) {
   public static final int ONE_BY_ONE = 0;
-
-  /** The most instances whose offsets a handler must store in one string. */
-  private static final int MAX_MERGED = 32;
 
   private EventHandling(
       int maxEvents, FeedBatchHandler handler, Optional<TransactionalFeedHandler> transactional) {
@@ -48,12 +46,18 @@ public record EventHandling(
         handler,
         transactional,
         FailurePolicy.parkEvent(),
-        new HandlerCalls(Runnable::run, Optional.empty()));
+        new HandlerCalls(Runnable::run, Clocks.system(), Optional.empty()),
+        transactional.orElse(null) instanceof LedgerStore ledger ? ledger.payloadType() : Object.class);
   }
 
   /** The same handler with a policy, and with other threads than those of its callers. */
   public EventHandling with(FailurePolicy onFailure, HandlerCalls through) {
-    return new EventHandling(maxEvents, handler, transactional, onFailure, through);
+    return new EventHandling(maxEvents, handler, transactional, onFailure, through, payloadType);
+  }
+
+  /** The same handler for the events of typed streams. */
+  public EventHandling of(Class<?> payloads) {
+    return new EventHandling(maxEvents, handler, transactional, policy, calls, payloads);
   }
 
   public static EventHandling oneByOne(FeedEventHandler handler) {
@@ -71,39 +75,17 @@ public record EventHandling(
         Optional.of(handler));
   }
 
-  /**
-   * The reason why the handler cannot change from one number of instances to another; empty if it
-   * can.
-   */
-  public Optional<String> obstacle(int from, int to) {
-    if (transactional.isEmpty() || from == to) {
-      return Optional.empty();
-    } else if (!transactional.get().allowsRescaling()) {
-      return Optional.of(
-          "its handler does not allow another number of instances. Build a new read model under another name");
-    }
-    return from / to <= MAX_MERGED
-        ? Optional.empty()
-        : Optional.of(
-            "from %s to %s instances, the offsets would be too long for its handler. Divide the number by at most %s at a time"
-                .formatted(from, to, MAX_MERGED));
-  }
-
   /** Passes events to the handler, without an offset. If there are none, it is not called. */
-  public CompletionStage<Done> handle(List<FeedEvent> events) {
-    if (maxEvents != ONE_BY_ONE && !events.isEmpty()) {
-      return handleTogether(events);
-    }
-    CompletionStage<Done> handled = CompletableFuture.completedFuture(Done.getInstance());
-    for (FeedEvent event : events) {
-      handled = handled.thenCompose(before -> handleTogether(List.of(event)));
-    }
-    return handled;
+  CompletionStage<?> handle(List<FeedEvent> events) {
+    return events.size() == 1 || (maxEvents != ONE_BY_ONE && !events.isEmpty())
+        ? handleTogether(events)
+        : InTurn.each(events, event -> handleTogether(List.of(event)));
   }
 
-  private CompletionStage<Done> handleTogether(List<FeedEvent> events) {
-    return call(events, () -> calls.<Object>call(() -> handler.handle(events)))
-        .thenApply(value -> Done.getInstance());
+  /** A failure quotes no payload of a subject. */
+  private CompletionStage<?> handleTogether(List<FeedEvent> events) {
+    return Stages.translated(
+        calls.<Object>call(() -> handler.handle(events)), failure -> HandlerException.at(events, failure));
   }
 
   /**
@@ -136,12 +118,6 @@ public record EventHandling(
           .thenRunAsync(task, threads)
           .handle((ran, failure) -> done.complete(null));
     };
-  }
-
-  /** Calls the application about events. A failure quotes no payload of a subject. */
-  static CompletableFuture<Object> call(
-      List<FeedEvent> events, Callable<CompletionStage<?>> handler) {
-    return Stages.translated(call(handler), failure -> HandlerException.at(events, failure));
   }
 
   /** Calls the application. Every failure comes in the stage, as a {@link HandlerException}. */

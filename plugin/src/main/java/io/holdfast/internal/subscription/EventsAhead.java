@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * The events that an instance has not handled yet, up to a maximum number.
@@ -21,21 +22,20 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
   private static final int MAX_EVENTS = 10_000;
 
   /** Reads the events that the feed has for an instance after an offset. */
-  public static CompletionStage<EventsAhead> read(
-      ActorSystem<?> system,
-      EventConsumer consumer,
-      int instance,
-      FeedOffset offset,
-      InstantSource clock) {
-    return consumer
-        .reads(instance)
-        .current(offset)
-        .take(MAX_EVENTS)
-        .map(waiting -> Optional.of(waiting).filter(any -> !(any instanceof Delivery.Unreadable)))
-        // Such as an offset whose rows of the log are deleted.
-        .recover(RejectedException.class, Optional::empty)
-        .runFold(new Counter(clock.millis()), Counter::add, system)
-        .thenApplyAsync(Counter::result, system.executionContext());
+  public static CompletionStage<EventsAhead> read(RangeReads reads, FeedOffset offset) {
+    Counter counter = new Counter(reads.local().clocks().wall().millis());
+    return reads
+        .scan(offset, counter::add)
+        .exceptionallyCompose(
+            failure -> {
+              // Such as an offset whose rows of the log are deleted.
+              if (Stages.unwrap(failure) instanceof RejectedException) {
+                counter.addUnreadable();
+                return completedFuture(null);
+              }
+              return failedFuture(failure);
+            })
+        .thenApply(done -> counter.result());
   }
 
   /**
@@ -61,27 +61,26 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
       this.nowMillis = nowMillis;
     }
 
-    /**
-     * @param event empty if it cannot be deserialized
-     */
-    Counter add(Optional<Delivery> event) {
+    /** Returns whether to go on. */
+    boolean add(Delivery event) {
+      if (event instanceof Delivery.Unreadable) {
+        addUnreadable();
+        return false;
+      }
+      long at = event instanceof Delivery.Given given ? given.event().event().timestamp() : nowMillis;
+      streams.merge(
+          event.streamId(),
+          new AwaitedEvents(event.streamId(), event.version(), event.version(), at),
+          AwaitedEvents::to);
+      if (events == 0) {
+        time = Duration.ofMillis(Math.max(0, nowMillis - at));
+      }
+      return ++events < MAX_EVENTS;
+    }
+
+    void addUnreadable() {
       events++;
-      isUnreadable = event.isEmpty();
-      event.ifPresent(
-          known -> {
-            long at =
-                known instanceof Delivery.Given given
-                    ? given.event().event().timestamp()
-                    : nowMillis;
-            streams.merge(
-                known.streamId(),
-                new AwaitedEvents(known.streamId(), known.version(), known.version(), at),
-                AwaitedEvents::to);
-            if (events == 1) {
-              time = Duration.ofMillis(Math.max(0, nowMillis - at));
-            }
-          });
-      return this;
+      isUnreadable = true;
     }
 
     EventsAhead result() {

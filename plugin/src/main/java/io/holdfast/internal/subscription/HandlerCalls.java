@@ -4,12 +4,11 @@ package io.holdfast.internal.subscription;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.eventstore.subscription.FeedBatch;
-import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
-import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.SharedThreads;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,13 +43,21 @@ public final class HandlerCalls {
 
   private static final ThreadLocal<CompletionStage<?>> RUNNING = new ThreadLocal<>();
 
+  /** A read of offsets does not get the handler's timeout, which may be far below a pool's. */
+  private static final Duration MIN_READ_TIMEOUT = Duration.ofSeconds(30);
+
   private final Executor executor;
+  private final Clocks clocks;
   private final Optional<Duration> timeout;
-  private final Set<Call<?>> inProgress = ConcurrentHashMap.newKeySet();
+
+  @GuardedBy("this")
+  private final Set<Call<?>> inProgress = new LinkedHashSet<>();
+
   private final Set<Call<?>> lost = ConcurrentHashMap.newKeySet();
 
-  public HandlerCalls(Executor executor, Optional<Duration> timeout) {
+  public HandlerCalls(Executor executor, Clocks clocks, Optional<Duration> timeout) {
     this.executor = executor;
+    this.clocks = clocks;
     this.timeout = timeout;
   }
 
@@ -66,93 +73,65 @@ public final class HandlerCalls {
    * Runs an action, which may block, if the call that this thread is in is given up. It frees what
    * an interrupt does not reach.
    */
-  public static void whenGivenUp(Runnable action) {
+  static void whenGivenUp(Runnable action) {
     CompletionStage<?> call = RUNNING.get();
     if (call != null) {
       call.whenComplete(
           (value, failure) -> {
-            if (failure instanceof GivenUpException) {
+            if (failure != null && failure.getCause() instanceof GivenUpException) {
               THREADS.execute(action);
             }
           });
     }
   }
 
-  /** Calls the application. Its failure comes in the stage, without a wrapper. */
-  public <T> CompletionStage<T> call(Callable<? extends CompletionStage<? extends T>> handler) {
+  /** Calls the application. Its failure comes in the stage, as a {@link HandlerException}. */
+  <T> CompletionStage<T> call(Callable<? extends CompletionStage<? extends T>> handler) {
+    return call(handler, timeout, "the handler has not completed within its handlerTimeout of %s ms");
+  }
+
+  /** Like {@link #call}, for a read of offsets. */
+  <T> CompletionStage<T> ask(Callable<? extends CompletionStage<? extends T>> read) {
+    return call(
+        read,
+        timeout.map(time -> time.compareTo(MIN_READ_TIMEOUT) < 0 ? MIN_READ_TIMEOUT : time),
+        "the handler has not read its offset within %s ms");
+  }
+
+  private <T> CompletionStage<T> call(
+      Callable<? extends CompletionStage<? extends T>> handler, Optional<Duration> limit, String late) {
     lost.removeIf(call -> !call.hasThread);
     if (lost.size() >= MAX_LOST_THREADS) {
       return failedFuture(
-          new GivenUpException(
+          HandlerException.of(new GivenUpException(
               "%s earlier calls of the handler ignore their interrupts; end what blocks them, or restart the node"
-                  .formatted(MAX_LOST_THREADS)));
+                  .formatted(MAX_LOST_THREADS))));
     }
     Call<T> call = new Call<>(handler);
     CompletionStage<T> result = call.result;
-    inProgress.add(call);
-    result.handle((value, failure) -> inProgress.remove(call));
-    timeout.ifPresent(
-        time ->
-            Clocks.system()
-                .onTimeout(
-                    result,
-                    time,
-                    () ->
-                        call.giveUp(
-                            "the handler has not completed within its handlerTimeout of %s ms"
-                                .formatted(time.toMillis()))));
+    began(call);
+    result.handle((value, failure) -> ended(call));
+    limit.ifPresent(
+        time -> clocks.onTimeout(result, time, () -> call.giveUp(late.formatted(time.toMillis()))));
     executor.execute(call.task);
     return result;
+  }
+
+  private synchronized void began(Call<?> call) {
+    inProgress.add(call);
+  }
+
+  private synchronized boolean ended(Call<?> call) {
+    return inProgress.remove(call);
   }
 
   /**
    * An action that gives up the calls which are in progress now, unless they have completed by
    * then.
    */
-  public Runnable interruption(String reason) {
+  public synchronized Runnable interruption(String reason) {
     List<Call<?>> calls = List.copyOf(inProgress);
     return () -> calls.forEach(call -> call.giveUp(reason));
-  }
-
-  /** A handler whose transactions and reads go through {@link #call}. */
-  TransactionalFeedHandler around(TransactionalFeedHandler handler) {
-    return handler instanceof LedgerHandler ledger
-        ? new AroundLedger(ledger)
-        : new Around<>(handler);
-  }
-
-  private class Around<H extends TransactionalFeedHandler> implements TransactionalFeedHandler {
-    final H handler;
-
-    Around(H handler) {
-      this.handler = handler;
-    }
-
-    @Override
-    public CompletionStage<Optional<String>> offset(int instance) {
-      return call(() -> handler.offset(instance));
-    }
-
-    @Override
-    public CompletionStage<?> handle(FeedBatch batch) {
-      return HandlerCalls.this.<Object>call(() -> handler.handle(batch));
-    }
-  }
-
-  private final class AroundLedger extends Around<LedgerHandler> implements LedgerHandler {
-    AroundLedger(LedgerHandler handler) {
-      super(handler);
-    }
-
-    @Override
-    public void attach(LocalSubscription local) {
-      handler.attach(local);
-    }
-
-    @Override
-    public CompletionStage<?> park(OffsetChange change, List<Delivery> parked) {
-      return HandlerCalls.this.<Object>call(() -> handler.park(change, parked));
-    }
   }
 
   private final class Call<T> {
@@ -173,9 +152,9 @@ public final class HandlerCalls {
                 (value, failure) ->
                     failure == null
                         ? result.complete(value)
-                        : result.completeExceptionally(failure));
+                        : result.completeExceptionally(HandlerException.of(failure)));
       } catch (Throwable thrown) {
-        result.completeExceptionally(thrown);
+        result.completeExceptionally(HandlerException.of(thrown));
       } finally {
         RUNNING.remove();
         hasThread = false;
@@ -183,7 +162,7 @@ public final class HandlerCalls {
     }
 
     void giveUp(String reason) {
-      if (result.completeExceptionally(new GivenUpException(reason))) {
+      if (result.completeExceptionally(HandlerException.of(new GivenUpException(reason)))) {
         task.cancel(true);
         lost.add(this);
       }

@@ -6,6 +6,7 @@ import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.serialization.WithheldFailures;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,15 +17,23 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("OverrideThrowableToString") // Its message is already the text of another one.
 public final class HandlerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
+  private static final int MAX_CAUSES = 20;
 
-  private final boolean demandsParking;
-  private final boolean isOfDatabase;
+  /** The reason of a failure. */
+  public enum Blame {
+    /** Perhaps an event. The attempt counts. */
+    EVENT,
+    /** An event, and the handler says that another attempt would fail, too. */
+    HOPELESS,
+    /** No event. The attempt does not count. */
+    OUTAGE
+  }
 
-  private HandlerException(
-      String text, @Nullable Throwable cause, boolean demandsParking, boolean isOfDatabase) {
+  private final Blame blame;
+
+  private HandlerException(String text, @Nullable Throwable cause, Blame blame) {
     super(text, cause, false, false);
-    this.demandsParking = demandsParking;
-    this.isOfDatabase = isOfDatabase;
+    this.blame = blame;
   }
 
   public static HandlerException of(Throwable failure) {
@@ -34,46 +43,65 @@ public final class HandlerException extends RuntimeException {
     }
     try {
       return new HandlerException(
-          String.valueOf(cause.toString()),
-          cause,
-          cause instanceof ParkEventException,
-          cause instanceof LedgerHandler.DatabaseException);
+          String.valueOf(isOfLedger(cause) ? cause.getMessage() : cause.toString()), cause, blame(cause));
     } catch (RuntimeException | StackOverflowError e) {
       return new HandlerException(
           cause.getClass().getName() + ", whose message cannot be had: " + e.getClass().getName(),
           null,
-          false,
-          false);
+          Blame.EVENT);
     }
   }
 
-  /** A failure at events. If one of them has a subject, it has neither message nor cause. */
+  private static Blame blame(Throwable failure) {
+    Throwable next = failure;
+    for (int i = 0; next != null && i < MAX_CAUSES; i++, next = next.getCause()) {
+      if (next instanceof ParkEventException) {
+        return Blame.HOPELESS;
+      }
+    }
+    return isOfLedger(failure) ? Blame.OUTAGE : Blame.EVENT;
+  }
+
+  private static boolean isOfLedger(@Nullable Throwable failure) {
+    return failure instanceof LedgerStore.OutageException
+        || failure instanceof LedgerStore.UnsettledException;
+  }
+
+  /** A failure at events. If one of them has a subject, it has only text of Holdfast's own. */
   static HandlerException at(List<FeedEvent> events, Throwable failure) {
     HandlerException whole = of(failure);
-    if (isGivenUp(whole) || events.stream().allMatch(event -> event.event().subject() == null)) {
+    Throwable thrown = whole.getCause();
+    if (thrown == null
+        || thrown instanceof HandlerCalls.GivenUpException
+        || (isOfLedger(thrown) && thrown.getCause() == null)
+        || events.stream().allMatch(event -> event.event().subject() == null)) {
       return whole;
     }
-    Throwable thrown = whole.getCause();
+    return new HandlerException(WithheldFailures.describe(thrown), null, whole.blame);
+  }
+
+  /** The failure of a transaction after which the offset could not be read. */
+  HandlerException followedBy(HandlerException reading) {
     return new HandlerException(
-        WithheldFailures.describe(thrown == null ? whole : thrown),
-        null,
-        whole.demandsParking,
-        whole.isOfDatabase);
+        toString().equals(reading.toString())
+            ? toString()
+            : "%s; and the handler cannot read its offset: %s".formatted(this, reading),
+        reading,
+        Blame.OUTAGE);
   }
 
-  /** Whether the call has timed out or was interrupted. */
-  public static boolean isGivenUp(Throwable failure) {
-    return failure.getCause() instanceof HandlerCalls.GivenUpException;
+  /**
+   * @param ifGivenUp the reason if the call has timed out or was interrupted
+   */
+  ProgressStore.Commit refusal(Blame ifGivenUp) {
+    return new ProgressStore.Commit.Refused(
+        getCause() instanceof HandlerCalls.GivenUpException ? ifGivenUp : blame, FailureText.of(this));
   }
 
-  /** Whether the handler's database has failed, which says nothing about the events. */
-  public static boolean isOfDatabase(Throwable failure) {
-    return failure instanceof HandlerException known && known.isOfDatabase;
-  }
-
-  /** Whether the handler has said that another attempt would fail, too. */
-  public static boolean demandsParking(Throwable failure) {
-    return failure instanceof HandlerException known && known.demandsParking;
+  Optional<LedgerStore.UnsettledException> unsettled() {
+    return getCause() instanceof LedgerStore.UnsettledException first
+        ? Optional.of(first)
+        : Optional.empty();
   }
 
   /** The text of the handler's exception alone. */

@@ -1,46 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.ToLongFunction;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.japi.pf.PFBuilder;
-import org.apache.pekko.stream.javadsl.Source;
-import scala.util.Failure;
-import scala.util.Success;
-import scala.util.Try;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
-/**
- * Keeps the failure of a source behind its elements. Pekko lets it overtake those that wait in a
- * later stage.
- */
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/** Runs several asynchronous steps. */
 public final class InTurn {
   private InTurn() {}
 
-  /** Fails only when the next element is requested. */
-  public static <T> Source<T, NotUsed> failing(Source<T, NotUsed> source) {
-    return tried(source).map(Try::get);
+  /** Runs one step after the other, until one fails. */
+  public static <T> CompletionStage<Void> each(
+      Collection<T> items, Function<T, CompletionStage<?>> step) {
+    CompletionStage<?> all = completedFuture(null);
+    for (T item : items) {
+      all = all.thenCompose(before -> step.apply(item));
+    }
+    return all.thenAccept(done -> {});
   }
 
-  /** Collects the elements that arrive until the next group is requested. */
-  public static <T> Source<List<T>, NotUsed> grouped(
-      Source<T, NotUsed> source, long maxWeight, ToLongFunction<T> weight) {
-    return tried(source)
-        .<List<Try<T>>>batchWeighted(
-            maxWeight,
-            read -> read.isSuccess() ? weight.applyAsLong(read.get()) : maxWeight,
-            read -> new ArrayList<>(List.of(read)),
-            (all, read) -> {
-              all.add(read);
-              return all;
-            })
-        .map(group -> group.stream().map(Try::get).toList());
-  }
-
-  private static <T> Source<Try<T>, NotUsed> tried(Source<T, NotUsed> source) {
-    return source
-        .<Try<T>>map(Success::new)
-        .recover(new PFBuilder<Throwable, Try<T>>().matchAny(Failure::new).build());
+  /** Runs the steps from 0 at the same time. The results are in the order of their numbers. */
+  public static <T> CompletionStage<List<T>> together(
+      int count, IntFunction<CompletionStage<T>> step) {
+    List<CompletableFuture<T>> begun =
+        IntStream.range(0, count).mapToObj(number -> step.apply(number).toCompletableFuture()).toList();
+    return CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new))
+        .thenApply(done -> begun.stream().map(CompletableFuture::join).toList());
   }
 }

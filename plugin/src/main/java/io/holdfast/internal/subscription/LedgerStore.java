@@ -4,7 +4,7 @@ package io.holdfast.internal.subscription;
 import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
-import io.holdfast.feed.FeedEvent;
+import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.feed.FeedOffset;
 import java.util.List;
 import java.util.Map;
@@ -71,9 +71,6 @@ public interface LedgerStore extends TransactionalFeedHandler {
 
   /** The subscription, as its store sees it. Thread-safe; no method blocks. */
   interface Host {
-    /** Whether an instance has ever reported an offset after the subscription's beginning. */
-    CompletionStage<Boolean> hasProgress();
-
     /**
      * The offsets for a rebuild, by instance. Fails with a {@code RejectedException} if the feed
      * cannot be read from there, or while the number of instances changes.

@@ -7,9 +7,13 @@ import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The builds that a subscription has had. Their order tells a rollback from a change on purpose: a
@@ -18,13 +22,18 @@ import java.util.concurrent.CompletionStage;
  *
  * @param order hashes of builds and of filters, the latest last
  * @param awaited each stays until a build covers it, or an operator accepts the rollback
+ * @param abandoned hashes of the types that only the builds of accepted rollbacks knew
  */
-public record Lineage(List<String> order, List<Build> awaited) {
+public record Lineage(List<String> order, List<Build> awaited, Set<String> abandoned) {
   /** Keeps the row small. It is enough for 50 builds. */
   private static final int MAX_ORDER = 100;
 
+  public Lineage {
+    abandoned = Objects.requireNonNullElse(abandoned, Set.of()); // Rows of releases lack it.
+  }
+
   public static Lineage beginningWith(Build first) {
-    return new Lineage(hashes(first), List.of());
+    return new Lineage(hashes(first), List.of(), Set.of());
   }
 
   private static List<String> hashes(Build build) {
@@ -48,7 +57,15 @@ public record Lineage(List<String> order, List<Build> awaited) {
       hashes(next).forEach(all::remove);
     }
     all.addAll(hashes(next));
-    return new Lineage(all.stream().skip(Math.max(0, all.size() - MAX_ORDER)).toList(), open);
+    return new Lineage(all.stream().skip(Math.max(0, all.size() - MAX_ORDER)).toList(), open, unknownTo(next, abandoned.stream()));
+  }
+
+  private static Set<String> unknownTo(Build build, Stream<String> types) {
+    return types.filter(type -> !build.types().contains(type)).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  boolean hasAbandoned(String type) {
+    return abandoned.contains(Build.typeHash(type, 1));
   }
 
   boolean cameBefore(Build one, Build other) {
@@ -67,7 +84,7 @@ public record Lineage(List<String> order, List<Build> awaited) {
     awaited.forEach(build -> hashes(build).forEach(all::remove));
     hashes(stored).forEach(all::remove);
     all.addAll(hashes(stored));
-    return new Lineage(List.copyOf(all), List.of());
+    return new Lineage(List.copyOf(all), List.of(), unknownTo(stored, Stream.concat(abandoned.stream(), awaited.stream().flatMap(build -> build.types().stream()))));
   }
 
   /** Stops awaiting builds. Fails with an {@link IllegalArgumentException} if none is awaited. */

@@ -3,123 +3,115 @@ package io.holdfast.internal.subscription;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Clocks;
-import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
-import java.time.InstantSource;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * The state that the parts of a subscription share on one node: the definition as last read, and
  * the work that calls the handler. Thread-safe.
- *
- * <p>That work stops in the phase {@code service-stop} of the coordinated shutdown. Requests are
- * answered by then, and streams can still be used.
  */
 public final class LocalSubscription {
-  private final ActorSystem<?> system;
+  private final SubscriptionNode node;
   private final EventConsumer consumer;
-  private final SubscriptionRegistry registry;
+  private final FeedReader feed;
+  private final SubscriptionMeters meters;
   private final Build build;
   private final KnownDefinition definition;
+  private final ProgressStore progress;
+  private final CompletableFuture<Done> stopped = new CompletableFuture<>();
 
   /** For each piece of work, the action that asks it to stop. */
-  private final Set<Runnable> running = new HashSet<>();
+  @GuardedBy("this")
+  private final Set<Runnable> running = new LinkedHashSet<>();
 
-  private final CompletableFuture<Done> stopped = new CompletableFuture<>();
-  private volatile boolean isClosed;
+  @GuardedBy("this")
+  private boolean isClosed;
 
   public LocalSubscription(
-      ActorSystem<?> system,
+      SubscriptionNode node,
       EventConsumer consumer,
-      SubscriptionRegistry registry,
-      Subscription definition) {
-    this.system = system;
+      FeedReader feed,
+      SubscriptionMeters meters,
+      Subscription first) {
+    this.node = node;
     this.consumer = consumer;
-    this.registry = registry;
-    String service = registry.settings().service();
+    this.feed = feed;
+    this.meters = meters;
     this.build =
         Build.of(
-            service.isEmpty() ? system.name() : service,
+            node.service(),
             consumer.filter(),
             consumer.store().knownTypes(),
             consumer.store().typeChanges(),
             consumer.handling().policy().keepsOrder());
     this.definition =
-        new KnownDefinition(
-            consumer.store(),
-            consumer.filter(),
-            build,
-            definition,
-            () -> registry.store().read(consumer.name()));
-    CoordinatedShutdown.get(system)
-        .addTask(CoordinatedShutdown.PhaseServiceStop(), processName(), this::stop);
+        new KnownDefinition(consumer, build, first, () -> node.store().read(consumer.name()));
+    this.progress = ProgressStore.of(this);
   }
 
-  public ActorSystem<?> system() {
-    return system;
+  public SubscriptionNode node() {
+    return node;
   }
 
-  public SubscriptionRegistry registry() {
-    return registry;
+  public SubscriptionSettings settings() {
+    return node.settings();
+  }
+
+  public SubscriptionStore store() {
+    return node.store();
   }
 
   public Clocks clocks() {
-    return Clocks.of(InstantSource.system(), system.executionContext());
+    return node.clocks();
   }
 
   public String name() {
     return consumer.name();
   }
 
-  public String processName() {
-    return registry.processName(name());
-  }
-
-  public Subscription definition() {
-    return definition.latest();
-  }
-
-  public void follow(Subscription read) {
-    definition.follow(read);
-  }
-
-  public Build build() {
-    return build;
+  public EventStore events() {
+    return consumer.store();
   }
 
   public EventHandling handling() {
     return consumer.handling();
   }
 
+  FeedReader feed() {
+    return feed;
+  }
+
+  public ProgressStore progress() {
+    return progress;
+  }
+
+  public Build build() {
+    return build;
+  }
+
   public SubscriptionMeters meters() {
-    return Measurements.get(system).subscription(registry.scope(), name());
+    return meters;
   }
 
-  /** The definition at this node's next poll; empty if that fails. */
-  public CompletionStage<Optional<Subscription>> nextPoll() {
-    return registry.polls().next(name());
-  }
-
-  /**
-   * Completes with something that was read from the feed, if this node's build still counts. An
-   * instance uses nothing without this check. So it passes no event that was appended after another
-   * build had started, however late it learns of that build.
-   *
-   * @param used must still be the selection, because a build may have come and gone
-   */
-  public <T> CompletionStage<T> confirmed(Selection used, T fromFeed) {
-    return definition.confirmed(used, fromFeed);
+  /** The result of the latest {@link #read}. It never goes back to an earlier one. */
+  public Subscription definition() {
+    return definition.latest();
   }
 
   /** Reads the definition. */
@@ -127,31 +119,65 @@ public final class LocalSubscription {
     return definition.read();
   }
 
-  /** The consumer with the number of instances and the selection of a definition. */
-  public EventConsumer consumer(Subscription in) {
-    return consumer.among(in.instances()).with(selection(in));
+  /**
+   * Completes after this node's next poll. That may be older than a read, so it only tells when to
+   * read.
+   */
+  public CompletionStage<Subscription> nextPoll() {
+    return node.polls()
+        .next(name())
+        .thenCompose(
+            polled -> polled.equals(Optional.of(definition())) ? completedFuture(definition()) : read());
+  }
+
+  /**
+   * Whether this node's build still counts. An instance uses nothing that it has read from the feed
+   * without this check. So it passes no event that was appended after another build had started,
+   * however late it learns of that build.
+   *
+   * @param used must still be the selection, because a build may have come and gone
+   */
+  public CompletionStage<Boolean> confirm(Selection used) {
+    return read().thenApply(now -> build.countsIn(now) && used.isSameAs(selection(now)));
   }
 
   public Selection selection(Subscription in) {
     return definition.selection(in);
   }
 
+  /** The events of one instance. */
+  public RangeReads reads(Subscription in, int instance) {
+    return new RangeReads(this, selection(in), InstanceSlices.slicesOf(instance, in.instances()));
+  }
+
+  /** The last report of an instance. */
+  public CompletionStage<Optional<Progress>> report(int instance) {
+    return store().progress(name(), instance);
+  }
+
   public ParkedRows parked(Subscription in) {
-    return new ParkedRows(registry.store(), name(), in);
+    return new ParkedRows(store(), name(), in);
+  }
+
+  /** A row for {@link ParkedRows#park}. Its id is new, because a removed row never comes back. */
+  public ParkedEvent newRow(
+      String stream, long version, FeedOffset offset, int attempts, String error) {
+    return new ParkedEvent(
+        0, stream, version, offset, attempts, error, clocks().wall().instant(), node.ids().get());
   }
 
   /** Whether the shutdown has begun, in any phase. */
   public boolean isNodeStopping() {
-    return CoordinatedShutdown.get(system).getShutdownReason().isPresent();
+    return node.isStopping().getAsBoolean();
   }
 
   /** Whether no work may begin any more. */
-  public boolean isClosed() {
+  public synchronized boolean isClosed() {
     return isClosed;
   }
 
   /**
-   * Begins work for which the shutdown waits, until {@link #end}.
+   * Begins work for which {@link #close} waits, until {@link #end}.
    *
    * @param stop asks the work to stop, and identifies it
    * @return false if it is too late
@@ -171,7 +197,8 @@ public final class LocalSubscription {
     }
   }
 
-  private CompletionStage<Done> stop() {
+  /** Stops all work, and completes when it has ended. */
+  public CompletionStage<Done> close() {
     List<Runnable> all;
     synchronized (this) {
       isClosed = true;

@@ -5,13 +5,17 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -44,14 +48,32 @@ public final class MemorySubscriptions implements SubscriptionStore {
   }
 
   private final EventStore store;
+
+  @GuardedBy("this")
+  private final Map<UUID, Instant> pulses = new HashMap<>();
+
+
+  @GuardedBy("this")
   private final Map<String, Subscription> subscriptions = new HashMap<>();
+
+  @GuardedBy("this")
   private final Map<String, UUID> leases = new HashMap<>();
+
+  @GuardedBy("this")
   private final Map<String, String> builds = new HashMap<>();
+
+  @GuardedBy("this")
   private final Map<String, UUID> interruptions = new HashMap<>();
+
+  @GuardedBy("this")
   private final Map<InstanceKey, UUID> owners = new HashMap<>();
+
+  @GuardedBy("this")
   private final Map<InstanceKey, Progress> progress = new HashMap<>();
 
   /** A row that was removed is empty: it does not come back. */
+
+  @GuardedBy("this")
   private final Map<InstanceKey, Map<ParkedKey, Optional<ParkedEvent>>> parked = new HashMap<>();
 
   public MemorySubscriptions(EventStore store) {
@@ -208,7 +230,20 @@ public final class MemorySubscriptions implements SubscriptionStore {
 
   @Override
   public synchronized CompletionStage<Optional<Progress>> progress(String name, int instance) {
-    return completedFuture(Optional.ofNullable(progress.get(new InstanceKey(name, instance))));
+    Progress row = progress.get(new InstanceKey(name, instance));
+    return completedFuture(
+        row == null ? Optional.empty() : Optional.of(row.withBeat(Optional.ofNullable(pulses.get(row.pulse())))));
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasPulses() {
+    return completedFuture(true);
+  }
+
+  @Override
+  public synchronized CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept) {
+    pulses.put(pulse, at);
+    return completedFuture(null);
   }
 
   @Override
@@ -234,6 +269,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
     return completedFuture(isOwner);
   }
 
+  @GuardedBy("this")
   private Map<ParkedKey, Optional<ParkedEvent>> parkedBy(String name, int instance) {
     return parked.computeIfAbsent(
         new InstanceKey(name, instance), key -> new TreeMap<>(ParkedKey.ORDER));

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,7 +18,7 @@ import java.util.regex.Pattern;
  * @param instances {@link #ANY}, {@link #NONE}, or the number of instances
  * @param offset empty if the instance begins where the subscription began
  */
-public record OffsetText(int instances, Optional<FeedOffset> offset) {
+record OffsetText(int instances, Optional<FeedOffset> offset) {
   /** The string has no number. */
   static final int ANY = -1;
 
@@ -23,15 +26,6 @@ public record OffsetText(int instances, Optional<FeedOffset> offset) {
   public static final int NONE = 0;
 
   private static final Pattern NUMBERED = Pattern.compile("(\\d{1,4})(?:#[^/]+)?/(.*)");
-
-  /** The offset is meant for another number of instances. */
-  public static final class RescaledException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    public RescaledException() {
-      super("the number of instances is changing");
-    }
-  }
 
   public static OffsetText parse(Optional<String> stored) {
     Matcher numbered = NUMBERED.matcher(stored.orElse(""));
@@ -42,22 +36,18 @@ public record OffsetText(int instances, Optional<FeedOffset> offset) {
         : new OffsetText(ANY, stored.map(FeedOffset::parse));
   }
 
-  /**
-   * @throws RescaledException if the offset is not meant for this number of instances
-   */
-  Optional<FeedOffset> offsetAmong(int number) {
-    if (instances != ANY && instances != number) {
-      throw new RescaledException();
-    }
-    return offset;
+  /** The first offsets of a number of instances that continue at an offset together. */
+  static List<OffsetText> divided(FeedOffset all, int instances) {
+    return FeedFilter.sliceRanges(instances).stream()
+        .map(slices -> new OffsetText(instances, Optional.of(InstanceSlices.within(all, slices))))
+        .toList();
   }
 
-  /**
-   * A string for the same numbered offset that no instance expects, so that it begins again from
-   * there.
-   */
-  public String unexpectedText() {
-    return text().replaceFirst("/", "#" + UUID.randomUUID() + "/");
+  /** Where an instance continues; empty if the offset is meant for another number of instances. */
+  Optional<FeedOffset> of(Subscription definition, int instance) {
+    return instances == ANY || instances == definition.instances()
+        ? Optional.of(offset.orElseGet(() -> definition.beginningOf(instance)))
+        : Optional.empty();
   }
 
   public String text() {

@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
@@ -19,8 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -30,7 +33,7 @@ import java.util.stream.Stream;
  * <em>deferred</em>: parked until the stored build or the awaited ones change.
  *
  * <p>The feed is read with one filter that includes all others. A decoded event does not show why
- * it was selected, so a doubtful one is read again with each filter. Immutable.
+ * it was selected, so a doubtful one is read again with each filter. Thread-safe.
  */
 public final class Selection {
   /** The result of reading one event with one filter. */
@@ -57,30 +60,32 @@ public final class Selection {
   /** The ids of the stored build and of the awaited ones; empty if none is awaited. */
   private final List<String> builds;
 
-  /** The selection of a subscription that awaits no build. */
-  Selection(EventStore store, FeedFilter own) {
-    this.store = store;
-    this.own = own;
-    this.awaited = List.of();
-    this.knownTypes = Map.of();
-    this.others = List.of();
-    this.widest = own;
-    this.reason = "";
-    this.builds = List.of();
-  }
+  private final Class<?> payloadType;
+  private final Lineage lineage;
 
-  Selection(EventStore store, FeedFilter own, Build build, Build.Stored stored) {
-    this.store = store;
-    this.own = own;
-    this.awaited = stored.lineage().awaited();
+  /** The rows whose events are known to be deferred. */
+  private final Set<UUID> deferredRows = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param build this node's
+   * @param stored empty if the subscription's row names no build
+   */
+  Selection(EventConsumer consumer, Build build, Optional<Build.Stored> stored) {
+    Build running = stored.map(Build.Stored::build).orElse(build);
+    this.store = consumer.store();
+    this.own = consumer.filter();
+    this.payloadType = consumer.handling().payloadType();
+    this.lineage = stored.map(Build.Stored::lineage).orElseGet(() -> Lineage.beginningWith(build));
+    this.awaited = lineage.awaited();
     this.knownTypes = store.knownTypes();
     this.others = awaited.stream().map(other -> including(List.of(other), build)).toList();
-    this.widest = including(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
+    this.widest =
+        awaited.isEmpty() ? own : including(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
     this.builds =
-        Stream.concat(Stream.of(stored.build()), awaited.stream()).map(Build::id).toList();
+        awaited.isEmpty() ? List.of() : Stream.concat(Stream.of(running), awaited.stream()).map(Build::id).toList();
     this.reason =
         "waits for a newer build, which knows it: build %s has replaced %s. Start the newer one again, or give its events up with acceptRollback() or holdfast subscriptions accept-rollback"
-            .formatted(stored.build().shortId(), awaited.stream().map(Build::shortId).toList());
+            .formatted(running.shortId(), awaited.stream().map(Build::shortId).toList());
   }
 
   /**
@@ -127,14 +132,11 @@ public final class Selection {
     return widest;
   }
 
-  boolean awaitsBuilds() {
+  private boolean awaitsBuilds() {
     return !awaited.isEmpty();
   }
 
-  /**
-   * The error of deferred events. It names the builds, so it differs whenever other events are
-   * deferred.
-   */
+  /** The text in the rows of deferred events. Nodes of releases compare it, so it must stay. */
   public String reason() {
     return reason;
   }
@@ -143,11 +145,46 @@ public final class Selection {
     return builds.equals(other.builds);
   }
 
+  /** Like {@link #defers}, for a row that is looked at again and again. */
+  public CompletionStage<Boolean> hasDeferred(ParkedEvent row) {
+    return deferredRows.contains(row.generation())
+        ? completedFuture(true)
+        : defers(row.streamId(), row.version())
+            .thenApply(
+                defers -> {
+                  if (defers) {
+                    deferredRows.add(row.generation());
+                  }
+                  return defers;
+                });
+  }
+
   /**
-   * Whether this selection has deferred the event, so that a replay need not ask {@link #defers}.
+   * Leaves out the events that a handler of typed streams does not take: those of other classes,
+   * and those of types that an accepted rollback has given up. It gets an event of any other
+   * unknown type, and fails at it.
    */
-  public boolean hasDeferred(ParkedEvent event) {
-    return event.attempts() == 0 && event.error().equals(reason);
+  public List<FeedEvent> forHandler(List<FeedEvent> parts) {
+    if (parts.stream().allMatch(part -> isForHandler(part.event()))) {
+      return parts;
+    }
+    List<FeedEvent> kept = new ArrayList<>();
+    for (FeedEvent part : parts) {
+      FeedEvent before = kept.isEmpty() ? null : kept.get(kept.size() - 1);
+      if (isForHandler(part.event())) {
+        kept.add(part);
+      } else if (part.last() && before != null && !before.last()) {
+        kept.set(kept.size() - 1, new FeedEvent(before.event(), part.offset(), true, before.storedBytes()));
+      }
+    }
+    return kept;
+  }
+
+  private boolean isForHandler(StreamDomainEvent<?> event) {
+    return payloadType.isInstance(event.payload())
+        || payloadType.equals(Object.class)
+        || event.payload() instanceof ErasedPayload
+        || !(knownTypes.containsKey(event.type()) || lineage.hasAbandoned(event.type()));
   }
 
   public CompletionStage<Boolean> defers(String stream, long version) {
@@ -181,13 +218,22 @@ public final class Selection {
         .anyMatch(build -> build.knows(type, knownTypes.getOrDefault(type, 0) + 1));
   }
 
+  /** Applies {@link #sort} to some events, and leaves out those of which nothing remains. */
+  CompletionStage<List<List<Delivery>>> sortAll(List<List<Delivery>> events) {
+    if (!awaitsBuilds()) {
+      return completedFuture(events);
+    }
+    List<List<Delivery>> sorted = new ArrayList<>();
+    return InTurn.each(events, event -> sort(event).thenApply(parts -> !parts.isEmpty() && sorted.add(parts)))
+        .thenApply(done -> sorted);
+  }
+
   /**
    * The deliveries for the instance, given all those that the {@link #widest} filter has of one
    * stored event.
    */
   CompletionStage<List<Delivery>> sort(List<Delivery> whole) {
-    if (whole.stream()
-        .allMatch(part -> part instanceof Delivery.Given given && isOwn(given.event().event()))) {
+    if (!awaitsBuilds() || whole.stream().allMatch(part -> part instanceof Delivery.Given given && isOwn(given.event().event()))) {
       return completedFuture(whole);
     }
     Delivery last = whole.get(whole.size() - 1);
@@ -228,6 +274,15 @@ public final class Selection {
   /** Reads the parts of an event that the own filter selects; none if the event is deleted. */
   public CompletionStage<List<FeedEvent>> selected(String stream, long version, FeedOffset offset) {
     return parts(own, stream, version).thenApply(parts -> FeedEvent.sharing(offset, parts));
+  }
+
+  /** Reads an event again that the feed has delivered; no parts if it is deleted. */
+  public CompletionStage<List<FeedEvent>> stored(String stream, long version, FeedOffset offset) {
+    // The filter may select only some parts of the event.
+    EventQuery types = new EventQuery(List.of(new EventQuery.Item(own.eventTypes(), Set.of())));
+    return store
+        .readStream(stream, ReadStreamOptions.all().fromVersion(version).toVersion(version).matching(types))
+        .thenApply(read -> FeedEvent.sharing(offset, read.events()));
   }
 
   private CompletionStage<Found> read(FeedFilter filter, String stream, long version) {

@@ -4,14 +4,18 @@ package io.holdfast.internal.subscription;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.subscription.store.CassandraSubscriptions;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.net.URLEncoder;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -26,9 +30,7 @@ public final class SubscriptionRegistry {
   private static final AtomicInteger MEMORY_STORES = new AtomicInteger();
 
   private final String scope;
-  private final SubscriptionStore store;
-  private final SubscriptionSettings settings;
-  private final DefinitionPolls polls;
+  private final SubscriptionNode node;
   private final Set<String> started = ConcurrentHashMap.newKeySet();
 
   /**
@@ -38,11 +40,19 @@ public final class SubscriptionRegistry {
   private SubscriptionRegistry(
       ActorSystem<?> system, String scope, SubscriptionStore store, String config) {
     this.scope = scope;
-    this.store = store;
-    this.settings =
-        SubscriptionSettings.of(
-            Section.ofStore(system.settings().config(), config).section("subscription"));
-    this.polls = new DefinitionPolls(store, settings.pollInterval());
+    SubscriptionSettings settings =
+        SubscriptionSettings.of(Section.ofStore(system.settings().config(), config).section("subscription"));
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    this.node =
+        new SubscriptionNode(
+            settings.service().isEmpty() ? system.name() : settings.service(),
+            settings,
+            store,
+            Clocks.system(),
+            SubscriptionStore::newOwner,
+            () -> shutdown.getShutdownReason().isPresent(),
+            () -> system.getWhenTerminated().toCompletableFuture().isDone(),
+ Measurements.get(system)::report);
   }
 
   /** The subscriptions to one store. */
@@ -66,24 +76,34 @@ public final class SubscriptionRegistry {
         Section.DEFAULT_STORE);
   }
 
-  String scope() {
-    return scope;
-  }
-
-  DefinitionPolls polls() {
-    return polls;
-  }
-
   public SubscriptionStore store() {
-    return store;
+    return node.store();
   }
 
   public SubscriptionSettings settings() {
-    return settings;
+    return node.settings();
+  }
+
+  /**
+   * The state of a stored subscription on this node. Its work stops in the phase {@code
+   * service-stop} of the coordinated shutdown. Requests are answered by then, and streams can still
+   * be used.
+   */
+  public LocalSubscription local(ActorSystem<?> system, EventConsumer consumer, Subscription stored) {
+    LocalSubscription local =
+        new LocalSubscription(
+            node,
+            consumer,
+            new StreamedFeed(system, consumer.store()),
+            Measurements.get(system).subscription(scope, consumer.name()),
+            stored);
+    CoordinatedShutdown.get(system)
+        .addTask(CoordinatedShutdown.PhaseServiceStop(), processName(consumer.name()), local::close);
+    return local;
   }
 
   /** The name of a subscription's processes in the cluster. */
-  String processName(String subscription) {
+  public String processName(String subscription) {
     return scope + "-subscription-" + URLEncoder.encode(subscription, UTF_8);
   }
 

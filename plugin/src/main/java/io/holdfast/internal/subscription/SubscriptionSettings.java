@@ -19,7 +19,7 @@ public record SubscriptionSettings(
     Duration maxBackoff,
     String service) {
   /** With the default interval, an hour. */
-  private static final int IDLE_HEARTBEATS = 720;
+  public static final int IDLE_HEARTBEATS = 720;
 
   static SubscriptionSettings of(Section section) {
     Duration min = section.positiveTime("min-backoff");

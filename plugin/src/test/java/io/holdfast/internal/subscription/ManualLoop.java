@@ -37,6 +37,18 @@ public final class ManualLoop implements EventLoop {
     return now;
   }
 
+  /** Clocks whose pauses end on this loop. */
+  public Clocks clocks() {
+    return new Clocks(
+        this::now,
+        () -> Duration.between(Instant.EPOCH, now).toNanos(),
+        pause -> {
+          CompletableFuture<Void> passed = new CompletableFuture<>();
+          after(pause, () -> passed.complete(null));
+          return passed;
+        });
+  }
+
   /** Each timer that is set from now on is late by this time. */
   public void delayTimers(Duration time) {
     lateness = time;

@@ -75,6 +75,11 @@ public record SchemaVersion(int number) {
     return number >= 10;
   }
 
+  /** Idle instances of subscriptions may leave their reports to a pulse: every node reads it. */
+  public boolean hasPulses() {
+    return number >= 10;
+  }
+
   /** The disadvantages of a version below {@link Schema#VERSION}, for people. */
   public String limits() {
     List<String> limits = new ArrayList<>();

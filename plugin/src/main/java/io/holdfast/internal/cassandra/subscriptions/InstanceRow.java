@@ -21,6 +21,7 @@ public record InstanceRow(UUID owner, @Nullable Progress progress) {
    * @param attempts how often the current work of the instance has failed
    * @param error the last failure
    * @param at the time of this report, by the clock of the instance's node
+   * @param pulse the node's sign of life, whose beats renew this report
    */
   public record Progress(
       UUID generation,
@@ -28,5 +29,5 @@ public record InstanceRow(UUID owner, @Nullable Progress progress) {
       String state,
       int attempts,
       @Nullable String error,
-      Instant at) {}
+      Instant at, @Nullable UUID pulse) {}
 }

@@ -12,13 +12,14 @@ import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code subscription_instances}, which only conditional statements write. */
+/** The table {@code subscription_instances}. Only conditional statements write it, apart from the rows of pulses. */
 public final class SubscriptionInstancesTable {
   public static final TableDefinition DEFINITION =
       new TableDefinition(
@@ -34,13 +35,15 @@ public final class SubscriptionInstancesTable {
             attempts int,
             error text,
             reported_at timestamp,
+            pulse timeuuid,
             PRIMARY KEY ((name, instance)))
           WITH read_repair = 'BLOCKING'\
-          """);
+          """,
+          "pulse timeuuid");
 
   private static final TableStatement SELECT =
       DEFINITION.statement(
-          "SELECT owner, generation, feed_offset, state, attempts, error, reported_at"
+          "SELECT owner, generation, feed_offset, state, attempts, error, reported_at, pulse"
               + " FROM %s.subscription_instances WHERE name = ? AND instance = ?");
   private static final TableStatement TAKE =
       DEFINITION.statement(
@@ -49,13 +52,20 @@ public final class SubscriptionInstancesTable {
   private static final TableStatement CHECKPOINT =
       DEFINITION.statement(
           "UPDATE %s.subscription_instances SET generation = ?, feed_offset = ?, state = ?,"
-              + " attempts = ?, error = ?, reported_at = ? WHERE name = ? AND instance = ?"
+              + " attempts = ?, error = ?, reported_at = ?, pulse = ? WHERE name = ? AND instance = ?"
               + " IF owner = ?");
 
   private static final TableStatement LEASE =
       DEFINITION.statement(
           "UPDATE %s.subscription_instances USING TTL ? SET owner = ? WHERE name = ?"
               + " AND instance = ? IF owner = ?");
+
+  private static final TableStatement BEAT =
+      DEFINITION.statement(
+          "UPDATE %s.subscription_instances USING TTL ? SET reported_at = ? WHERE name = ? AND instance = ?");
+
+  /** The number of the row of a pulse, whose id is the name. */
+  private static final int PULSE = -2;
 
   /** The number of the row whose owner may replay parked events. */
   private static final int REPLAYS = -1;
@@ -86,7 +96,7 @@ public final class SubscriptionInstancesTable {
                 requireNonNull(row.getString("state"), "state"),
                 row.getInt("attempts"),
                 row.getString("error"),
-                requireNonNull(row.getInstant("reported_at"), "reported_at")));
+                requireNonNull(row.getInstant("reported_at"), "reported_at"), row.getUuid("pulse")));
   }
 
   /**
@@ -122,11 +132,25 @@ public final class SubscriptionInstancesTable {
             progress.state(),
             progress.attempts(),
             progress.error(),
-            progress.at(),
+            progress.at(), progress.pulse(),
             name,
             instance,
             owner)
         .thenApply(AsyncResultSet::wasApplied);
+  }
+
+  /** A plain write, because only one node writes the row. */
+  public CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept) {
+    int seconds = (int) Math.min(kept.toSeconds() + 1, Duration.ofDays(365).toSeconds());
+    return requests
+        .send(statements.get(BEAT).bind(seconds, at, pulse.toString(), PULSE), "report the idle subscriptions of pulse %s", pulse)
+        .thenApply(stored -> null);
+  }
+
+  public CompletionStage<Optional<Instant>> lastBeat(UUID pulse) {
+    return requests
+        .send(statements.get(SELECT).bind(pulse.toString(), PULSE), "read the subscriptions' pulse %s", pulse)
+        .thenApply(result -> Optional.ofNullable(result.one()).map(row -> row.getInstant("reported_at")));
   }
 
   /** Replaces the holder of the lease for replays. Returns whether {@code next} holds it now. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.AwaitedEvents;
-import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.HandledMessage;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
@@ -29,8 +29,7 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  */
 final class CallerActor extends LoopActor implements WaitingCalls.Sender {
   /** Begins a call. */
-  record Begin(AwaitedEvents events, Duration timeout, CompletableFuture<Void> result)
-      implements Message, NoSerializationVerificationNeeded {}
+  record Begin(AwaitedEvents events, Duration timeout, CompletableFuture<Void> result) implements Message, NoSerializationVerificationNeeded {}
 
   /** The subscription has another number of instances. */
   record Rescaled(int instances) implements Message, NoSerializationVerificationNeeded {}
@@ -47,7 +46,8 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
     }
   }
 
-  private EventConsumer consumer;
+  private final String name;
+  private int instances;
   private final SubscriptionRegistry registry;
   private final WaitingCalls calls;
   private final ActorRef<Receptionist.Listing> listings;
@@ -58,21 +58,18 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
   private CallerActor(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
-      EventConsumer consumer,
-      SubscriptionRegistry registry) {
-    super(context, timers);
-    this.consumer = consumer;
+      LocalSubscription local, SubscriptionRegistry registry) {
+ super(context, timers); this.name = local.name(); this.instances = local.definition().instances();
     this.registry = registry;
-    this.calls = new WaitingCalls(consumer.name(), this, this);
+    this.calls = new WaitingCalls(name, this, this);
     this.listings = context.messageAdapter(Receptionist.Listing.class, Found::new);
   }
 
-  static Behavior<Message> create(LocalSubscription local) {
-    EventConsumer consumer = local.consumer(local.definition());
+  static Behavior<Message> create(LocalSubscription local, SubscriptionRegistry registry) {
     return Behaviors.withTimers(
         timers ->
             Behaviors.setup(
-                context -> new CallerActor(context, timers, consumer, local.registry())));
+                context -> new CallerActor(context, timers, local, registry)));
   }
 
   @Override
@@ -89,20 +86,24 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
   }
 
   private void begin(Begin call) {
-    int instance = consumer.instanceOf(call.events().streamId());
+    int instance = instanceOf(call.events().streamId());
     calls.add(new WaitingCalls.Call(instance, call.events(), call.timeout(), call.result()));
   }
 
-  private void rescaled(int instances) {
-    consumer = consumer.among(instances);
-    calls.rescaled(consumer::instanceOf);
+  private int instanceOf(String stream) {
+    return InstanceSlices.instanceOf(stream, instances);
+  }
+
+  private void rescaled(int number) {
+    instances = number;
+    calls.rescaled(this::instanceOf);
   }
 
   @Override
   public void ask(int instance, long number, AwaitedEvents events, Duration waitTime) {
     Location location = locations.get(instance);
     if (location == null) {
-      location = new Location(registry.instanceKey(consumer.name(), instance));
+      location = new Location(registry.instanceKey(name, instance));
       locations.put(instance, location);
       getContext().getSystem().receptionist().tell(Receptionist.subscribe(location.key, listings));
     }

@@ -9,12 +9,11 @@ import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.TypeSelection;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventConsumer;
-import io.holdfast.internal.subscription.LoopActor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -24,10 +23,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +38,14 @@ final class HandledCalls {
   /** The actor completes its calls in time. This is the limit if there is no actor. */
   static final Duration GRACE = Duration.ofSeconds(1);
 
-  private final ActorSystem<?> system;
+  private final Clocks clocks;
+  private final CompletableFuture<?> ended;
   private final EventConsumer consumer;
 
   /** The filter for appended events, with the types that upcasters may turn into wanted ones. */
   private final FeedFilter storedTypes;
 
-  private final CompletionStage<ActorRef<LoopActor.Message>> caller;
+  private final CompletionStage<Consumer<CallerActor.Begin>> caller;
 
   /** See {@link AwaitedEvents#generation}. */
   private volatile @Nullable UUID generation;
@@ -57,21 +55,17 @@ final class HandledCalls {
 
   /**
    * @param caller completes when the subscription is started
+   * @param ended completes when the actor system has ended
    */
-  HandledCalls(
-      ActorSystem<?> system,
-      EventConsumer consumer,
-      CompletionStage<ActorRef<LoopActor.Message>> caller) {
-    this.system = system;
+  HandledCalls(EventConsumer consumer, CompletionStage<Consumer<CallerActor.Begin>> caller, Clocks clocks, CompletableFuture<?> ended) {
+    this.clocks = clocks;
+    this.ended = ended;
     this.consumer = consumer;
     FeedFilter filter = consumer.filter();
     this.storedTypes = TypeSelection.of(consumer.store().typeChanges(), filter).stored(filter);
     this.caller = caller;
     // The actor ends a little earlier, and does not get the calls that come after that.
-    system
-        .getWhenTerminated()
-        .whenCompleteAsync(
-            (done, failure) -> waiting.forEach(Runnable::run), SharedThreads.workers());
+    ended.thenRun(() -> waiting.forEach(Runnable::run));
   }
 
   /** This node has reset the subscription. Later calls wait until events are handled again. */
@@ -147,7 +141,7 @@ final class HandledCalls {
             result.completeExceptionally(
                 failure(Reason.UNAVAILABLE, events, "the actor system has ended", null));
     waiting.add(end);
-    if (system.getWhenTerminated().toCompletableFuture().isDone()) {
+    if (ended.isDone()) {
       end.run();
     }
     isStored
@@ -158,18 +152,13 @@ final class HandledCalls {
               result.completeExceptionally(unavailable(events, Stages.unwrap(failure)));
               return null;
             });
-    CompletionStage<Void> limited =
-        Stages.limited(timeout.plus(GRACE), result, system.executionContext());
+    
+    clocks.onTimeout(result, timeout.plus(GRACE), () -> result.completeExceptionally(noActor(events, timeout)));
     CompletableFuture<Void> answer = new CompletableFuture<>();
-    limited.whenComplete(
+    var unused = result.whenComplete(
         (done, failure) -> {
           waiting.remove(end);
-          if (failure == null) {
-            answer.complete(null);
-          } else {
-            answer.completeExceptionally(
-                failure instanceof TimeoutException ? noActor(events, timeout) : failure);
-          }
+          Stages.complete(answer, null, failure);
         });
     return answer;
   }
@@ -178,10 +167,10 @@ final class HandledCalls {
       AwaitedEvents events,
       Duration timeout,
       boolean isStored,
-      ActorRef<LoopActor.Message> actor,
+      Consumer<CallerActor.Begin> actor,
       CompletableFuture<Void> result) {
     if (isStored) {
-      actor.tell(new CallerActor.Begin(events, timeout, result));
+      actor.accept(new CallerActor.Begin(events, timeout, result));
     } else {
       result.completeExceptionally(
           failure(Reason.NOT_STORED, events, "the stream has no such event yet", null));

@@ -11,12 +11,10 @@ import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Polling;
-import io.holdfast.internal.Retrying;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.feed.offset.PassedOffsets;
-import io.holdfast.internal.subscription.EventConsumer;
+import io.holdfast.internal.subscription.InTurn;
 import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.OffsetText.RescaledException;
 import io.holdfast.internal.subscription.RangeReads;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
@@ -25,11 +23,12 @@ import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.pekko.stream.javadsl.Sink;
 
 /**
  * Finds the parked events that their instances have passed. Only those may be replayed: after a
@@ -49,87 +48,72 @@ final class PassedEvents {
     this.local = local;
     this.clocks = local.clocks();
     this.began = clocks.now();
-    this.storing = local.registry().settings().heartbeatInterval().multipliedBy(3);
+    this.storing = local.settings().heartbeatInterval().multipliedBy(3);
   }
 
   /** Those of some events that are passed, in the same order. */
   CompletionStage<List<ParkedEvent>> among(List<ParkedEvent> events) {
     Polling polling = new Polling(clocks, PAUSES, storing, Runnable::run);
-    Supplier<CompletionStage<Set<ParkedEvent>>> look =
+    Supplier<CompletionStage<Optional<Set<ParkedEvent>>>> look =
         () -> local.read().thenCompose(definition -> ahead(definition, events));
-    return new Retrying(clocks, PAUSES)
-        .run(
-            () -> polling.until(began, look, this::isSettled),
-            (failures, failure) -> failure instanceof RescaledException && hasTime())
-        .thenApply(ahead -> events.stream().filter(event -> !ahead.contains(event)).toList());
-  }
-
-  /** Whether no instance is about to store an offset after one of these events. */
-  private boolean isSettled(Set<ParkedEvent> ahead) {
-    Instant recently = Instant.now().minus(storing);
-    return local.isClosed()
-        || local.definition().paused()
-        || ahead.stream().noneMatch(event -> event.parkedAt().isAfter(recently));
-  }
-
-  private boolean hasTime() {
-    return !local.isClosed() && !clocks.remaining(storing, began).isZero();
-  }
-
-  private CompletionStage<Set<ParkedEvent>> ahead(
-      Subscription definition, List<ParkedEvent> events) {
-    EventConsumer consumer = local.consumer(definition);
-    Map<Integer, List<ParkedEvent>> byInstance =
-        events.stream()
-            .collect(Collectors.groupingBy(event -> consumer.instanceOf(event.streamId())));
-    return consumer
-        .<List<ParkedEvent>>forEachInstance(
-            instance ->
-                byInstance.containsKey(instance)
-                    ? ahead(definition, instance, byInstance.getOrDefault(instance, List.of()))
-                    : completedFuture(List.of()))
-        .thenApply(lists -> lists.stream().flatMap(List::stream).collect(Collectors.toSet()));
-  }
-
-  private CompletionStage<List<ParkedEvent>> ahead(
-      Subscription definition, int instance, List<ParkedEvent> events) {
-    EventConsumer consumer = local.consumer(definition);
-    return local
-        .registry()
-        .store()
-        .progress(local.name(), instance)
-        .thenCompose(reported -> consumer.offsetOf(instance, definition, reported))
-        .thenCompose(
-            offset -> {
-              Map<String, List<ParkedEvent>> doubtful =
-                  events.stream()
-                      .filter(event -> !PassedOffsets.hasPassed(offset, event))
-                      .collect(Collectors.groupingBy(ParkedEvent::streamId));
-              return doubtful.isEmpty()
-                  ? completedFuture(List.<ParkedEvent>of())
-                  : find(consumer, offset, doubtful);
+    return polling
+        .until(began, look, this::isSettled)
+        .thenApply(
+            found -> {
+              Set<ParkedEvent> ahead = found.orElseThrow(() -> new IllegalStateException("the number of instances is changing"));
+              return events.stream().filter(event -> !ahead.contains(event)).toList();
             });
   }
 
-  /** Looks for events in the feed. */
-  private CompletionStage<List<ParkedEvent>> find(
-      EventConsumer consumer, FeedOffset offset, Map<String, List<ParkedEvent>> events) {
-    IntSummaryStatistics slices =
-        events.keySet().stream().mapToInt(FeedFilter::sliceOf).summaryStatistics();
-    SliceRange range = new SliceRange(slices.getMin(), slices.getMax());
-    RangeReads reads = new RangeReads(consumer.store(), consumer.selection(), range);
-    Set<ParkedEvent> missing = new HashSet<>();
-    events.values().forEach(missing::addAll);
-    return Stages.on(
-        local.system().executionContext(),
-        reads
-            .pastUnreadable(offset)
-            .mapConcat(
-                delivery ->
-                    events.getOrDefault(delivery.streamId(), List.of()).stream()
-                        .filter(delivery::isParkedAs)
-                        .toList())
-            .takeWhile(event -> !missing.remove(event) || !missing.isEmpty(), true)
-            .runWith(Sink.<ParkedEvent>seq(), local.system()));
+  /** Whether no instance is about to store an offset after one of these events. */
+  private boolean isSettled(Optional<Set<ParkedEvent>> ahead) {
+    Instant recently = clocks.wall().instant().minus(storing);
+    return local.isClosed()
+        || (ahead.isPresent()
+            && (local.definition().paused() || ahead.get().stream().noneMatch(event -> event.parkedAt().isAfter(recently))));
+  }
+
+  /** The events that are not passed; empty while the offsets are handed over. */
+  private CompletionStage<Optional<Set<ParkedEvent>>> ahead(Subscription definition, List<ParkedEvent> events) {
+    Map<Integer, List<ParkedEvent>> byInstance =
+        events.stream().collect(Collectors.groupingBy(event -> InstanceSlices.instanceOf(event.streamId(), definition.instances())));
+    Set<ParkedEvent> ahead = ConcurrentHashMap.newKeySet();
+    return InTurn.<Boolean>together(
+            definition.instances(),
+            instance ->
+                !byInstance.containsKey(instance)
+                    ? completedFuture(true)
+                    : local
+                        .report(instance)
+                        .thenCompose(reported -> local.progress().read(definition, instance, reported))
+                        .thenCompose(
+                            position ->
+                                position.isEmpty()
+                                    ? completedFuture(false)
+                                    : find(definition, position.get().offset(), byInstance.getOrDefault(instance, List.of()), ahead)
+                                        .thenApply(done -> true)))
+        .thenApply(known -> known.contains(false) ? Optional.empty() : Optional.of(ahead));
+  }
+
+  /** Adds the events that come after an offset. If the offsets do not tell, the feed does. */
+  private CompletionStage<Void> find(Subscription definition, FeedOffset offset, List<ParkedEvent> events, Set<ParkedEvent> ahead) {
+    Set<ParkedEvent> missing = new HashSet<>(events);
+    missing.removeIf(event -> PassedOffsets.hasPassed(offset, event));
+    if (missing.isEmpty()) {
+      return completedFuture(null);
+    }
+    Map<String, List<ParkedEvent>> doubtful = missing.stream().collect(Collectors.groupingBy(ParkedEvent::streamId));
+    IntSummaryStatistics slices = doubtful.keySet().stream().mapToInt(FeedFilter::sliceOf).summaryStatistics();
+    return new RangeReads(local, local.selection(definition), new SliceRange(slices.getMin(), slices.getMax()))
+        .scan(
+            offset,
+            delivery -> {
+              for (ParkedEvent event : doubtful.getOrDefault(delivery.streamId(), List.of())) {
+                if (delivery.isParkedAs(event) && missing.remove(event)) {
+                  ahead.add(event);
+                }
+              }
+              return !missing.isEmpty();
+            });
   }
 }

@@ -13,11 +13,11 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.Build;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.FailureText;
-import io.holdfast.internal.subscription.HandlerException;
+import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.ProgressStore;
 import io.holdfast.internal.subscription.Selection;
 import io.holdfast.internal.subscription.store.ParkedRows;
-import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 final class Replay {
   static final ReplayedEvents NONE = new ReplayedEvents(0, 0, 0);
 
+  private static final ReplayedEvents HANDLED = new ReplayedEvents(1, 0, 0);
+  private static final ReplayedEvents GONE = new ReplayedEvents(0, 1, 0);
   private static final ReplayedEvents FAILED = new ReplayedEvents(0, 0, 1);
   private static final Logger LOG = LoggerFactory.getLogger(ParkedEvents.class);
   private static final Comparator<ParkedEvent> IN_STREAM =
@@ -121,22 +123,14 @@ final class Replay {
   private CompletionStage<ReplayedEvents> replay(ParkedEvent parked, List<ParkedEvent> found) {
     return selection
         .defers(parked.streamId(), parked.version())
-        .thenCompose(
-            defers -> {
-              if (!defers) {
-                return handle(parked, found);
-              }
-              return parked.attempts() > 0 || selection.hasDeferred(parked)
-                  ? completedFuture(FAILED)
-                  : parkAgain(parked, found, 0, selection.reason());
-            });
+        .thenCompose(defers -> defers ? completedFuture(FAILED) : handle(parked, found));
   }
 
   /** An event that the handler has never had may have been deferred for another filter. */
   private CompletionStage<List<FeedEvent>> read(ParkedEvent parked) {
     return parked.attempts() == 0
         ? selection.selected(parked.streamId(), parked.version(), parked.offset())
-        : local.consumer(definition).stored(parked.streamId(), parked.version(), parked.offset());
+        : selection.stored(parked.streamId(), parked.version(), parked.offset());
   }
 
   private CompletionStage<ReplayedEvents> handle(ParkedEvent parked, List<ParkedEvent> found) {
@@ -152,21 +146,18 @@ final class Replay {
         .thenCompose(
             events ->
                 local
-                    .handling()
-                    .handle(events)
-                    .thenCompose(done -> rows.removeRows(found))
-                    .thenApply(
-                        done ->
-                            events.isEmpty()
-                                ? new ReplayedEvents(0, 1, 0)
-                                : new ReplayedEvents(1, 0, 0)))
+                    .progress()
+                    .replay(parked, selection.forHandler(events))
+                    .thenCompose(
+                        commit ->
+                            commit instanceof ProgressStore.Commit.Refused refused
+                                ? stays(parked, found, refused.blame(), refused.error())
+                                : rows.removeRows(found).thenApply(done -> events.isEmpty() ? GONE : HANDLED)))
         .exceptionallyCompose(
-            failure -> {
-              Throwable cause = Stages.unwrap(failure);
-              return cause instanceof HandlerException || cause instanceof RejectedException
-                  ? stays(parked, found, cause)
-                  : failedFuture(cause);
-            });
+            failure ->
+                Stages.unwrap(failure) instanceof RejectedException unreadable
+                    ? stays(parked, found, Blame.EVENT, FailureText.of(unreadable))
+                    : failedFuture(failure));
   }
 
   private CompletionStage<Boolean> isNext(ParkedEvent event) {
@@ -187,34 +178,16 @@ final class Replay {
   }
 
   /** An event that has only waited so far gets a row with its own failure. */
-  private CompletionStage<ReplayedEvents> stays(
-      ParkedEvent parked, List<ParkedEvent> found, Throwable failure) {
+  private CompletionStage<ReplayedEvents> stays(ParkedEvent parked, List<ParkedEvent> found, Blame blame, String error) {
     LOG.warn(
-        "Subscription '{}' failed again at event {} of stream '{}', which stays parked",
-        local.name(),
-        parked.version(),
-        parked.streamId(),
-        failure);
-    if (found.stream().allMatch(row -> row.attempts() > 0)
-        || local.isNodeStopping()
-        || HandlerException.isOfDatabase(failure)) {
+        "Subscription '{}' failed again at event {} of stream '{}', which stays parked: {}",
+        local.name(), parked.version(), parked.streamId(), error);
+    if (found.stream().allMatch(row -> row.attempts() > 0) || local.isNodeStopping() || blame == Blame.OUTAGE) {
       return completedFuture(FAILED);
     }
-    return parkAgain(parked, found, 1, FailureText.of(failure));
-  }
-
-  private CompletionStage<ReplayedEvents> parkAgain(
-      ParkedEvent parked, List<ParkedEvent> found, int attempts, String error) {
     return rows.park(
             new ParkedEvent(
-                parked.instance(),
-                parked.streamId(),
-                parked.version(),
-                parked.offset(),
-                attempts,
-                error,
-                parked.parkedAt(),
-                SubscriptionStore.newOwner()))
+                parked.instance(), parked.streamId(), parked.version(), parked.offset(), 1, error, parked.parkedAt(), local.node().ids().get()))
         .thenCompose(done -> rows.removeRows(found))
         .thenApply(done -> FAILED);
   }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.UnavailableException;
@@ -68,9 +67,7 @@ final class ReplayLease {
 
   private CompletionStage<Boolean> take(@Nullable UUID holder) {
     Moment sent = clocks.now();
-    return local
-        .registry()
-        .store()
+    return local.store()
         .lease(local.name(), holder, id, TIME)
         .thenApply(
             isHeld -> {
@@ -108,12 +105,11 @@ final class ReplayLease {
 
   private <T> CompletionStage<T> hold(Function<ReplayLease, CompletionStage<T>> replay) {
     // Never on the caller's thread.
-    CompletableFuture<T> result =
-        completedFuture(this).thenComposeAsync(replay, local.system().executionContext());
+    CompletableFuture<T> result = clocks.pause(Duration.ZERO).thenCompose(passed -> replay.apply(this)).toCompletableFuture();
     renewUntil(result);
     return result
         .handle((value, failure) -> Done.getInstance())
-        .thenCompose(ended -> local.registry().store().lease(local.name(), id, null, TIME))
+        .thenCompose(ended -> local.store().lease(local.name(), id, null, TIME))
         // The lease then expires.
         .exceptionally(failure -> false)
         .thenCompose(released -> result);
@@ -125,7 +121,7 @@ final class ReplayLease {
         .thenRun(
             () -> {
               if (!replay.isDone()
-                  && !local.system().getWhenTerminated().toCompletableFuture().isDone()) {
+                  && !local.node().hasEnded().getAsBoolean()) {
                 take(id).whenComplete((isHeld, failure) -> renewUntil(replay));
               }
             });

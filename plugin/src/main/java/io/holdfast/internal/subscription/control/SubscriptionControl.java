@@ -14,6 +14,7 @@ import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Polling;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.Discards;
 import io.holdfast.internal.subscription.EventConsumer;
@@ -56,15 +57,18 @@ public final class SubscriptionControl {
   private final Executor executor;
   private final CompletableFuture<Started> started;
   private final HandledCalls calls;
-  private final boolean storesOffset;
+  private final EventConsumer consumer;
+  private final Clocks clocks;
 
   private SubscriptionControl(
       ActorSystem<?> system, EventConsumer consumer, CompletableFuture<Started> started) {
     this.name = consumer.name();
     this.executor = system.executionContext();
-    this.storesOffset = consumer.handling().transactional().isPresent();
+    this.consumer = consumer;
+ this.clocks = Clocks.of(InstantSource.system(), executor);
     this.started = started;
-    this.calls = new HandledCalls(system, consumer, started.thenApply(Started::caller));
+    this.calls = new HandledCalls(consumer, started.thenApply(all -> all.caller()::tell), clocks,
+      system.getWhenTerminated().handleAsync((done, failure) -> true, SharedThreads.workers()).toCompletableFuture());
   }
 
   /**
@@ -75,7 +79,7 @@ public final class SubscriptionControl {
    */
   public static SubscriptionControl start(
       ActorSystem<?> system, EventConsumer consumer, FeedOffset from) {
-    consumer.requireSlices();
+    consumer.requireSlices(consumer.instances());
     SubscriptionRegistry registry;
     try {
       registry = SubscriptionRegistry.get(system, consumer.store());
@@ -99,11 +103,7 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<SubscriptionStatus> status() {
-    return afterStart(local -> statusOf(local).read(), false);
-  }
-
-  private static StatusReader statusOf(LocalSubscription local) {
-    return new StatusReader(local, InstantSource.system());
+    return afterStart(local -> new StatusReader(local).read(), false);
   }
 
   public CompletionStage<Void> rescale(int instances) {
@@ -112,16 +112,13 @@ public final class SubscriptionControl {
   }
 
   private CompletionStage<Void> rescale(LocalSubscription local, Subscription now, int instances) {
-    EventConsumer consumer = local.consumer(now);
-    consumer.among(instances).requireSlices();
-    Optional<String> obstacle = consumer.handling().obstacle(now.instances(), instances);
+    consumer.requireSlices(instances);
+    Optional<String> obstacle = local.progress().obstacle(now.instances(), instances);
     if (obstacle.isPresent()) {
       throw new IllegalArgumentException(obstacle.get());
     }
     Moment began = Clocks.system().now();
-    return local
-        .registry()
-        .store()
+    return local.store()
         .requestInstances(name, instances)
         .thenCompose(stored -> awaitRescaled(local, instances, began));
   }
@@ -149,20 +146,20 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<Void> setPaused(boolean paused) {
-    return afterStart(local -> local.registry().store().setPaused(name, paused), true);
+    return afterStart(local -> local.store().setPaused(name, paused), true);
   }
 
   public CompletionStage<Void> acceptRollback() {
-    return afterStart(local -> Lineage.acceptRollback(local.registry().store(), name), true);
+    return afterStart(local -> Lineage.acceptRollback(local.store(), name), true);
   }
 
   public CompletionStage<Void> interrupt() {
-    return afterStart(local -> local.registry().store().interrupt(name), true);
+    return afterStart(local -> local.store().interrupt(name), true);
   }
 
   public CompletionStage<Void> reset(FeedOffset to) {
     return afterStart(
-        local -> storesOffset ? failedFuture(isNotOurs()) : reset(local.registry().store(), to),
+        local -> local.progress().storesOffsets() ? failedFuture(isNotOurs()) : reset(local.store(), to),
         true);
   }
 
@@ -211,7 +208,7 @@ public final class SubscriptionControl {
   /** Carries out {@code awaitCaughtUp}. Stages fail with exceptions for that call only. */
   public CompletionStage<Void> awaitCaughtUp(Duration timeout) {
     return CatchUp.await(
-        name, started.thenApply(all -> statusOf(all.local())), calls, timeout, executor);
+        name, started.thenApply(Started::local), calls, timeout, clocks);
   }
 
   private <T> CompletionStage<T> afterStart(

@@ -15,7 +15,6 @@ import io.holdfast.internal.Retrying;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.EventConsumer;
-import io.holdfast.internal.subscription.LedgerHandler;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.SubscriptionFailures;
@@ -160,26 +159,24 @@ final class SubscriptionStart {
 
   private CompletionStage<Started> start(Subscription stored) {
     requireSameInstances(stored);
-    LocalSubscription local = new LocalSubscription(system, consumer, registry, stored);
-    if (consumer.handling().transactional().orElse(null) instanceof LedgerHandler ledger) {
-      ledger.attach(local);
-    }
-    Members members = new Members(system, consumer.store().config().isEmpty());
+    LocalSubscription local = registry.local(system, consumer, stored);
+    ClusterMembers members =
+        new ClusterMembers(system, registry.processName(consumer.name()), consumer.store().config().isEmpty(), registry.settings().pollInterval());
     Succession succession = new Succession(local, members);
     Optional<ActorRef<LoopActor.Message>> marker =
-        members.isHost()
+        members.view().isHost()
             ? Optional.of(
                 system.systemActorOf(
                     Behaviors.<LoopActor.Message>empty(),
-                    Succession.markerOf(local, local.build()),
+                    members.markerName(local.build()),
                     Props.empty()))
             : Optional.empty();
     return retried(succession::start)
         .thenApply(
             done -> {
-              local.meters(); // They show zeros on a node without instances.
-              marker.ifPresent(actor -> offer(local, succession, actor));
-              return new Started(local, InstanceKeeper.start(local, members, succession));
+              
+              marker.ifPresent(actor -> offer(local, members, succession, actor));
+              return new Started(local, InstanceKeeper.start(system, local, registry, members, succession));
             })
         .exceptionallyCompose(
             failure ->
@@ -191,7 +188,7 @@ final class SubscriptionStart {
 
   /** Offers this node for instances, until it stops. */
   private void offer(
-      LocalSubscription local, Succession succession, ActorRef<LoopActor.Message> marker) {
+      LocalSubscription local, ClusterMembers members, Succession succession, ActorRef<LoopActor.Message> marker) {
     Runnable leave =
         new Runnable() {
           @Override
@@ -205,7 +202,7 @@ final class SubscriptionStart {
           }
         };
     if (local.begin(leave)) {
-      system.receptionist().tell(Receptionist.register(InstanceKeeper.keyOf(local), marker));
+      system.receptionist().tell(Receptionist.register(InstanceKeeper.keyOf(local, members), marker));
     }
   }
 

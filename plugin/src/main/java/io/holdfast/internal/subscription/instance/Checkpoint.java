@@ -1,168 +1,94 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
-import io.holdfast.eventstore.subscription.InstanceStatus.State;
-import io.holdfast.internal.subscription.EventLoop;
-import io.holdfast.internal.subscription.Retry;
+import io.holdfast.internal.subscription.Pulse;
 import io.holdfast.internal.subscription.SubscriptionSettings;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.concurrent.CompletionStage;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of an instance, and its stored copy.
+ * When an instance stores its progress in its row. Immutable.
  *
- * <p>Progress is stored when the status changes, after {@code checkpoint-events} events, and after
- * {@code checkpoint-interval} if there was any event, otherwise after {@code heartbeat-interval}.
- * An instance that stays idle reports after 1.75 intervals. There is one write at a time.
+ * <p>It reports when its status changes, after {@code checkpoint-events} events, and after {@code
+ * checkpoint-interval} if there was any event, otherwise after {@code heartbeat-interval}. The
+ * report of an idle instance names the node's {@link Pulse}, which then beats in its place. There
+ * is one write at a time.
+ *
+ * @param stored the last report that is known to be stored
+ * @param count the failed writes in a row, or the beats since the last write
  */
-final class Checkpoint implements Retry.Operation<Checkpoint.Written> {
-  interface Listener {
-    /** Whether the instance reads the feed and has no event to handle. */
-    boolean isWaiting();
+record Checkpoint(Mode mode, @Nullable InstanceProgress stored, Optional<UUID> pulse, int count) {
+  /** The row is not the instance's to write: it is not taken yet, or has the final report. */
+  static final Checkpoint OFF = new Checkpoint(Mode.OFF, null, Optional.empty(), 0);
 
-    /** A write has succeeded, so more events may be handled. */
-    void stored();
+  static final Checkpoint FIRST = new Checkpoint(Mode.WRITTEN, null, Optional.empty(), 0);
 
-    /** Nothing more is stored: {@link #end} has ended, or the instance has another owner. */
-    void ended();
-  }
+  /** An idle instance learns after this many beats that it was replaced. */
+  private static final int BEATS_PER_CHECK = 3;
 
-  /** The progress that a write had, and whether it was stored. */
-  record Written(InstanceProgress progress, boolean isOwner) {}
-
-  private final InstanceEnvironment environment;
-  private final Listener listener;
-  private InstanceProgress current;
-  private InstanceProgress stored;
-  private int idleReports;
-  private @Nullable Retry<Written> writing;
-  private EventLoop.@Nullable Timer next;
-
-  Checkpoint(InstanceEnvironment environment, InstanceProgress start, Listener listener) {
-    this.environment = environment;
-    this.listener = listener;
-    this.current = start;
-    this.stored = start;
-  }
-
-  InstanceProgress progress() {
-    return current;
+  /** The thing that the next write waits for. */
+  enum Mode {
+    OFF,
+    WRITING,
+    WRITTEN,
+    BACKOFF,
+    EVENTS,
+    HEARTBEAT,
+    PULSE
   }
 
   /** Whether no event may be handled before a write succeeds. */
-  boolean isFull() {
-    return eventsToStore() >= environment.settings().checkpointEvents();
+  boolean isFull(InstanceProgress now, SubscriptionSettings settings) {
+    return stored == null || now.events() - stored.events() >= settings.checkpointEvents();
   }
 
-  private long eventsToStore() {
-    return current.events() - stored.events();
-  }
-
-  /** Replaces the progress, and stores it now or later. */
-  void update(InstanceProgress progress) {
-    boolean hadNone = eventsToStore() == 0;
-    current = progress;
-    if (isDue()) {
-      store();
-    } else if (hadNone && eventsToStore() > 0 && writing == null) {
-      storeAfter(environment.settings().checkpointInterval());
+  /**
+   * Writes, beats, or sets the timer, as far as that is due.
+   *
+   * @param hasRung whether the timer has just ended
+   */
+  Checkpoint next(
+      InstanceProgress now,
+      boolean isWaiting,
+      boolean hasRung,
+      SubscriptionSettings settings,
+      Consumer<Effect> effects) {
+    if (mode == Mode.OFF || mode == Mode.WRITING || (mode == Mode.BACKOFF && !hasRung)) {
+      return this;
+    } else if (stored == null || isFull(now, settings) || !now.hasSameStatus(stored)) {
+      return write(now, false, effects);
     }
-  }
-
-  private boolean isDue() {
-    return isFull() || !current.hasSameStatus(stored);
-  }
-
-  private void store() {
-    if (writing == null) {
-      cancelNext();
-      writing = environment.retry(this);
+    boolean isIdle = isWaiting && now.error() == null && now.equals(stored);
+    boolean beats = isIdle && pulse.isPresent() && count < SubscriptionSettings.IDLE_HEARTBEATS;
+    if (hasRung && !(beats && mode == Mode.PULSE)) {
+      return write(now, isIdle, effects);
+    } else if (hasRung) {
+      effects.accept(new Effect.Beat(pulse.orElseThrow(), (count + 1) % BEATS_PER_CHECK == 0));
     }
-  }
-
-  private void storeAfter(Duration pause) {
-    cancelNext();
-    next = environment.loop().after(pause, this::store);
-  }
-
-  private Duration heartbeat() {
-    Duration interval = environment.settings().heartbeatInterval();
-    return idleReports > 1 ? interval.multipliedBy(7).dividedBy(4) : interval;
-  }
-
-  private void cancelNext() {
-    if (next != null) {
-      next.cancel();
+    Mode next = now.events() > stored.events() ? Mode.EVENTS : beats ? Mode.PULSE : Mode.HEARTBEAT;
+    if (next == mode && !hasRung) {
+      return this;
     }
+    effects.accept(
+        new Effect.Wake(
+            Input.Signal.REPORT_DUE,
+            next == Mode.EVENTS ? settings.checkpointInterval() : settings.heartbeatInterval()));
+    return new Checkpoint(next, stored, beats ? pulse : Optional.empty(), hasRung ? count + 1 : count);
   }
 
-  /** Makes a last write, after the one in progress. It is not retried. */
-  void end() {
-    current = current.in(State.STOPPED);
-    cancelNext();
-    if (writing == null || !writing.stop()) {
-      storeLast();
-    }
+  Checkpoint write(InstanceProgress now, boolean isIdle, Consumer<Effect> effects) {
+    effects.accept(new Effect.Report(now, isIdle));
+    return new Checkpoint(Mode.WRITING, stored, Optional.empty(), mode == Mode.BACKOFF ? count : 0);
   }
 
-  private void storeLast() {
-    environment
-        .loop()
-        .whenComplete(
-            attempt(),
-            (written, failure) -> {
-              if (failure != null) {
-                environment.warn("ends, and cannot store its offset: " + failure);
-              }
-              listener.ended();
-            });
+  static Checkpoint written(Input.Reported done) {
+    return new Checkpoint(Mode.WRITTEN, done.report().progress(), done.pulse(), 0);
   }
 
-  @Override
-  public CompletionStage<Written> attempt() {
-    InstanceProgress progress = current;
-    Instant now = environment.loop().now();
-    boolean isIdle =
-        progress.equals(stored) && progress.state() == State.RUNNING && listener.isWaiting();
-    idleReports = isIdle ? idleReports + 1 : 0;
-    return environment
-        .store()
-        .checkpoint(isIdle ? progress.toIdle(now) : progress.toStored(now))
-        .thenApply(isOwner -> new Written(progress, isOwner));
-  }
-
-  @Override
-  public void succeeded(Written written) {
-    writing = null;
-    if (!written.isOwner()) {
-      environment.warn("was started elsewhere too, and stops here");
-      listener.ended();
-      return;
-    }
-    stored = written.progress();
-    if (current.state() == State.STOPPED) {
-      storeLast();
-      return;
-    }
-    if (isDue()) {
-      store();
-    } else {
-      SubscriptionSettings settings = environment.settings();
-      storeAfter(eventsToStore() > 0 ? settings.checkpointInterval() : heartbeat());
-    }
-    listener.stored();
-  }
-
-  @Override
-  public boolean failed(int attempts, Throwable failure) {
-    environment.warnOfRetry("store its offset", failure);
-    return true;
-  }
-
-  @Override
-  public void stopped(Throwable failure) {
-    storeLast();
+  Checkpoint failed(SubscriptionSettings settings, Consumer<Effect> effects) {
+    effects.accept(new Effect.Wake(Input.Signal.REPORT_DUE, settings.backoff(count + 1)));
+    return new Checkpoint(Mode.BACKOFF, stored, Optional.empty(), count + 1);
   }
 }

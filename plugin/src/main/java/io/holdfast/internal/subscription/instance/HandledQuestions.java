@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
-import io.holdfast.feed.ParkedEvent;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.Delivery;
@@ -10,6 +13,9 @@ import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.EventsAhead;
 import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.HandledAnswer;
+import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.ProgressStore;
+import io.holdfast.internal.subscription.store.ParkedRows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,8 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,47 +62,59 @@ final class HandledQuestions {
     }
   }
 
-  private final InstanceEnvironment environment;
+  private final LocalSubscription local;
+  private final EventLoop loop;
+  private final ProgressStore.Session session;
+  private final ParkedRows rows;
+  private final Supplier<InstanceProgress> progress;
+  private final Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> ahead;
   private final PassedVersions passed = new PassedVersions();
   private final Map<String, List<Waiter>> waiting = new HashMap<>();
 
   /** The last event of which a part was parked. Other parts may follow. */
   private @Nullable Delivery lastParked;
 
-  /** The progress of the instance; empty until it begins to read. */
-  private Supplier<Optional<InstanceProgress>> progress = Optional::empty;
+  /** How often the instance has lost its place. An answer counts only if this has not changed. */
+  private int doubts;
 
-  /** How often the instance has begun at another offset. */
-  private int beginnings;
+  private boolean knowsPlace;
 
   /** Whether the events ahead are being read, or will be after a pause. */
   private boolean isLooking;
 
-  private boolean isOffsetInDoubt;
-
-  HandledQuestions(InstanceEnvironment environment) {
-    this.environment = environment;
+  /**
+   * @param ahead reads the events after an offset that are stored now
+   */
+  HandledQuestions(
+      LocalSubscription local,
+      EventLoop loop,
+      ProgressStore.Session session,
+      ParkedRows rows,
+      Supplier<InstanceProgress> progress,
+      Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> ahead) {
+    this.local = local;
+    this.loop = loop;
+    this.session = session;
+    this.rows = rows;
+    this.progress = progress;
+    this.ahead = ahead;
   }
 
-  /** The instance begins to read, at its start. */
-  void begin(Supplier<InstanceProgress> current) {
-    progress = () -> Optional.of(current.get());
-    isOffsetInDoubt = false;
-    UUID generation = current.get().generation();
+  /** The instance may have to handle events again. Nobody is told "handled" until {@link #begin}. */
+  void doubt() {
+    doubts++;
+    knowsPlace = false;
+    passed.clear();
+  }
+
+  /** The instance knows its place. */
+  void begin() {
+    knowsPlace = true;
+    UUID generation = progress.get().generation();
     // Such a caller may know of a reset that this instance has not noticed yet. It asks again.
     waiters().stream().filter(waiter -> !waiter.events.mayBeIn(generation)).forEach(this::remove);
+    waiters().forEach(waiter -> waiter.isLookedFor = false);
     lookAfter(Duration.ZERO);
-  }
-
-  /** The instance asks its handler for the offset. {@link #begin} follows. */
-  void offsetInDoubt() {
-    isOffsetInDoubt = true;
-  }
-
-  /** The instance begins at another offset. Events must be handled again from there on. */
-  void beginAgain() {
-    beginnings++;
-    passed.clear();
   }
 
   /**
@@ -117,12 +136,12 @@ final class HandledQuestions {
 
   private void addWaiter(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
     Waiter waiter = new Waiter(events, reply);
-    waiter.end = environment.loop().after(waitTime, () -> forget(waiter));
+    waiter.end = loop.after(waitTime, () -> forget(waiter));
     waiting.computeIfAbsent(events.streamId(), added -> new ArrayList<>()).add(waiter);
   }
 
   private Duration timeToDeliver(AwaitedEvents events) {
-    long ageMillis = environment.loop().now().toEpochMilli() - events.recordedAtMillis();
+    long ageMillis = loop.now().toEpochMilli() - events.recordedAtMillis();
     return Duration.ofMillis(Math.max(0, DELIVERY_TIME.toMillis() - Math.max(0, ageMillis)));
   }
 
@@ -149,7 +168,7 @@ final class HandledQuestions {
     if (isParked) {
       lastParked = event;
     }
-    if (!event.last()) {
+    if (!event.last() || !knowsPlace) {
       return;
     }
     boolean isPartParked = lastParked != null && event.isPartOf(lastParked);
@@ -163,58 +182,47 @@ final class HandledQuestions {
     }
   }
 
-  /** Answers for events that are passed, unless a ledger has lost them since. */
+  /** Answers for events that are passed, unless the store has lost them since. */
   private void answer(AwaitedEvents events, Consumer<HandledAnswer> reply) {
-    if (!environment.handler().hasLedger()) {
-      answerWhetherParked(events, reply);
-      return;
-    }
-    int beginning = beginnings;
-    environment
-        .loop()
-        .whenComplete(
-            environment.handler().isCurrent(),
-            (isCurrent, failure) -> {
-              if (failure != null) {
-                reply.accept(
-                    new HandledAnswer.Behind(State.RETRYING, FailureText.of(failure), null));
-              } else if (isCurrent && !isOffsetInDoubt && beginning == beginnings) {
-                answerWhetherParked(events, reply);
-              } else {
-                addWaiter(events, environment.settings().heartbeatInterval(), reply);
-              }
-            });
+    int before = doubts;
+    loop.whenComplete(
+        session.current(progress.get().offset()),
+        (position, failure) -> {
+          if (position == null) {
+            reply.accept(new HandledAnswer.Behind(State.RETRYING, FailureText.of(requireNonNull(failure)), null));
+          } else if (position.isEmpty() || before != doubts) {
+            addWaiter(events, local.settings().heartbeatInterval(), reply);
+            lookAfter(local.settings().pollInterval());
+          } else {
+            answerWhetherParked(
+                events, position.get().lists(events.streamId(), events.fromVersion(), events.toVersion()), reply);
+          }
+        });
   }
 
-  private void answerWhetherParked(AwaitedEvents events, Consumer<HandledAnswer> reply) {
-    if (passed.includeHandled(events)) {
+  /**
+   * Without an answer, the caller asks again.
+   *
+   * @param isListed whether the store has one of the events as parked. Its row may be missing
+   */
+  private void answerWhetherParked(AwaitedEvents events, boolean isListed, Consumer<HandledAnswer> reply) {
+    if (!isListed && passed.includeHandled(events)) {
       reply.accept(new HandledAnswer.Handled());
       return;
     }
-    int beginning = beginnings;
-    environment
-        .loop()
-        .whenComplete(
-            environment.store().parked(events.streamId(), events.fromVersion(), events.toVersion()),
-            (parked, failure) -> {
-              // Without an answer, the caller asks again.
-              if (failure != null) {
-                LOG.debug("Cannot read whether {} are parked: {}", events, failure.toString());
-              } else if (beginning == beginnings) {
-                answer(events, parked, reply);
-              }
-            });
-  }
-
-  private void answer(
-      AwaitedEvents events, List<ParkedEvent> parked, Consumer<HandledAnswer> reply) {
-    if (!parked.isEmpty()) {
-      ParkedEvent event = parked.get(0);
-      reply.accept(new HandledAnswer.Parked(event.version(), event.error()));
-    } else {
-      passed.addHandled(events);
-      reply.accept(new HandledAnswer.Handled());
-    }
+    int before = doubts;
+    loop.whenComplete(
+        rows.ofStream(events.streamId(), events.fromVersion(), events.toVersion()),
+        (parked, failure) -> {
+          if (parked == null || before != doubts) {
+            LOG.debug("Cannot tell whether {} are parked", events, failure);
+          } else if (!parked.isEmpty()) {
+            reply.accept(new HandledAnswer.Parked(parked.get(0).version(), parked.get(0).error()));
+          } else if (!isListed) {
+            passed.addHandled(events);
+            reply.accept(new HandledAnswer.Handled());
+          }
+        });
   }
 
   private List<Waiter> waiters() {
@@ -222,9 +230,9 @@ final class HandledQuestions {
   }
 
   private void lookAfter(Duration pause) {
-    if (!isLooking && !waiting.isEmpty() && progress.get().isPresent()) {
+    if (!isLooking && !waiting.isEmpty() ) {
       isLooking = true;
-      environment.loop().after(pause, this::look);
+      loop.after(pause, this::look);
     }
   }
 
@@ -234,18 +242,19 @@ final class HandledQuestions {
       isLooking = false;
       return;
     }
-    int beginning = beginnings;
-    environment
-        .loop()
-        .whenComplete(
-            CompletableFuture.completedStage(progress.get().orElseThrow().offset())
-                .thenCompose(environment.ahead()),
-            (ahead, failure) -> {
-              if (failure != null) {
-                LOG.debug("Cannot read the events ahead: {}", failure.toString());
-              }
-              looked(waiters, beginning == beginnings ? ahead : null);
-            });
+    if (!knowsPlace) {
+      looked(waiters, null);
+      return;
+    }
+    int before = doubts;
+    loop.whenComplete(
+        completedFuture(progress.get().offset()).thenCompose(ahead),
+        (found, failure) -> {
+          if (failure != null) {
+            LOG.debug("Cannot read the events ahead: {}", failure.toString());
+          }
+          looked(waiters, found != null && before == doubts ? found.orElse(null) : null);
+        });
   }
 
   /**
@@ -268,13 +277,13 @@ final class HandledQuestions {
       }
     }
     isLooking = false;
-    if (waiters().stream().anyMatch(one -> !one.isLookedFor)) {
-      lookAfter(hasAnswered ? PAUSE : environment.settings().pollInterval());
+    if (knowsPlace && waiters().stream().anyMatch(one -> !one.isLookedFor)) {
+      lookAfter(hasAnswered ? PAUSE : local.settings().pollInterval());
     }
   }
 
   private void reportTo(Waiter waiter, @Nullable EventsAhead ahead) {
-    InstanceProgress now = progress.get().orElseThrow();
+    InstanceProgress now = progress.get();
     waiter.reply.accept(
         new HandledAnswer.Behind(now.state(), now.error(), ahead == null ? null : ahead.lag()));
   }

@@ -4,211 +4,103 @@ package io.holdfast.internal.subscription.instance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.feed.offset.InstanceSlices;
-import io.holdfast.internal.subscription.EventLoop;
-import io.holdfast.internal.subscription.InstanceHandler;
-import io.holdfast.internal.subscription.OffsetText;
-import io.holdfast.internal.subscription.Retry;
+import io.holdfast.internal.subscription.InTurn;
+import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.instance.Input.Signal;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import org.apache.pekko.Done;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The part of one instance in a change of the number of instances. It handles no event meanwhile.
  *
  * <ol>
- *   <li>Each instance stores its final offset, in the state {@link Progress#HANDED_OVER}. If the
- *       handler stores the offset, it is sealed there first, so that no late transaction commits.
- *   <li>Instance 0 waits for all these offsets, and divides them among the new instances. If the
- *       handler stores offsets, it stores the new ones there.
+ *   <li>Each instance seals its offset, and reports it in the state {@link Progress#HANDED_OVER}.
+ *   <li>Instance 0 waits for all these offsets, and divides them among the new instances.
  *   <li>Instance 0 begins the next generation, with the new number.
  * </ol>
  *
- * <p>Once requested, the change cannot be undone, and each step can be retried. So after a crash
- * the next owner of the instance continues it. No new instance begins before all old ones have
- * ended.
+ * <p>Once the handler allows the change, it cannot be undone, and each part can be retried. So after
+ * a crash the next owner of the instance continues it. No new instance begins before all old ones
+ * have ended.
  */
-final class Handover implements Retry.Operation<Handover.Step> {
-  /**
-   * The result of one look.
-   *
-   * @param isOwner false if the instance has another owner
-   */
-  record Step(Subscription definition, boolean isOwner) {}
+record Handover(LocalSubscription local, int instance, UUID owner) {
+  private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
 
-  private final InstanceEnvironment environment;
-  private final Subscription old;
-  private final FeedOffset offset;
-  private final Consumer<Optional<Subscription>> onEnd;
-
-  /** The final offsets of the first instances. One attempt follows the other. */
-  private final List<FeedOffset> offsets = new ArrayList<>();
-
-  private volatile boolean isStored;
-  private Retry<Step> step;
-  private EventLoop.@Nullable Timer pause;
-
-  /**
-   * @param old the definition that asks for the change
-   * @param last the last progress of the instance
-   * @param onEnd gets the next definition; or nothing after {@link #stop}, or if the instance has
-   *     another owner
-   */
-  Handover(
-      InstanceEnvironment environment,
-      Subscription old,
-      Optional<Progress> last,
-      Consumer<Optional<Subscription>> onEnd) {
-    this.environment = environment;
-    this.old = old;
-    this.offset = old.offsetOf(environment.instance(), last);
-    this.isStored = last.filter(this::isFinal).isPresent();
-    this.onEnd = onEnd;
-    this.step = environment.retry(this);
-  }
-
-  private boolean isFinal(Progress progress) {
-    return progress.generation().equals(old.generation())
-        && progress.state().equals(Progress.HANDED_OVER);
-  }
-
-  private boolean isOld(Subscription definition) {
-    return definition.generation().equals(old.generation()) && definition.isRescaling();
-  }
-
-  @Override
-  public CompletionStage<Step> attempt() {
-    return environment
-        .store()
+  /** Goes as far as it can without waiting. */
+  CompletionStage<Input> next(Subscription old, FeedOffset reported) {
+    return local
         .read()
-        .thenCompose(now -> isOld(now) ? goOn() : completedFuture(new Step(now, true)));
+        .thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : over());
   }
 
-  private CompletionStage<Step> goOn() {
-    return (isStored ? completedFuture(true) : storeFinalOffset())
-        .thenCompose(
-            isOwner ->
-                isOwner && environment.instance() == 0
-                    ? collect()
-                    : completedFuture(new Step(old, isOwner)));
+  private CompletionStage<Input> over() {
+    return local.read().thenApply(now -> Signal.HANDED_OVER);
   }
 
-  private CompletionStage<Boolean> storeFinalOffset() {
-    InstanceHandler handler = environment.handler();
-    FeedOffset otherwise =
-        handler.storesOffset() ? old.beginningOf(environment.instance()) : offset;
-    return handler
-        .seal(this::requireOld)
-        .thenCompose(
-            last ->
-                environment
-                    .store()
-                    .checkpoint(
-                        new Progress(
-                            old.generation(),
-                            last.orElse(otherwise),
-                            Progress.HANDED_OVER,
-                            0,
-                            null,
-                            environment.loop().now())))
-        .thenApply(
-            isOwner -> {
-              isStored = isOwner;
-              return isOwner;
-            });
-  }
-
-  private CompletionStage<Void> requireOld() {
-    return environment
-        .store()
-        .read()
-        .thenAccept(
-            now -> {
-              if (!isOld(now)) {
-                throw new OffsetText.RescaledException();
-              }
-            });
-  }
-
-  private CompletionStage<Step> collect() {
-    CompletionStage<Boolean> isComplete = completedFuture(true);
-    for (int i = offsets.size(); i < old.instances(); i++) {
-      isComplete = isComplete.thenCompose(soFar -> soFar ? collectNext() : completedFuture(false));
+  private CompletionStage<Input> goOn(Subscription old, FeedOffset reported) {
+    // The tool knows no handlers, so it may ask for any number.
+    Optional<String> obstacle = local.progress().obstacle(old.instances(), old.nextInstances());
+    if (obstacle.isPresent()) {
+      LOG.warn("Subscription '{}' keeps its {} instances: {}", local.name(), old.instances(), obstacle.get());
+      return local.store().setNextInstances(local.name(), old, 0).thenCompose(done -> over());
     }
-    return isComplete
-        .thenCompose(all -> all ? beginNext() : completedFuture(old))
-        .thenApply(now -> new Step(now, true));
+    return finalOffset(old, instance)
+        .thenCompose(
+            own ->
+                own.isPresent()
+                    ? collect(old)
+                    : local
+                        .progress()
+                        .seal(old, instance, reported)
+                        .thenCompose(sealed -> sealed.isEmpty() ? over() : report(old, sealed.get())));
   }
 
-  private CompletionStage<Boolean> collectNext() {
-    return environment
-        .store()
-        .progressOf(offsets.size())
+  private CompletionStage<Optional<FeedOffset>> finalOffset(Subscription old, int of) {
+    return local
+        .report(of)
         .thenApply(
             found ->
-                found.filter(this::isFinal).isPresent()
-                    && offsets.add(found.orElseThrow().offset()));
+                found
+                    .filter(last -> last.generation().equals(old.generation()) && last.state().equals(Progress.HANDED_OVER))
+                    .map(Progress::offset));
   }
 
-  private CompletionStage<Subscription> beginNext() {
-    FeedOffset all = InstanceSlices.ofInstances(offsets);
-    InstanceHandler handler = environment.handler();
-    int instances = old.nextInstances();
-    CompletionStage<Done> assigned = completedFuture(Done.getInstance());
-    for (int i = 0; i < instances; i++) {
-      int instance = i;
-      FeedOffset first = InstanceSlices.within(all, InstanceSlices.slicesOf(instance, instances));
-      assigned =
-          assigned.thenCompose(
-              done -> handler.assign(instance, instances, first, this::requireOld));
+  private CompletionStage<Input> report(Subscription old, FeedOffset sealed) {
+    Progress last =
+        new Progress(old.generation(), sealed, Progress.HANDED_OVER, 0, null, local.clocks().wall().instant());
+    return local
+        .store()
+        .checkpoint(local.name(), instance, owner, last)
+        .thenCompose(isOwner -> isOwner ? collect(old) : completedFuture(Signal.SUPERSEDED));
+  }
+
+  private CompletionStage<Input> collect(Subscription old) {
+    if (instance != 0) {
+      return completedFuture(Signal.STILL_HANDING_OVER);
     }
-    // A handler whose offsets are deleted rebuilds its data, from where the subscription began.
-    FeedOffset beginning = handler.storesOffset() ? old.beginning() : all;
-    return assigned
-        .thenCompose(done -> environment.store().rescale(old, beginning))
-        .thenCompose(done -> environment.store().read());
+    return InTurn.together(old.instances(), other -> finalOffset(old, other))
+        .thenCompose(
+            all ->
+                all.contains(Optional.<FeedOffset>empty())
+                    ? completedFuture(Signal.STILL_HANDING_OVER)
+                    : beginNext(old, all.stream().map(Optional::orElseThrow).toList()));
   }
 
-  @Override
-  public void succeeded(Step result) {
-    if (step.isStopped() || !result.isOwner()) {
-      onEnd.accept(Optional.empty());
-    } else if (isOld(result.definition())) {
-      pause = environment.loop().after(environment.settings().pollInterval(), this::lookAgain);
-    } else {
-      onEnd.accept(Optional.of(result.definition()));
-    }
-  }
-
-  private void lookAgain() {
-    pause = null;
-    step = environment.retry(this);
-  }
-
-  @Override
-  public boolean failed(int attempts, Throwable failure) {
-    environment.warnOfRetry("hand its slices over", failure);
-    return true;
-  }
-
-  @Override
-  public void stopped(Throwable failure) {
-    onEnd.accept(Optional.empty());
-  }
-
-  /** Ends when the attempt in progress has completed. */
-  void stop() {
-    if (pause != null) {
-      pause.cancel();
-      onEnd.accept(Optional.empty());
-    } else if (!step.stop()) {
-      onEnd.accept(Optional.empty());
-    }
+  private CompletionStage<Input> beginNext(Subscription old, List<FeedOffset> sealed) {
+    return local
+        .progress()
+        .assign(old, sealed)
+        .thenCompose(
+            beginning ->
+                beginning.isEmpty()
+                    ? completedFuture(null)
+                    : local.store().rescale(local.name(), old, beginning.get()))
+        .thenCompose(done -> over());
   }
 }

@@ -6,7 +6,9 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param generation the subscription's generation that the offset belongs to
  * @param offset the offset after the last event that was handled or parked
- * @param events the number of events that were handled or parked
+ * @param events how many events were handled or parked, unless the handler stores the offset
  * @param state the state to report
  * @param attempts how often the present step has failed
  * @param error the last failure of the present step
@@ -37,15 +39,18 @@ record InstanceProgress(
     return new InstanceProgress(generation, offset, events, state, attempts, error);
   }
 
-  /** The progress after an event that was handled or parked. */
-  InstanceProgress after(Delivery event) {
+  /**
+   * The progress after events that were handled or parked.
+   *
+   * @param isAtRisk whether a crash would repeat them until the offset is reported
+   */
+  InstanceProgress after(List<Delivery> passed, boolean isAtRisk) {
+    int last = passed.size() - 1;
+    while (last >= 0 && !passed.get(last).isResumable()) {
+      last--;
+    }
     return new InstanceProgress(
-        generation,
-        event.isResumable() ? event.offset() : offset,
-        events + 1,
-        state,
-        attempts,
-        error);
+        generation, last < 0 ? offset : passed.get(last).offset(), events + (isAtRisk ? passed.size() : 0), state, attempts, error);
   }
 
   /** The same progress in a state without a failure. */
@@ -58,11 +63,6 @@ record InstanceProgress(
     return new InstanceProgress(generation, offset, events, State.RETRYING, attempts, error);
   }
 
-  /** Whether no event was passed between the two. */
-  boolean isAtSameEvent(InstanceProgress other) {
-    return events == other.events && offset.equals(other.offset);
-  }
-
   /** Whether the two differ in nothing but their events. */
   boolean hasSameStatus(InstanceProgress other) {
     return generation.equals(other.generation)
@@ -71,12 +71,8 @@ record InstanceProgress(
         && Objects.equals(error, other.error);
   }
 
-  /** The report of an instance that is {@link Progress#IDLE}. */
-  Progress toIdle(Instant now) {
-    return new Progress(generation, offset, state.name(), Progress.IDLE, error, now);
-  }
-
-  Progress toStored(Instant now) {
-    return new Progress(generation, offset, state.name(), attempts, error, now);
+  Progress toStored(Instant now, boolean isIdle, Optional<UUID> pulse) {
+    return new Progress(
+        generation, offset, state.name(), isIdle && state == State.RUNNING ? Progress.IDLE : attempts, error, now, pulse.orElse(null));
   }
 }

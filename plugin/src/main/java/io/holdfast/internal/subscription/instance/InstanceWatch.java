@@ -1,105 +1,145 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
-import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.feed.offset.PassedOffsets;
-import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.metrics.SubscriptionMeters;
+import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Connects an instance with its node, and shows its state in meters and problems. Used on the event
- * loop only.
- */
-final class InstanceWatch implements InstanceHost {
+/** Shows an instance's state in meters, problems and the log. Used on the event loop only. */
+final class InstanceWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(InstanceWatch.class);
+
   /** With the default backoff, three seconds. */
   private static final int REPORTED_FAILURES = 5;
 
+  /** By default, an event is handled or parked within a minute, unless its handler never completes. */
+  private static final Duration MAX_STANDSTILL = Duration.ofMinutes(5);
+
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
+
   private final LocalSubscription local;
   private final int number;
-  private final Instant createdAt = Instant.now();
-  private final Measurements measurements;
-  private final SubscriptionMeters meters;
-  private @Nullable FeedOffset lastOffset;
 
-  InstanceWatch(LocalSubscription local, int number) {
+  /** The time of the event at hand or of the last one, or when there was last nothing to do. */
+  private Instant reached;
+
+  private boolean hasNewEvents;
+  private boolean hasPassedEvents;
+  private Instant lastMove;
+  private boolean isStandstillLogged;
+  private Instant quietUntil = Instant.MIN;
+  private int unloggedFailures;
+
+  InstanceWatch(LocalSubscription local, int number, Instant now) {
     this.local = local;
     this.number = number;
-    this.measurements = Measurements.get(local.system());
-    this.meters = local.meters();
+    this.reached = now;
+    this.lastMove = now;
   }
 
-  @Override
-  public CompletionStage<Optional<Subscription>> nextPoll() {
-    return local.nextPoll();
+  void offered(Delivery first) {
+    hasNewEvents = true;
+    if (first instanceof Delivery.Given given) {
+      reached = Instant.ofEpochMilli(given.event().event().timestamp());
+    }
   }
 
-  @Override
-  public CompletionStage<?> confirm() {
-    return local.confirmed(local.selection(local.definition()), Done.getInstance());
+  void saw(Input input) {
+    hasPassedEvents |= input instanceof Input.Passed;
+    if (input == Input.Signal.SUPERSEDED) {
+      warn("was started elsewhere too, and stops here");
+    } else if (input instanceof Input.MustPark parking) {
+      parking
+          .row()
+          .filter(row -> row.attempts() > 0)
+          .ifPresent(
+              row -> {
+                local.meters().failed();
+                warn("parks %s after %s attempts: %s".formatted(Backlog.describe(parking.event()), row.attempts(), row.error()));
+              });
+    }
   }
 
-  @Override
-  public void stuck(String problem) {
-    measurements.report(Problem.SUBSCRIPTION_STUCK, problem);
-  }
-
-  @Override
-  public void failed() {
-    meters.failed();
-  }
-
-  @Override
-  public boolean isStopping() {
-    return local.isNodeStopping();
+  /** Logs the first failure, and then at most one in each interval. */
+  void warnOfRetry(String operation, String error, Instant now) {
+    local.meters().failed();
+    unloggedFailures++;
+    if (!now.isBefore(quietUntil)) {
+      warn(
+          "cannot %s yet, and tries again%s: %s"
+              .formatted(
+                  operation,
+                  unloggedFailures == 1 ? "" : " (failure %s since the last warning)".formatted(unloggedFailures),
+                  error));
+      unloggedFailures = 0;
+      quietUntil = now.plus(WARNING_INTERVAL);
+    }
   }
 
   /** Must be called in each poll interval. */
-  void look(EventProcessor processor, ParkedStreams parked) {
-    InstanceProgress progress = processor.progress();
-    meters.set(
-        number,
-        new SubscriptionMeters.Instance(
-            progress.state().name().toLowerCase(Locale.ROOT), processor.lag(), parked.count()));
+  void look(InstanceState state, int parked, Instant now) {
+    InstanceProgress progress = state.progress();
+    boolean isIdle = state.isWaiting() && progress.error() == null;
+    if (isIdle && !hasNewEvents && progress.state() == State.RUNNING) {
+      reached = now;
+    }
+    local
+        .meters()
+        .set(
+            number,
+            new SubscriptionMeters.Instance(
+                state.wanted() == null ? "starting" : progress.state().name().toLowerCase(Locale.ROOT),
+                reached.isAfter(now) ? Duration.ZERO : Duration.between(reached, now),
+                parked));
     if (progress.attempts() >= REPORTED_FAILURES) {
-      report(
-          Problem.SUBSCRIPTION_FAILING,
-          "has failed %s times in a row".formatted(progress.attempts()));
+      report(Problem.SUBSCRIPTION_FAILING, "has failed %s times in a row".formatted(progress.attempts()));
     }
-    if (parked.count() > 0) {
-      report(Problem.SUBSCRIPTION_PARKED, "has parked events: " + parked.count());
+    if (parked > 0) {
+      report(Problem.SUBSCRIPTION_PARKED, "has parked events: " + parked);
     }
-    // During a rebuild, a replay would search the feed for events that the instance reaches anyway.
-    boolean standsStill = progress.offset().equals(lastOffset);
-    lastOffset = progress.offset();
-    parked.look(
-        event ->
-            !local.definition().paused()
-                && (standsStill || PassedOffsets.hasPassed(progress.offset(), event)));
+    if (isIdle || hasPassedEvents) {
+      lastMove = now;
+      isStandstillLogged = false;
+    }
+    hasNewEvents = false;
+    hasPassedEvents = false;
+    lookAtStandstill(Duration.between(lastMove, now), progress.error());
   }
 
-  /** Must be called instead of {@link #look} until the instance is taken over. */
-  void starting() {
-    meters.set(
-        number,
-        new SubscriptionMeters.Instance("starting", Duration.between(createdAt, Instant.now()), 0));
+  private void lookAtStandstill(Duration time, @Nullable String error) {
+    if (time.compareTo(MAX_STANDSTILL) >= 0) {
+      String problem =
+          "has made no progress for %s minutes: %s"
+              .formatted(time.toMinutes(), error == null ? "its offset cannot be stored or handed over" : error);
+      report(Problem.SUBSCRIPTION_STUCK, problem);
+      if (!isStandstillLogged) {
+        warn(problem);
+      }
+      isStandstillLogged = true;
+    }
+  }
+
+  private void warn(String text) {
+    LOG.warn(ofInstance(text));
   }
 
   private void report(Problem problem, String text) {
-    measurements.report(
-        problem, "Instance %s of subscription '%s' %s".formatted(number, local.name(), text));
+    local.node().problems().accept(problem, ofInstance(text));
+  }
+
+  private String ofInstance(String text) {
+    return "Instance %s of subscription '%s' %s".formatted(number, local.name(), text);
   }
 
   void close() {
-    meters.remove(number);
+    local.meters().remove(number);
   }
 }

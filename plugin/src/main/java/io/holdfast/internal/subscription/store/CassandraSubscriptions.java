@@ -8,6 +8,7 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
 import io.holdfast.internal.cassandra.subscriptions.ParkedEventsTable.ParkedRow;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionInstancesTable;
@@ -15,7 +16,10 @@ import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -162,7 +166,24 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Optional<Progress>> progress(String name, int instance) {
     return instances(table -> table.read(name, instance))
-        .thenApply(found -> found.flatMap(CassandraSubscriptions::reported));
+        .thenApply(found -> found.flatMap(CassandraSubscriptions::reported))
+        .thenCompose(
+            found -> {
+              UUID pulse = found.map(Progress::pulse).orElse(null);
+              return pulse == null
+                  ? completedFuture(found)
+                  : instances(table -> table.lastBeat(pulse)).thenApply(beat -> found.map(report -> report.withBeat(beat)));
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasPulses() {
+    return storage.with(tables -> tables.allows(SchemaVersion::hasPulses));
+  }
+
+  @Override
+  public CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept) {
+    return instances(table -> table.beat(pulse, at, kept));
   }
 
   @Override
@@ -213,7 +234,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
                     progress.state(),
                     progress.attempts(),
                     progress.error(),
-                    progress.at())));
+                    progress.at(), progress.pulse())));
   }
 
   @Override
@@ -269,7 +290,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
                     stored.state(),
                     stored.attempts(),
                     stored.error(),
-                    stored.at()));
+                    stored.at(), stored.pulse()));
   }
 
   private static ParkedEvent parkedEvent(ParkedRow row) {

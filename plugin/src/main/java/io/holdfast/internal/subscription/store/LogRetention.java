@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription.store;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
@@ -66,9 +67,11 @@ public final class LogRetention {
   /** Where each log began after the last run. */
   private final Map<UUID, Long> begins = new ConcurrentHashMap<>();
 
+  @GuardedBy("this")
   private boolean running;
 
   /** When the last run ended. */
+  @GuardedBy("this")
   private Moment lastRun;
 
   /**

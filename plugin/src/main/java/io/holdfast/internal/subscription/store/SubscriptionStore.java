@@ -62,6 +62,16 @@ public interface SubscriptionStore {
       return nextInstances != 0;
     }
 
+    /** Whether the change of the number of instances that another definition asks for is still on. */
+    public boolean isHandoverOf(Subscription old) {
+      return generation.equals(old.generation) && isRescaling();
+    }
+
+    /** Whether this definition has the number of instances of an earlier one, and keeps it. */
+    public boolean keepsInstancesOf(Subscription earlier) {
+      return instances == earlier.instances && !isRescaling();
+    }
+
     /** The number of partitions for parked events. It never changes, so that they need not move. */
     public int partitions() {
       return firstInstances == 0 ? instances : firstInstances;
@@ -100,15 +110,11 @@ public interface SubscriptionStore {
    * @param state the state of the instance, as one word
    * @param attempts how often its present work has failed
    * @param error the last failure
-   * @param at the time of this report, by the clock of the instance's node
+   * @param at the time of this report, or of its pulse's last beat, by the clock of the instance's node
+   * @param pulse the node's sign of life, if the instance is idle and reports no more by itself
    */
   record Progress(
-      UUID generation,
-      FeedOffset offset,
-      String state,
-      int attempts,
-      @Nullable String error,
-      Instant at) {
+      UUID generation, FeedOffset offset, String state, int attempts, @Nullable String error, Instant at, @Nullable UUID pulse) {
     /** The state of an instance that has left its slices to those of the next generation. */
     public static final String HANDED_OVER = "HANDED_OVER";
 
@@ -118,6 +124,15 @@ public interface SubscriptionStore {
      * retries.
      */
     public static final int IDLE = -1;
+
+    public Progress(UUID generation, FeedOffset offset, String state, int attempts, @Nullable String error, Instant at) {
+      this(generation, offset, state, attempts, error, at, null);
+    }
+
+    /** The same report, renewed by the last beat of its pulse. */
+    public Progress withBeat(Optional<Instant> beat) {
+      return new Progress(generation, offset, state, attempts, error, beat.filter(at::isBefore).orElse(at), pulse);
+    }
   }
 
   /** An id for a new owner of an instance. */
@@ -203,6 +218,16 @@ public interface SubscriptionStore {
 
   /** The progress of an instance; empty if it has no checkpoint. */
   CompletionStage<Optional<Progress>> progress(String name, int instance);
+
+  /** Whether every node that can run on the store reads the pulses of reports. */
+  CompletionStage<Boolean> hasPulses();
+
+  /**
+   * Renews all reports that name a pulse.
+   *
+   * @param kept how long the beat must stay stored
+   */
+  CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept);
 
   /**
    * Makes {@code owner} the owner of the instance. From now on, checkpoints of other owners are

@@ -29,8 +29,7 @@ class HandledCallsTest {
   @Test
   @SuppressWarnings("NullAway") // The handler is not called.
   void endWithTheActorSystem() throws Exception {
-    ActorSystem<LoopActor.Message> system =
-        ActorSystem.create(Behaviors.empty(), "calls", ConfigFactory.load());
+    CompletableFuture<Void> system = new CompletableFuture<>();
     // Only its default methods work.
     EventStore store =
         (EventStore)
@@ -42,11 +41,11 @@ class HandledCallsTest {
         new EventConsumer(
             "orders", 1, FeedFilter.all(), EventHandling.oneByOne(event -> null), store);
     HandledCalls calls =
-        new HandledCalls(system, consumer, CompletableFuture.completedFuture(system.deadLetters()));
+        new HandledCalls(consumer, CompletableFuture.completedFuture(lost -> {}), Clocks.system(), system);
     CompletionStage<Void> call =
         calls.await(
             List.of(((Delivery.Given) MemoryFeed.event(1)).event().event()), Duration.ofDays(1));
-    system.terminate();
+    system.complete(null);
     Throwable failure = Patience.get(call.handle((done, thrown) -> thrown));
     assertThat(failure)
         .isInstanceOfSatisfying(

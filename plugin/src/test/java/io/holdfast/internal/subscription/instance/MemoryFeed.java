@@ -25,7 +25,7 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /** A feed of one stream. The version of an event is its place in the feed, from 1. */
-public final class MemoryFeed implements InstanceFeed {
+public final class MemoryFeed implements FeedReader {
   private final List<Delivery> events = new ArrayList<>();
   private final Set<Delivery> deleted = new HashSet<>();
   private final int maxBatch;
@@ -88,30 +88,32 @@ public final class MemoryFeed implements InstanceFeed {
     return (int) ((FeedPosition) offset).positionInSingleLog().orElseThrow() - 1;
   }
 
-  CompletionStage<EventsAhead> ahead(FeedOffset from) {
+  @Override
+  public CompletionStage<Void> scan(FeedFilter filter, FeedOffset from, Function<List<Delivery>, CompletionStage<Boolean>> reader) {
     looks++;
-    List<Long> versions =
-        events.stream()
-            .skip(positionOf(from))
-            .filter(event -> !deleted.contains(event))
-            .map(Delivery::version)
-            .toList();
-    EventsAhead ahead =
-        new EventsAhead(
-            versions.isEmpty()
-                ? Map.of()
-                : Map.of(
-                    "s",
-                    new AwaitedEvents("s", versions.get(0), versions.get(versions.size() - 1), 0)),
-            new Lag(versions.size(), false, Duration.ZERO));
-    return look.thenApply(permitted -> ahead);
+    List<Delivery> ahead = events.stream().skip(positionOf(from)).filter(event -> !deleted.contains(event)).toList();
+    return look.thenCompose(permitted -> InTurn.each(ahead, event -> reader.apply(List.of(event))));
   }
 
-  CompletionStage<FeedOffset> end() {
-    return CompletableFuture.completedFuture(after(events.size()));
+  /** The methods of the event store that an instance calls. */
+  EventStore store() {
+    return (EventStore)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {EventStore.class},
+            (self, method, values) ->
+                switch (method.getName()) {
+                  case "findOffset" -> CompletableFuture.completedFuture(after(events.size()));
+                  case "readStream" ->
+                      CompletableFuture.failedFuture(
+                          events.get((int) ((ReadStreamOptions) values[1]).fromVersion() - 1) instanceof Delivery.Unreadable event
+                              ? event.failure()
+                              : new IllegalStateException("no quorum"));
+                  default -> InvocationHandler.invokeDefault(self, method, values);
+                });
   }
 
-  /** Delays the answers of {@link #ahead} until the future completes. */
+  /** Delays the answers of {@link #scan} until the future completes. */
   CompletableFuture<Void> delayLook() {
     look = new CompletableFuture<>();
     return look;
@@ -134,7 +136,7 @@ public final class MemoryFeed implements InstanceFeed {
     Reading failed = reading;
     reading = null;
     if (failed != null) {
-      failed.onEnd.accept(new IllegalStateException("the feed is cut"));
+      failed.follower.ended(Optional.of(new IllegalStateException("the feed is cut")));
     }
   }
 
@@ -148,15 +150,12 @@ public final class MemoryFeed implements InstanceFeed {
   }
 
   @Override
-  public Runnable open(
-      FeedOffset from,
-      Function<List<Delivery>, CompletionStage<Done>> onDelivery,
-      Consumer<Throwable> onEnd) {
-    if (reading != null) {
+  public Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower) {
+if (reading != null) {
       throw new AssertionError("the feed is open already");
     }
     openings++;
-    Reading opened = new Reading(positionOf(from), onDelivery, onEnd);
+    Reading opened = new Reading(positionOf(from), follower);
     reading = opened;
     opened.deliver();
     return () -> {
@@ -167,18 +166,13 @@ public final class MemoryFeed implements InstanceFeed {
   }
 
   private final class Reading {
-    private final Function<List<Delivery>, CompletionStage<Done>> onDelivery;
-    private final Consumer<Throwable> onEnd;
+    private final Follower follower;
     private int next;
     private boolean isBusy;
 
-    Reading(
-        int next,
-        Function<List<Delivery>, CompletionStage<Done>> onDelivery,
-        Consumer<Throwable> onEnd) {
+    Reading(int next, Follower follower) {
       this.next = next;
-      this.onDelivery = onDelivery;
-      this.onEnd = onEnd;
+      this.follower = follower;
     }
 
     void deliver() {
@@ -188,14 +182,11 @@ public final class MemoryFeed implements InstanceFeed {
       List<Delivery> batch = nextBatch();
       if (!batch.isEmpty()) {
         isBusy = true;
-        onDelivery
-            .apply(batch)
+        follower.deliver(batch)
             .thenRun(
                 () -> {
                   isBusy = false;
-                  if (batch.get(batch.size() - 1) instanceof Delivery.Unreadable) {
-                    fail();
-                  }
+                  
                   deliver();
                 });
       }
@@ -203,12 +194,11 @@ public final class MemoryFeed implements InstanceFeed {
 
     private List<Delivery> nextBatch() {
       List<Delivery> batch = new ArrayList<>();
-      boolean isReadable = true;
-      while (isReadable && next < events.size() && batch.size() < maxBatch) {
+      while ( next < events.size() && batch.size() < maxBatch) {
         Delivery event = events.get(next++);
         if (!deleted.contains(event)) {
           batch.add(event);
-          isReadable = event instanceof Delivery.Given;
+          
         }
       }
       return batch;

@@ -44,6 +44,10 @@ final class MemoryStore {
   private Subscription subscription =
       new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, false, 0, 0);
   private @Nullable Object owner;
+ private int beats;
+
+ /** Whether all nodes know pulses. */
+ boolean hasPulses;
 
   /** Delays the next such operation until the future completes. A failure has no effect. */
   CompletableFuture<Void> delay(Operation operation) {
@@ -126,11 +130,17 @@ final class MemoryStore {
         : permissions.remove().thenApply(permitted -> effect.get());
   }
 
-  /** The store as a new owner sees it. */
-  InstanceStore forOwner() {
-    SubscriptionStore store =
-        (SubscriptionStore)
-            Proxy.newProxyInstance(
+  Subscription definition() {
+    return subscription;
+  }
+
+  /** How often a pulse has beaten. */
+  int beats() {
+    return beats;
+  }
+
+  SubscriptionStore proxy() {
+    return (SubscriptionStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {SubscriptionStore.class},
                 (proxy, method, arguments) ->
@@ -145,15 +155,14 @@ final class MemoryStore {
                                       && written.add((Progress) arguments[3]));
                       case "park" -> answer(Operation.PARK, () -> park((ParkedEvent) arguments[1]));
                       case "parked" ->
-                          CompletableFuture.completedFuture(
-                              parked((long) arguments[3], (long) arguments[4]));
-                      default -> throw new AssertionError("there is one instance: " + method);
-                    });
-    return new InstanceStore(
-        new ParkedRows(store, "test", subscription),
-        EventHandling.oneByOne(CompletableFuture::completedFuture),
-        0,
-        UUID.randomUUID());
+   CompletableFuture.completedFuture(arguments.length == 2 ? List.copyOf(parked) : parked((long) arguments[3], (long) arguments[4]));
+ case "removeParked" -> CompletableFuture.completedFuture(parked.remove(arguments[1]));
+ case "readEach" -> CompletableFuture.completedFuture(Map.of("test", subscription));
+ case "isOwner" -> CompletableFuture.completedFuture(arguments[2].equals(owner));
+ case "hasPulses" -> CompletableFuture.completedFuture(hasPulses);
+ case "beat" -> CompletableFuture.completedFuture(++beats);
+ default -> throw new AssertionError("there is one instance: " + method);
+ });
   }
 
   private Optional<Progress> take(Object next) {

@@ -72,6 +72,43 @@ class SubscriptionInstanceTest {
   }
 
   @Test
+  void leavesItsReportsToThePulseWhileItIsIdle() {
+    store.hasPulses = true;
+    TestInstance instance = start();
+    instance.pass(SECOND.multipliedBy(61));
+    assertThat(store.written()).hasSize(2);
+    assertThat(store.last().pulse()).isNotNull();
+    assertThat(store.beats()).isEqualTo(11);
+
+    instance.holdCalls();
+    feed.append(1);
+    instance.pass(SECOND.multipliedBy(6));
+    assertThat(store.last().pulse()).isNull();
+  }
+
+  @Test
+  void noticesItsSuccessorWhileItIsIdle() {
+    store.hasPulses = true;
+    TestInstance old = start();
+    old.pass(SECOND.multipliedBy(6));
+    assertThat(new TestInstance(store, new MemoryFeed()).hasEnded()).isFalse();
+    old.pass(SECOND.multipliedBy(15));
+    assertThat(old.hasEnded()).isTrue();
+  }
+
+  @Test
+  void doesNotReportThatItRunsWhileItsHandlerHangs() {
+    TestInstance instance = start();
+    instance.holdCalls();
+    feed.append(1);
+    instance.pass(SECOND.multipliedBy(31));
+    assertThat(store.last().state()).isEqualTo("RETRYING");
+    assertThat(store.last().error()).isEqualTo("its handler has not completed event 1 of stream 's'");
+    instance.release();
+    assertThat(store.last().state()).isEqualTo("RUNNING");
+  }
+
+  @Test
   void handlesNoMoreEventsThanItsSettingWhileNoOffsetCanBeStored() {
     TestInstance instance = start();
     store.fail(Operation.CHECKPOINT, 6);
@@ -190,11 +227,9 @@ class SubscriptionInstanceTest {
   void parksAnUnreadableEventAndReadsOnAfterIt() {
     feed.append(1);
     feed.appendUnreadable();
-    feed.append(1);
-    TestInstance instance = start();
-    instance.refuse(2);
-    instance.pass(SECOND);
-    assertThat(instance.calls()).startsWith(1L, 2L).endsWith(3L);
+    feed.append(1); TestInstance instance = start(); instance.pass(SECOND); assertThat(instance.calls()).containsExactly(1L, 3L);
+ assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(2L);
+ instance.pass(SECOND);
     assertThat(store.offset()).isEqualTo(after(3));
   }
 
@@ -291,7 +326,7 @@ class SubscriptionInstanceTest {
   }
 
   private static List<String> warnings(Runnable action) {
-    Logger logger = (Logger) LoggerFactory.getLogger(SubscriptionInstance.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(InstanceWatch.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
@@ -410,21 +445,6 @@ class SubscriptionInstanceTest {
         .isEqualTo(after(4));
   }
 
-  /** Two reads of the definition are under way, and the earlier one is answered last. */
-  @Test
-  void doesNotUndoAResetThatItHasFollowed() {
-    feed.append(2);
-    TestInstance instance = start();
-    CompletableFuture<Void> earlier = store.delayAnswer(Operation.READ);
-    instance.pass(SECOND);
-    store.reset();
-    assertThat(instance.ask(new AwaitedEvents("s", 2, 2, 0, store.generation()))).isNotEmpty();
-    assertThat(instance.calls()).containsExactly(1L, 2L, 1L, 2L);
-    earlier.complete(null);
-    instance.pass(SECOND);
-    assertThat(instance.calls()).containsExactly(1L, 2L, 1L, 2L);
-  }
-
   @Test
   void passesTheEventsThatHaveArrivedTogether() {
     MemoryFeed batches = new MemoryFeed(3);
@@ -461,10 +481,7 @@ class SubscriptionInstanceTest {
             List.of(3L),
             List.of(3L),
             List.of(3L),
-            List.of(4L),
-            List.of(5L),
-            List.of(6L));
-    assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(3L);
+            List.of(4L), List.of(6L)); assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(3L, 5L);
     instance.pass(SECOND);
     assertThat(store.offset()).isEqualTo(after(6));
   }

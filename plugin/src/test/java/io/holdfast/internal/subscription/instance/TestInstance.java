@@ -39,44 +39,45 @@ final class TestInstance {
   private final List<Long> handled = new ArrayList<>();
   private final List<String> stuck = new ArrayList<>();
   private final Map<Long, Throwable> failures = new HashMap<>();
-  private final SubscriptionInstance instance;
+  private final InstanceRunner instance;
   private boolean isHeld;
   private @Nullable CompletableFuture<Done> call;
 
   TestInstance(MemoryStore store, MemoryFeed feed) {
-    instance = create(store, feed, this::handle);
+    instance = create(store, feed, EventHandling.inBatches(feed.maxBatch(), this::handle));
     loop.run();
   }
 
   /** An instance with another handler. The methods that concern the handler have no effect. */
-  TestInstance(MemoryStore store, MemoryFeed feed, InstanceHandler handler) {
-    instance = create(store, feed, handler);
+  TestInstance(MemoryStore store, MemoryFeed feed, TransactionalFeedHandler handler) {
+    instance = create(store, feed, EventHandling.inTransactions(feed.maxBatch(), handler));
     loop.run();
   }
 
-  private SubscriptionInstance create(MemoryStore store, MemoryFeed feed, InstanceHandler handler) {
-    InstanceStore owned = store.forOwner();
-    return new SubscriptionInstance(
-        new InstanceEnvironment(
-            "test",
-            0,
-            1,
-            SETTINGS,
-            loop,
-            owned,
+  private InstanceRunner create(MemoryStore store, MemoryFeed feed, EventHandling handling) {
+    SubscriptionNode node =
+        new SubscriptionNode(
+            "test", SETTINGS, store.proxy(), loop.clocks(), UUID::randomUUID, () -> false, loop::hasEnded,
+            (problem, text) -> {
+              if (problem == Problem.SUBSCRIPTION_STUCK) {
+                stuck.add(text);
+              }
+            });
+    return new InstanceRunner(
+        new LocalSubscription(
+            node,
+            new EventConsumer("test", 1, FeedFilter.all(), handling, feed.store()),
             feed,
-            handler,
-            feed::ahead,
-            feed::end,
-            new RetryWarnings(),
-            TestHost.withoutReplays(owned),
-            new TestHost(loop, SETTINGS.pollInterval(), stuck::add)),
-        this::end,
-        rescaled -> end());
+            new SubscriptionMeters("store", "test"),
+            store.definition()),
+        loop,
+        0,
+        events -> new CompletableFuture<Void>(),
+        isReplaced -> end());
   }
 
-  private CompletionStage<Done> handle(List<Delivery> deliveries) {
-    List<Long> versions = deliveries.stream().map(Delivery::version).toList();
+  private CompletionStage<Done> handle(List<FeedEvent> events) {
+    List<Long> versions = events.stream().map(event -> event.event().version()).toList();
     if (call != null && !call.isDone()) {
       throw new AssertionError("a second call of the handler, for events " + versions);
     }

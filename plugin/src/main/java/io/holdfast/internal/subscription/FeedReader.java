@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Reads the feed. An <em>event</em> here is the list of the parts of one stored event. Reading goes
+ * on after an event that cannot be deserialized. Callbacks run on any thread.
+ */
+public interface FeedReader {
+  /** The receiver of an endless reading. Each method is called when its last stage has completed. */
+  interface Follower {
+    /** Replaces a group of events before they are delivered. An empty result ends the reading. */
+    CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events);
+
+    /** Receives the parts of the events that have arrived, at least one. */
+    CompletionStage<?> deliver(List<Delivery> deliveries);
+
+    /** The reading has ended by itself. */
+    void ended(Optional<Throwable> failure);
+  }
+
+  /**
+   * Reads all events after an offset, without an end.
+   *
+   * @param maxEvents the most events of a delivery, or {@link EventHandling#ONE_BY_ONE}
+   * @return stops reading; can be repeated
+   */
+  Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower);
+
+  /** Reads the events after an offset that are stored now, for as long as the reader says true. */
+  CompletionStage<Void> scan(
+      FeedFilter filter, FeedOffset from, Function<List<Delivery>, CompletionStage<Boolean>> reader);
+}

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FeedBatch;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.HandlerException.Blame;
+import io.holdfast.internal.subscription.LedgerStore.Contents;
+import io.holdfast.internal.subscription.ProgressStore.Position;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * The progress in a {@link LedgerStore}.
+ *
+ * <p>A restore may undo a change of the number of instances, or a part of it. The stored offsets
+ * then belong to other slices. Such an instance begins again where the subscription began, which is
+ * safe because the ledger leaves out the events that it has.
+ */
+final class LedgerProgress implements ProgressStore {
+  private final LedgerStore ledger;
+  private final LocalSubscription local;
+  private final HandlerCalls calls;
+  private final TransactionalProgress offsets;
+  private final ParkedCopies copies;
+
+  /** One read serves all instances and callers on the node. */
+  private final SharedRead<Contents> reads;
+
+  private LedgerProgress(LedgerStore ledger, LocalSubscription local) {
+    this.ledger = ledger;
+    this.local = local;
+    this.calls = local.handling().calls();
+    this.offsets = new TransactionalProgress(local, ledger);
+    this.copies = new ParkedCopies(local, ledger);
+    this.reads = new SharedRead<>(() -> local.handling().calls().ask(ledger::read));
+  }
+
+  static LedgerProgress attachedTo(LedgerStore ledger, LocalSubscription local) {
+    ledger.attach(new LedgerHost(local));
+    return new LedgerProgress(ledger, local);
+  }
+
+  @Override
+  public boolean storesOffsets() {
+    return true;
+  }
+
+  @Override
+  public boolean listsParked() {
+    return true;
+  }
+
+  private static Optional<String> text(Contents contents, int instance) {
+    return Optional.ofNullable(contents.offsets().get(instance));
+  }
+
+  private static Optional<FeedOffset> offset(Contents contents, Subscription in, int instance) {
+    return OffsetText.parse(text(contents, instance)).of(in, instance);
+  }
+
+  private static Position position(Contents contents, Subscription in, int instance) {
+    Map<String, Set<Long>> own = new HashMap<>(contents.parked());
+    own.keySet().removeIf(stream -> InstanceSlices.instanceOf(stream, in.instances()) != instance);
+    return new Position(offset(contents, in, instance).orElseGet(() -> in.beginningOf(instance)), own);
+  }
+
+  /** The contents, unless their offset is foreign because the number of instances is changing. */
+  private CompletionStage<Optional<Position>> own(Contents contents, Subscription in, int instance) {
+    Optional<Position> position = Optional.of(position(contents, in, instance));
+    return offset(contents, in, instance).isPresent()
+        ? completedFuture(position)
+        : local.read().thenApply(now -> position.filter(any -> now.keepsInstancesOf(in)));
+  }
+
+  @Override
+  public CompletionStage<Optional<Position>> read(
+      Subscription definition, int instance, Optional<Progress> reported) {
+    return reads.get().thenCompose(contents -> own(contents, definition, instance));
+  }
+
+  @Override
+  public Session session(Subscription definition, int instance) {
+    OffsetChain chain =
+        new OffsetChain(instance, () -> reads.get().thenApply(contents -> text(contents, instance)));
+    return new Session() {
+      @Override
+      public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
+        return copies.reconcile(
+            definition,
+            instance,
+            () ->
+                chain
+                    .discreet(calls.<Contents>ask(() -> ledger.open(instance)))
+                    .thenCompose(
+                        contents -> {
+                          chain.beginAt(text(contents, instance), definition.instances());
+                          return own(contents, definition, instance);
+                        }));
+      }
+
+      @Override
+      public CompletionStage<Optional<Position>> current(FeedOffset reported) {
+        OffsetChain.Link before = chain.last();
+        return chain
+            .discreet(reads.get())
+            .thenApply(
+                contents ->
+                    before.leadsTo(text(contents, instance))
+                        ? Optional.of(position(contents, definition, instance))
+                        : Optional.empty());
+      }
+
+      @Override
+      public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
+        return chain.commit(
+            events,
+            offset,
+            change ->
+                calls.<Object>call(() -> ledger.handle(new FeedBatch(events, Optional.of(change)))));
+      }
+
+      @Override
+      public CompletionStage<Commit> park(Delivery event) {
+        return chain.commit(
+            List.of(),
+            event.offset(),
+            change ->
+                calls.<Object>call(() -> ledger.park(change, event.streamId(), event.version())));
+      }
+    };
+  }
+
+  @Override
+  public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
+    return calls
+        .<Object>call(() -> ledger.replay(event.streamId(), event.version(), parts))
+        .handle((done, failure) -> Optional.ofNullable(failure))
+        .thenCompose(
+            failure ->
+                failure.isEmpty()
+                    ? copies
+                        .unmark(event.streamId(), event.version())
+                        .thenApply(done -> new Commit.Committed())
+                    : replayAfter(HandlerException.at(parts, failure.get()), event, parts));
+  }
+
+  /** The event before may be discarded, which the ledger does not know yet. */
+  private CompletionStage<Commit> replayAfter(
+      HandlerException failure, ParkedEvent event, List<FeedEvent> parts) {
+    return failure
+        .unsettled()
+        .map(first -> copies.dropIfDiscarded(first.stream(), first.version()))
+        .orElse(completedFuture(false))
+        .thenCompose(
+            isDropped ->
+                isDropped ? replay(event, parts) : completedFuture(failure.refusal(Blame.OUTAGE)));
+  }
+
+  @Override
+  public Optional<String> obstacle(int from, int to) {
+    return offsets.obstacle(from, to);
+  }
+
+  @Override
+  public CompletionStage<Optional<FeedOffset>> seal(
+      Subscription old, int instance, FeedOffset reported) {
+    return offsets.seal(old, instance, () -> new OffsetText(OffsetText.NONE, Optional.empty()));
+  }
+
+  @Override
+  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> sealed) {
+    return reads
+        .get()
+        .thenCompose(
+            contents ->
+                local
+                    .read()
+                    .thenCompose(
+                        now ->
+                            now.isHandoverOf(old)
+                                ? calls
+                                    .<Object>call(
+                                        () ->
+                                            ledger.replaceOffsets(
+                                                contents.offsets(), firsts(contents, old, sealed)))
+                                    .thenApply(done -> Optional.of(old.beginning()))
+                                : completedFuture(Optional.empty())));
+  }
+
+  /** The divided offsets are right only if the ledger still has the final ones, or has these. */
+  private static Map<Integer, String> firsts(
+      Contents contents, Subscription old, List<FeedOffset> sealed) {
+    List<OffsetText> divided = OffsetText.divided(InstanceSlices.ofInstances(sealed), old.nextInstances());
+    Map<Integer, String> firsts = new TreeMap<>();
+    divided.forEach(first -> firsts.put(firsts.size(), first.text()));
+    boolean isIntact =
+        contents.offsets().entrySet().containsAll(firsts.entrySet())
+            || IntStream.range(0, old.instances())
+                .allMatch(
+                    instance -> {
+                      OffsetText found = OffsetText.parse(text(contents, instance));
+                      return found.instances() == OffsetText.NONE
+                          && found
+                              .offset()
+                              .orElseGet(() -> old.beginningOf(instance))
+                              .equals(sealed.get(instance));
+                    });
+    if (!isIntact) {
+      firsts.replaceAll((instance, first) -> new OffsetText(divided.size(), Optional.empty()).text());
+    }
+    return firsts;
+  }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.HandlerException.Blame;
+import io.holdfast.internal.subscription.ProgressStore.Position;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The progress of a handler without transactions: the offsets that the instances report. */
+record ReportedProgress(EventHandling handling) implements ProgressStore, ProgressStore.Session {
+  @Override
+  public boolean storesOffsets() {
+    return false;
+  }
+
+  @Override
+  public CompletionStage<Optional<Position>> read(
+      Subscription definition, int instance, Optional<Progress> reported) {
+    return current(definition.offsetOf(instance, reported));
+  }
+
+  @Override
+  public Session session(Subscription definition, int instance) {
+    return this;
+  }
+
+  @Override
+  public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
+    return completedFuture(Optional.of(reported));
+  }
+
+  @Override
+  public CompletionStage<Optional<Position>> current(FeedOffset reported) {
+    return completedFuture(Optional.of(new Position(reported)));
+  }
+
+  @Override
+  public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
+    return handle(events);
+  }
+
+  @Override
+  public CompletionStage<Commit> park(Delivery event) {
+    return completedFuture(new Commit.Committed());
+  }
+
+  @Override
+  public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
+    return handle(parts);
+  }
+
+  private CompletionStage<Commit> handle(List<FeedEvent> events) {
+    return handling
+        .handle(events)
+        .handle(
+            (done, failure) ->
+                failure == null
+                    ? new Commit.Committed()
+                    : HandlerException.of(failure).refusal(Blame.EVENT));
+  }
+
+  @Override
+  public CompletionStage<Optional<FeedOffset>> seal(
+      Subscription old, int instance, FeedOffset reported) {
+    return completedFuture(Optional.of(reported));
+  }
+
+  @Override
+  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> sealed) {
+    return completedFuture(Optional.of(InstanceSlices.ofInstances(sealed)));
+  }
+}

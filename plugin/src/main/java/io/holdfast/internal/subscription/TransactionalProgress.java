@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FeedBatch;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.HandlerException.Blame;
+import io.holdfast.internal.subscription.ProgressStore.Position;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** The progress of an application's own {@link TransactionalFeedHandler}. */
+record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler handler)
+    implements ProgressStore {
+  /** The most instances whose offsets a handler must store in one string. */
+  private static final int MAX_MERGED = 32;
+
+  @Override
+  public boolean storesOffsets() {
+    return true;
+  }
+
+  private CompletionStage<Optional<String>> text(int instance) {
+    return local.handling().calls().ask(() -> handler.offset(instance));
+  }
+
+  private CompletionStage<?> transaction(List<FeedEvent> events, Optional<OffsetChange> change) {
+    return local.handling().calls().<Object>call(() -> handler.handle(new FeedBatch(events, change)));
+  }
+
+  @Override
+  public CompletionStage<Optional<Position>> read(
+      Subscription definition, int instance, Optional<Progress> reported) {
+    return text(instance)
+        .thenApply(text -> OffsetText.parse(text).of(definition, instance).map(Position::new));
+  }
+
+  @Override
+  public Session session(Subscription definition, int instance) {
+    OffsetChain chain = new OffsetChain(instance, () -> text(instance));
+    SharedRead<Optional<String>> reads = new SharedRead<>(() -> chain.discreet(text(instance)));
+    return new Session() {
+      @Override
+      public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
+        return chain
+            .discreet(text(instance))
+            .thenCompose(
+                text -> {
+                  OffsetText found = OffsetText.parse(text);
+                  chain.beginAt(text, found.instances());
+                  Optional<FeedOffset> offset = found.of(definition, instance);
+                  return offset.isPresent() ? completedFuture(offset) : foreign(definition);
+                });
+      }
+
+      @Override
+      public CompletionStage<Optional<Position>> current(FeedOffset reported) {
+        OffsetChain.Link before = chain.last();
+        return reads
+            .get()
+            .thenApply(text -> Optional.of(new Position(reported)).filter(any -> before.leadsTo(text)));
+      }
+
+      @Override
+      public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
+        return chain.commit(events, offset, change -> transaction(events, Optional.of(change)));
+      }
+
+      @Override
+      public CompletionStage<Commit> park(Delivery event) {
+        return handle(List.of(), event.offset());
+      }
+    };
+  }
+
+  /** An offset of another number of instances is in order only if that number is changing. */
+  private CompletionStage<Optional<FeedOffset>> foreign(Subscription known) {
+    return local
+        .read()
+        .thenApply(
+            now -> {
+              if (now.keepsInstancesOf(known)) {
+                throw foreignOffset();
+              }
+              return Optional.empty();
+            });
+  }
+
+  private static IllegalStateException foreignOffset() {
+    return new IllegalStateException(
+        "the handler's offset belongs to another number of instances. Restore a backup from after the last rescale, or delete the handler's data and offsets");
+  }
+
+  @Override
+  public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
+    return parts.isEmpty()
+        ? completedFuture(new Commit.Committed())
+        : transaction(parts, Optional.empty())
+            .handle(
+                (done, failure) ->
+                    failure == null
+                        ? new Commit.Committed()
+                        : HandlerException.at(parts, failure).refusal(Blame.OUTAGE));
+  }
+
+  @Override
+  public Optional<String> obstacle(int from, int to) {
+    if (from != to && !handler.allowsRescaling()) {
+      return Optional.of(
+          "its handler does not allow another number of instances. Build a new read model under another name");
+    }
+    return from / to <= MAX_MERGED
+        ? Optional.empty()
+        : Optional.of(
+            "from %s to %s instances, the offsets would be too long for its handler. Divide the number by at most %s at a time"
+                .formatted(from, to, MAX_MERGED));
+  }
+
+  @Override
+  public CompletionStage<Optional<FeedOffset>> seal(
+      Subscription old, int instance, FeedOffset reported) {
+    return seal(
+        old,
+        instance,
+        () -> {
+          throw foreignOffset();
+        });
+  }
+
+  /**
+   * @param foreign replaces an offset that is meant for another number of instances
+   */
+  CompletionStage<Optional<FeedOffset>> seal(
+      Subscription old, int instance, Supplier<OffsetText> foreign) {
+    return replace(
+            old,
+            instance,
+            found ->
+                found.instances() == OffsetText.NONE || found.of(old, instance).isPresent()
+                    ? new OffsetText(OffsetText.NONE, found.offset())
+                    : foreign.get())
+        .thenApply(
+            sealed -> sealed.map(text -> text.offset().orElseGet(() -> old.beginningOf(instance))));
+  }
+
+  /** A handler whose offsets are deleted rebuilds its data, so the beginning stays. */
+  @Override
+  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> sealed) {
+    List<OffsetText> firsts = OffsetText.divided(InstanceSlices.ofInstances(sealed), old.nextInstances());
+    CompletionStage<Boolean> isOn = completedFuture(true);
+    for (int i = 0; i < firsts.size(); i++) {
+      int instance = i;
+      isOn =
+          isOn.thenCompose(
+              soFar ->
+                  soFar
+                      ? replace(old, instance, any -> firsts.get(instance)).thenApply(Optional::isPresent)
+                      : completedFuture(false));
+    }
+    return isOn.thenApply(all -> all ? Optional.of(old.beginning()) : Optional.empty());
+  }
+
+  /** Replaces only a string that was read during the handover, and so never a later offset. */
+  private CompletionStage<Optional<OffsetText>> replace(
+      Subscription old, int instance, UnaryOperator<OffsetText> change) {
+    return text(instance)
+        .thenCompose(
+            before ->
+                local
+                    .read()
+                    .thenCompose(
+                        now ->
+                            now.isHandoverOf(old)
+                                ? replace(instance, before, change.apply(OffsetText.parse(before)))
+                                : completedFuture(Optional.empty())));
+  }
+
+  private CompletionStage<Optional<OffsetText>> replace(
+      int instance, Optional<String> before, OffsetText after) {
+    return before.equals(Optional.of(after.text()))
+        ? completedFuture(Optional.of(after))
+        : transaction(List.of(), Optional.of(new OffsetChange(instance, before, after.text())))
+            .thenApply(done -> Optional.of(after));
+  }
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.typesafe.config.Config;
+import io.holdfast.internal.pekko.PluginActors;
+import io.holdfast.internal.pekko.RemovedMembers;
+import io.holdfast.internal.subscription.Build;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.pattern.Patterns;
+
+/**
+ * The members of Pekko's cluster, which show what they have by the names of actors. With a store in
+ * memory, the node is alone. Thread-safe.
+ */
+final class ClusterMembers implements Members {
+  private static final String SETTINGS = "pekko.cluster.sharded-daemon-process.";
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private final ActorSystem<?> system;
+  private final String process;
+  private final Optional<Cluster> cluster;
+  private final boolean isHost;
+  private final Duration keepAlive;
+
+  /** The addresses of the nodes that offer this node's build. */
+  private volatile Set<String> offering = Set.of();
+
+  /**
+   * @param process the name of the subscription's processes in the cluster
+   */
+  ClusterMembers(ActorSystem<?> system, String process, boolean isAlone, Duration pollInterval) {
+    this.system = system;
+    this.process = process;
+    this.cluster = isAlone ? Optional.empty() : Optional.of(Cluster.get(system));
+    Config config = system.settings().config();
+    String role = isAlone ? "" : config.getString(SETTINGS + "sharding.role");
+    this.isHost = role.isEmpty() || cluster.orElseThrow().getSelfRoles().contains(role);
+    this.keepAlive = isAlone ? pollInterval : config.getDuration(SETTINGS + "keep-alive-interval");
+  }
+
+  /** The name of the actor that each node of a build has, from before its start until it stops. */
+  String markerName(Build build) {
+    return actorName(build.id());
+  }
+
+  String keeperName() {
+    return actorName("instances");
+  }
+
+  /** The name of an actor that each node with the subscription has, in all releases. */
+  String callerName() {
+    return process + ":calls";
+  }
+
+  /** An asterisk would match other names. */
+  private String actorName(String part) {
+    return process.replace("*", "%2A") + ":" + part;
+  }
+
+  void offeredBy(Set<String> addresses) {
+    offering = addresses;
+  }
+
+  @Override
+  public View view() {
+    String self = system.address().toString();
+    if (cluster.isEmpty()) {
+      return new View(self, true, true, Set.of(), true, Set.of());
+    }
+    ClusterEvent.CurrentClusterState state = cluster.get().state();
+    return new View(
+        self,
+        isUp(cluster.get().selfMember()),
+        isHost,
+        others()
+            .filter(ClusterMembers::isUp)
+            .map(member -> member.address().toString())
+            .filter(offering::contains)
+            .collect(Collectors.toSet()),
+        state.getUnreachable().isEmpty() && all(state).noneMatch(ClusterMembers::isDown),
+        RemovedMembers.of(state));
+  }
+
+  private static boolean isUp(Member member) {
+    return member.status().equals(MemberStatus.up());
+  }
+
+  private static boolean isDown(Member member) {
+    return member.status().equals(MemberStatus.down());
+  }
+
+  private static Stream<Member> all(ClusterEvent.CurrentClusterState state) {
+    return StreamSupport.stream(state.getMembers().spliterator(), false);
+  }
+
+  private Stream<Member> others() {
+    return cluster.stream()
+        .flatMap(present -> all(present.state()))
+        .filter(member -> !member.address().equals(system.address()) && !isDown(member));
+  }
+
+  @Override
+  public Duration downRemovalMargin() {
+    return cluster
+        .map(all -> Duration.ofNanos(all.downingProvider().downRemovalMargin().toNanos()))
+        .orElse(Duration.ZERO);
+  }
+
+  @Override
+  public Duration keepAlive() {
+    return keepAlive;
+  }
+
+  @Override
+  public CompletionStage<Boolean> anyHas(Build build) {
+    return ask(others(), List.of(markerName(build)));
+  }
+
+  @Override
+  public CompletionStage<Boolean> anyHasSubscription() {
+    return ask(reachable(), List.of(callerName()));
+  }
+
+  /** Nodes of earlier releases run instances as a Sharded Daemon Process. */
+  @Override
+  public CompletionStage<Boolean> anyRuns(int instance) {
+    return ask(reachable(), List.of(keeperName() + "/" + instance, PluginActors.pathOfDaemon(process, instance)));
+  }
+
+  private Stream<Member> reachable() {
+    Set<Member> unreachable = cluster.map(all -> all.state().getUnreachable()).orElse(Set.of());
+    return others().filter(member -> !unreachable.contains(member));
+  }
+
+  private CompletionStage<Boolean> ask(Stream<Member> members, List<String> paths) {
+    return members
+        .flatMap(member -> paths.stream().map(path -> has(member, path)))
+        .reduce(completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr));
+  }
+
+  private CompletionStage<Boolean> has(Member member, String path) {
+    return Patterns.ask(
+            system.classicSystem().actorSelection(member.address() + "/system/" + path),
+            new Identify(path),
+            TIMEOUT)
+        .thenApplyAsync(answer -> ((ActorIdentity) answer).getActorRef().isPresent(), system.executionContext());
+  }
+}

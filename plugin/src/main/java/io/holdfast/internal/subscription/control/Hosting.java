@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.subscription.EventLoop;
+import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a node's share of a subscription's instances, as the {@link HostingRule} decides. Use it on
+ * its event loop only.
+ *
+ * <p>Nodes may disagree for a moment. So an instance begins only when all reachable members have
+ * answered that they have none with its number, and no lost node may still run it. This avoids
+ * repeated events; the owner in the instance's row keeps the offset safe without it.
+ */
+public final class Hosting {
+  /** The instances on this node. */
+  public interface Instances {
+    /** From now on, other nodes find the instance here. It does nothing yet. */
+    void reserve(int number);
+
+    void begin(int number);
+
+    /** Asks a reserved instance to end. {@link #ended} follows. */
+    void stop(int number);
+
+    /** Is called at the start, and when the number of instances has changed. */
+    void counted(int instances);
+  }
+
+  private final LocalSubscription local;
+  private final EventLoop loop;
+  private final Members members;
+  private final Succession succession;
+  private final Instances instances;
+  private final Set<Integer> reserved = new TreeSet<>();
+
+  /** The instances that have begun lately. One that another cluster has taken is not taken back at once. */
+  private final Set<Integer> begun = new HashSet<>();
+
+  private Subscription definition;
+  private Set<?> removed = Set.of();
+
+  /** When this node last learned of a removed member. It cannot tell how long ago that was removed. */
+  private @Nullable Moment lastRemoval;
+
+  public Hosting(
+      LocalSubscription local, EventLoop loop, Members members, Succession succession, Instances instances) {
+    this.local = local;
+    this.loop = loop;
+    this.members = members;
+    this.succession = succession;
+    this.instances = instances;
+    this.definition = local.definition();
+    instances.counted(definition.instances());
+    keepAlive();
+    pollLater();
+  }
+
+  private void keepAlive() {
+    begun.clear();
+    loop.after(members.keepAlive(), this::keepAlive);
+  }
+
+  private void pollLater() {
+    if (!local.isClosed()) {
+      loop.whenComplete(
+          local.nextPoll(),
+          (read, failure) -> {
+            if (failure == null) {
+              polled(local.definition());
+            } else {
+              succession.missedPoll();
+              pollLater();
+            }
+          });
+    }
+  }
+
+  private void polled(Subscription read) {
+    if (read.instances() != definition.instances()) {
+      begun.clear();
+      instances.counted(read.instances());
+    }
+    if (!Objects.equals(read.interruption(), definition.interruption())) {
+      loop.after(
+          local.settings().pollInterval(),
+          local.handling().calls().interruption("an operator has interrupted the handler"));
+    }
+    definition = read;
+    local.meters().unattended(succession.unattended());
+    place();
+    loop.whenComplete(completedStage(read).thenCompose(succession::follow), (isStored, failure) -> pollLater());
+  }
+
+  /** Starts and stops instances. Should be called when the node's peers have changed. */
+  public void place() {
+    boolean wasCalm = isCalm();
+    Set<Integer> share = local.isClosed() ? Set.of() : succession.rule().share(local.name(), definition);
+    begun.retainAll(share);
+    List.copyOf(reserved).stream().filter(number -> !share.contains(number)).forEach(instances::stop);
+    for (int number : share) {
+      if (!begun.contains(number) && reserved.add(number)) {
+        instances.reserve(number);
+        loop.whenComplete(
+            members.anyRuns(number), (isTaken, failure) -> asked(number, Boolean.FALSE.equals(isTaken), wasCalm));
+      }
+    }
+  }
+
+  private void asked(int number, boolean isUnclaimed, boolean wasCalm) {
+    if (isUnclaimed && !(wasCalm && isCalm())) {
+      loop.whenComplete(
+          local.report(number), (report, failure) -> decided(number, report != null && HostingRule.isFree(report)));
+    } else {
+      decided(number, isUnclaimed);
+    }
+  }
+
+  private void decided(int number, boolean mayBegin) {
+    if (mayBegin) {
+      begun.add(number);
+      instances.begin(number);
+    } else {
+      instances.stop(number);
+    }
+  }
+
+  /** Whether each node that may run an instance can be asked. */
+  private boolean isCalm() {
+    Members.View view = members.view();
+    if (!removed.containsAll(view.removed())) {
+      lastRemoval = local.clocks().now();
+    }
+    removed = view.removed();
+    return view.isWhole()
+        && (lastRemoval == null || local.clocks().remaining(members.downRemovalMargin(), lastRemoval).isZero());
+  }
+
+  public void ended(int number) {
+    reserved.remove(number);
+  }
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import io.holdfast.eventstore.subscription.InstanceStatus.State;
+import io.holdfast.internal.subscription.Build;
+import io.holdfast.internal.subscription.Build.Stored;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * Decides who runs a subscription: which {@link Build} its row names, and which of that build's
+ * nodes has each instance. Pure functions of the row, the members and this node's build.
+ *
+ * <ul>
+ *   <li>A start stores its build, unless the stored one exceeds it, came after it, or belongs to
+ *       another service.
+ *   <li>Later a node replaces a build that its own exceeds, or one that has no nodes any more.
+ *   <li>The instances are spread over the members that have the stored build.
+ * </ul>
+ *
+ * @param namesService whether the configuration names the service
+ */
+record HostingRule(Build own, boolean namesService, Members.View members) {
+  /** The signs of life of the stored build, whose nodes may be in another cluster. */
+  enum Life {
+    SEEN,
+    UNCERTAIN,
+    NONE
+  }
+
+  /** Facts that cost requests, so that they are found out only on demand. */
+  enum Fact {
+    LIFE,
+    /** Whether another member has the stored build. */
+    BUILD_IN_CLUSTER,
+    /** Whether another member has started the subscription, with any build. */
+    SUBSCRIPTION_IN_CLUSTER
+  }
+
+  /** The facts that were found out since the row was read. */
+  record Evidence(
+      Optional<Life> life, Optional<Boolean> hasBuild, Optional<Boolean> hasSubscription) {
+    static final Evidence NONE = new Evidence(Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  sealed interface Decision {}
+
+  /** The row stays as it is. */
+  record Keep() implements Decision {}
+
+  /** This node's build is stored, unless the row has changed. */
+  record Store(Build.Phase phase) implements Decision {}
+
+  /** The start is complete, and a later build stays for as long as it has nodes. */
+  record GiveWay() implements Decision {}
+
+  /** The rule is asked again when the fact is known. */
+  record FindOut(Fact fact) implements Decision {}
+
+  /** The start is tried again later. */
+  record Postpone(String reason) implements Decision {}
+
+  /** The subscription belongs to another service. */
+  record Refuse() implements Decision {}
+
+  /**
+   * @param isRenewed whether the row has changed since the start began. One new token serves all
+   *     nodes that start together
+   */
+  Decision atStart(Optional<Stored> row, boolean isRenewed, Evidence evidence) {
+    if (row.isEmpty() || isOwn(row.get())) {
+      return isRenewed && row.isPresent() && row.get().phase() == phase() ? new Keep() : store(phase());
+    }
+    Stored other = row.get();
+    return objection(other, evidence).orElseGet(() -> other.outranks(own) ? new GiveWay() : store(phase()));
+  }
+
+  /** Services may share the name of their actor systems, and one service may change it. */
+  private Optional<Decision> objection(Stored other, Evidence evidence) {
+    boolean hasSameName = own.service().equals(other.build().service());
+    boolean hasSameFilter = own.hasFilterOf(other.build());
+    if (hasSameName && (namesService || hasSameFilter)) {
+      return Optional.empty();
+    } else if (!hasSameName && !hasSameFilter) {
+      return Optional.of(new Refuse());
+    } else if (evidence.life().isEmpty()) {
+      return Optional.of(new FindOut(Fact.LIFE));
+    } else if (evidence.life().get() == Life.NONE) {
+      return Optional.empty();
+    } else if (!members.isUp()) {
+      return Optional.of(
+          new Postpone("its filter or service has changed, so this node must join its cluster first"));
+    } else if (evidence.hasSubscription().isEmpty()) {
+      return Optional.of(new FindOut(Fact.SUBSCRIPTION_IN_CLUSTER));
+    } else if (evidence.hasSubscription().get()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        evidence.life().get() == Life.SEEN
+            ? new Refuse()
+            : new Postpone("%s may still run it at %s".formatted(other.build(), other.node())));
+  }
+
+  /**
+   * @param isHeartbeatDue whether this node has not written the row for a heartbeat interval. Until
+   *     it is a member, these writes are its only sign of life
+   */
+  Decision atPoll(Stored row, boolean isHeartbeatDue, Evidence evidence) {
+    if (isOwn(row)) {
+      boolean isOutdated =
+          members.isUp()
+              ? row.phase() == Build.Phase.STOPPED
+                  || (row.phase() == Build.Phase.JOINING && row.node().equals(members.self()))
+              : isHeartbeatDue;
+      return isOutdated ? store(phase()) : new Keep();
+    } else if (!members.isUp() || !members.isHost()) {
+      return new Keep();
+    } else if (own.exceeds(row.build()) && own.service().equals(row.build().service())) {
+      return store(Build.Phase.UP);
+    } else if (evidence.life().isEmpty()) {
+      return new FindOut(Fact.LIFE);
+    }
+    return evidence.life().get() == Life.NONE ? storeIfGone(Build.Phase.UP, evidence) : new Keep();
+  }
+
+  /** The last node of a build says so when it stops, which spares other builds the wait. */
+  Decision atStop(Stored row, Evidence evidence) {
+    return isOwn(row) && row.phase() == Build.Phase.UP ? storeIfGone(Build.Phase.STOPPED, evidence) : new Keep();
+  }
+
+  private Decision storeIfGone(Build.Phase phase, Evidence evidence) {
+    return evidence
+        .hasBuild()
+        .map(isThere -> isThere ? new Keep() : store(phase))
+        .orElse(new FindOut(Fact.BUILD_IN_CLUSTER));
+  }
+
+  /** A node that runs no instances has nothing to store. */
+  private Decision store(Build.Phase phase) {
+    return members.isHost() ? new Store(phase) : new Keep();
+  }
+
+  private boolean isOwn(Stored row) {
+    return row.build().id().equals(own.id());
+  }
+
+  private Build.Phase phase() {
+    return members.isUp() ? Build.Phase.UP : Build.Phase.JOINING;
+  }
+
+  /** The instances that this node should run. */
+  SortedSet<Integer> share(String subscription, Subscription definition) {
+    SortedSet<Integer> share = new TreeSet<>();
+    if (members.isHost() && members.isUp() && own.countsIn(definition)) {
+      Set<String> hosts = new HashSet<>(members.peers());
+      hosts.add(members.self());
+      List<String> placed = Placement.of(subscription, definition.instances(), hosts);
+      IntStream.range(0, placed.size()).filter(i -> placed.get(i).equals(members.self())).forEach(share::add);
+    }
+    return share;
+  }
+
+  /**
+   * Whether an instance may begin although the cluster may have lost a node. Beyond a partition, a
+   * downed node calls its handlers until it shuts itself down, and no fence stops their effects. An
+   * instance handles no event before it has reported, so the last report tells.
+   */
+  static boolean isFree(Optional<Progress> report) {
+    return report.stream()
+        .allMatch(last -> last.state().equals(State.STOPPED.name()) || last.state().equals(Progress.HANDED_OVER));
+  }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.EventHandling;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The deliveries that an instance has read and not passed yet. Immutable.
+ *
+ * @param from how many of them are passed
+ * @param singlesUntil the events before this index are offered one by one, to find a bad one
+ * @param attempts how many failures count against the first event
+ * @param parking the first event, if it is to be parked
+ */
+record Backlog(
+    List<Delivery> read, int from, int singlesUntil, int attempts, Optional<Input.MustPark> parking) {
+  static final Backlog EMPTY = of(List.of());
+
+  static Backlog of(List<Delivery> read) {
+    return new Backlog(read, 0, 0, 0, Optional.empty());
+  }
+
+  boolean isEmpty() {
+    return from == read.size();
+  }
+
+  /** The parts of the next events, or a single part for {@link EventHandling#ONE_BY_ONE}. */
+  List<Delivery> next(int maxEvents) {
+    return maxEvents == EventHandling.ONE_BY_ONE
+        ? List.of(read.get(from))
+        : firstEvents(read.subList(from, read.size()), from < singlesUntil ? 1 : maxEvents);
+  }
+
+  Backlog after(List<Delivery> passed) {
+    return new Backlog(read, from + passed.size(), singlesUntil, 0, Optional.empty());
+  }
+
+  /** The backlog after the handler has failed at its first events. */
+  Backlog blaming(List<Delivery> events) {
+    return isSingle(events)
+        ? new Backlog(read, from, singlesUntil, attempts + 1, parking)
+        : new Backlog(read, from, from + events.size(), 0, parking);
+  }
+
+  Backlog parking(Input.MustPark first) {
+    return new Backlog(read, from, singlesUntil, attempts, Optional.of(first));
+  }
+
+  /** All parts of the first events. */
+  static List<Delivery> firstEvents(List<Delivery> parts, int events) {
+    if (parts.size() <= events) {
+      return parts;
+    }
+    int end = 0;
+    for (int found = 0; end < parts.size() && found < events; end++) {
+      found += parts.get(end).last() ? 1 : 0;
+    }
+    return parts.subList(0, end);
+  }
+
+  static boolean isSingle(List<Delivery> parts) {
+    return firstEvents(parts, 1).size() == parts.size();
+  }
+
+  static Delivery last(List<Delivery> parts) {
+    return parts.get(parts.size() - 1);
+  }
+
+  /** Names events in a status. */
+  static String describe(List<Delivery> events) {
+    return "%sevent %s of stream '%s'"
+        .formatted(
+            isSingle(events) ? "" : "a batch that begins with ",
+            events.get(0).version(),
+            events.get(0).streamId());
+  }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+
+/** Something that the {@link InstanceMachine} wants done. */
+sealed interface Effect {
+  /** Work that ends with one input. An instance has one step in flight at a time. */
+  sealed interface Step extends Effect {}
+
+  /** Takes the instance's row, so that no earlier owner can store an offset. */
+  record Take() implements Step {}
+
+  /** Finds where to continue, and lists the parked events. */
+  record Open(FeedOffset reported) implements Step {}
+
+  /** Checks that the store is as the instance left it. */
+  record Inspect(Orders orders, FeedOffset offset) implements Step {}
+
+  /**
+   * Passes the first of some events to the handler, unless they must wait.
+   *
+   * @param from the offset before them
+   * @param attempts the failures that count against the first event
+   * @param failures all failures since an event was passed
+   */
+  record Offer(Orders orders, FeedOffset from, List<Delivery> events, int attempts, int failures)
+      implements Step {}
+
+  record Park(Orders orders, Input.MustPark parking) implements Step {}
+
+  record MoveOn(FeedOffset later) implements Step {}
+
+  /** Does the next part of the {@link Handover}. */
+  record HandOver(Subscription old, FeedOffset reported) implements Step {}
+
+  /** Begins to read the feed. */
+  record Follow(Orders orders, FeedOffset from) implements Effect {}
+
+  /** Asks the feed for the next deliveries. */
+  record Demand() implements Effect {}
+
+  /** Stops reading the feed. No further input comes from that reading. */
+  record Unfollow() implements Effect {}
+
+  /** Looks for a later offset that has no event before it. */
+  record Seek(Orders orders, FeedOffset from) implements Effect {}
+
+  /** Stores the progress in the instance's row. */
+  record Report(InstanceProgress progress, boolean isIdle) implements Effect {}
+
+  /** Keeps an idle instance's report fresh, without writing its row. */
+  record Beat(UUID pulse, boolean checksOwner) implements Effect {}
+
+  /** Sends a signal after a delay, in place of an earlier one of its kind. */
+  record Wake(Input.Signal signal, Duration delay) implements Effect {}
+
+  /** Passed events may no longer be handled, so no caller is told so until {@link Begin}. */
+  record Doubt() implements Effect {}
+
+  /** The instance knows its place again. */
+  record Begin() implements Effect {}
+
+  /** Tells the callers that wait for these events. */
+  record Announce(Input.Passed passed) implements Effect {}
+
+  /** Logs and counts a failure after which the instance tries again. */
+  record Warn(String operation, String error) implements Effect {}
+
+  /**
+   * @param isReplaced whether an instance for the next definition follows on this node
+   */
+  record End(boolean isReplaced) implements Effect {}
+}

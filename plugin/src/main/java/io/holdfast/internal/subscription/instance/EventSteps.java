@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.offset.PassedOffsets;
+import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.FailureText;
+import io.holdfast.internal.subscription.HandlerException.Blame;
+import io.holdfast.internal.subscription.InTurn;
+import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.ProgressStore;
+import io.holdfast.internal.subscription.ProgressStore.Commit;
+import io.holdfast.internal.subscription.ProgressStore.Session;
+import io.holdfast.internal.subscription.Selection;
+import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out the steps of an instance that concern its events and its {@link ProgressStore}. There
+ * is one step at a time. Its result is the next input of the {@link InstanceMachine}.
+ */
+final class EventSteps {
+  private final LocalSubscription local;
+  private final int instance;
+  private final UUID owner;
+  private final Session session;
+  private final ParkedRows rows;
+  private final ParkedQueues queues;
+  private final Function<List<ParkedEvent>, CompletionStage<?>> replay;
+  private final AtomicBoolean isReplaying = new AtomicBoolean();
+
+  /** The offset at the last inspection. */
+  private @Nullable FeedOffset inspectedAt;
+
+  EventSteps(
+      LocalSubscription local,
+      Subscription definition,
+      int instance,
+      UUID owner,
+      Function<List<ParkedEvent>, CompletionStage<?>> replay) {
+    this.local = local;
+    this.instance = instance;
+    this.owner = owner;
+    this.session = local.progress().session(definition, instance);
+    this.rows = local.parked(definition);
+    this.queues = new ParkedQueues(rows, instance, local.build().keepsOrder());
+    this.replay = replay;
+  }
+
+  Session session() {
+    return session;
+  }
+
+  int parkedCount() {
+    return queues.count().orElse(0);
+  }
+
+  CompletionStage<Input> open(FeedOffset reported) {
+    return session
+        .open(reported)
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? completedFuture(Input.Signal.DISPLACED)
+                    : queues.open().thenApply(listed -> new Input.Opened(found.get())));
+  }
+
+  /** Notices a restore or a rebuild even if no event comes, and has due events replayed. */
+  CompletionStage<Input> inspect(Effect.Inspect order) {
+    return queues
+        .look()
+        .thenCompose(
+            listed ->
+                session
+                    .current(order.offset())
+                    .thenCompose(
+                        position ->
+                            position.isEmpty() || !listed.map(position.get()::isCoveredBy).orElse(true)
+                                ? completedFuture(Input.Signal.DISPLACED)
+                                : replayDue(listed.orElse(List.of()), order)));
+  }
+
+  private CompletionStage<Input> replayDue(List<ParkedEvent> listed, Effect.Inspect order) {
+    // During a rebuild, a replay would search the feed for events that the instance reaches anyway.
+    boolean standsStill = order.offset().equals(inspectedAt);
+    inspectedAt = order.offset();
+    return WaitReason.dueQueues(
+            order.orders().definition().paused() ? List.of() : listed,
+            local.build().keepsOrder(),
+            order.orders().selection())
+        .thenApply(
+            due -> {
+              List<ParkedEvent> events =
+                  due.stream()
+                      .filter(queue -> standsStill || PassedOffsets.hasPassed(order.offset(), queue.get(0)))
+                      .flatMap(List::stream)
+                      .toList();
+              if (!events.isEmpty()) {
+                replayUnlessBusy(() -> completedFuture(events));
+              }
+              return Input.Signal.INSPECTED;
+            });
+  }
+
+  private void replayUnlessBusy(Supplier<CompletionStage<List<ParkedEvent>>> events) {
+    if (isReplaying.compareAndSet(false, true)) {
+      // After a failure, a later inspection finds the events again.
+      events
+          .get()
+          .thenCompose(found -> replay.apply(found).thenAccept(done -> {}))
+          .whenComplete((done, failure) -> isReplaying.set(false));
+    }
+  }
+
+  /** Passes the first of some events: all that go straight to the handler, or else a single one. */
+  CompletionStage<Input> offer(Effect.Offer offer) {
+    List<Delivery> all = offer.events();
+    int plain = 0;
+    while (plain < all.size() && all.get(plain) instanceof Delivery.Given && !queues.concern(all.get(plain))) {
+      plain++;
+    }
+    if (plain > 0) {
+      return handle(all.subList(0, plain), offer);
+    }
+    List<Delivery> event = Backlog.firstEvents(all, 1);
+    return queues
+        .rowsOf(event)
+        .thenCompose(own -> admit(event, own, offer))
+        .exceptionally(failure -> refused(event, FailureText.of(Stages.unwrap(failure))));
+  }
+
+  /**
+   * An instance and a replay never both get an event. If the instance has passed a parked event,
+   * the feed only repeats it, and it stays parked. Otherwise the instance comes to it again, after
+   * a reset, a rebuild or a crash. Its row is then removed first: a crash in between loses nothing,
+   * because the stored offset is still before the event.
+   */
+  private CompletionStage<Input> admit(List<Delivery> event, List<ParkedEvent> own, Effect.Offer offer) {
+    for (ParkedEvent row : own) {
+      if (queues.hasAdded(row) || PassedOffsets.hasPassed(offer.from(), row)) {
+        return completedFuture(new Input.MustPark(event, Optional.empty()));
+      }
+    }
+    Selection selection = offer.orders().selection();
+    return InTurn.each(own, this::remove)
+        .thenCompose(removed -> queues.ahead(event.get(0)))
+        .thenCompose(
+            first ->
+                first.isEmpty()
+                    ? completedFuture(Optional.<WaitRule.First>empty())
+                    : WaitReason.ofFirst(first.get(), selection)
+                        .thenApply(reason -> Optional.of(new WaitRule.First(first.get(), reason))))
+        .thenCompose(ahead -> carryOut(rule().atArrival(event.get(0), ahead), event, offer));
+  }
+
+  /** An owner that was replaced must not remove a row of its successor. */
+  private CompletionStage<Void> remove(ParkedEvent row) {
+    return rows.rowsOf(row)
+        .thenCompose(
+            found ->
+                local
+                    .store()
+                    .isOwner(local.name(), instance, owner)
+                    .thenCompose(
+                        isOwner -> {
+                          if (!isOwner) {
+                            throw new IllegalStateException("the instance was started elsewhere too");
+                          }
+                          return rows.removeRows(found);
+                        }));
+  }
+
+  private WaitRule rule() {
+    return new WaitRule(local.handling().policy(), local.settings().maxAttempts(), queues.count());
+  }
+
+  private CompletionStage<Input> carryOut(
+      WaitRule.Decision decision, List<Delivery> event, Effect.Offer offer) {
+    if (decision instanceof WaitRule.Park park) {
+      return completedFuture(mustPark(event, park.reason()));
+    } else if (decision instanceof WaitRule.Hold hold) {
+      return completedFuture(refused(event, hold.cause()));
+    } else if (decision instanceof WaitRule.ReplayFirst due) {
+      replayUnlessBusy(
+          () -> rows.ofStream(due.first().streamId(), due.first().version(), Long.MAX_VALUE));
+      return completedFuture(refused(event, "the parked events of its stream are replayed first"));
+    }
+    return handle(event, offer);
+  }
+
+  private static Input refused(List<Delivery> events, String error) {
+    return new Input.Refused(events, false, error);
+  }
+
+  private Input mustPark(List<Delivery> event, WaitReason reason) {
+    Delivery last = Backlog.last(event);
+    return new Input.MustPark(
+        event,
+        Optional.of(
+            local.newRow(
+                last.streamId(),
+                last.version(),
+                event.size() == 1 ? last.offsetOfPart() : last.offset(),
+                reason instanceof WaitReason.Failed failed ? failed.attempts() : 0,
+                reason.text())));
+  }
+
+  private CompletionStage<Input> handle(List<Delivery> events, Effect.Offer offer) {
+    Selection selection = offer.orders().selection();
+    return read(events, offer)
+        .handle(
+            (parts, failure) ->
+                failure == null
+                    ? session.handle(selection.forHandler(parts), Backlog.last(events).offset())
+                    : completedFuture(unread(Stages.unwrap(failure))))
+        .thenCompose(commit -> commit)
+        .handle((commit, failure) -> failure == null ? handled(commit, events, offer) : unknown(events, failure));
+  }
+
+  private static Commit unread(Throwable failure) {
+    return new Commit.Refused(
+        failure instanceof RejectedException ? Blame.EVENT : Blame.OUTAGE, FailureText.of(failure));
+  }
+
+  private static Input unknown(List<Delivery> events, Throwable failure) {
+    return new Input.Failed(Backlog.describe(events) + ": " + FailureText.of(Stages.unwrap(failure)));
+  }
+
+  /** An unreadable event is read again. So is one that keeps failing: it may be deleted or erased. */
+  private CompletionStage<List<FeedEvent>> read(List<Delivery> events, Effect.Offer offer) {
+    Delivery last = Backlog.last(events);
+    Supplier<CompletionStage<List<FeedEvent>>> again =
+        () -> offer.orders().selection().stored(last.streamId(), last.version(), last.offset());
+    if (last instanceof Delivery.Unreadable) {
+      return again.get();
+    }
+    List<FeedEvent> known = events.stream().map(given -> ((Delivery.Given) given).event()).toList();
+    return offer.failures() < local.settings().maxAttempts() || !Backlog.isSingle(events)
+        ? completedFuture(known)
+        : again
+            .get()
+            .thenApply(
+                now ->
+                    now.stream().allMatch(part -> part.event().payload() instanceof ErasedPayload)
+                        ? now
+                        : known)
+            .exceptionally(failure -> known);
+  }
+
+  private Input handled(Commit commit, List<Delivery> events, Effect.Offer offer) {
+    if (!(commit instanceof Commit.Refused refused)) {
+      return commit instanceof Commit.Committed ? new Input.Passed(events, false) : Input.Signal.DISPLACED;
+    }
+    // While the node stops, the handler may lack something that has stopped already.
+    return Backlog.isSingle(events)
+            && !local.isNodeStopping()
+            && rule().afterFailure(refused.blame(), offer.attempts() + 1, refused.error())
+                instanceof WaitRule.Park park
+        ? mustPark(events, park.reason())
+        : new Input.Refused(events, refused.blame() != Blame.OUTAGE, refused.error());
+  }
+
+  /** Stores the row, and then moves on. A node of a later build might be able to handle the event. */
+  CompletionStage<Input> park(Effect.Park order) {
+    List<Delivery> event = order.parking().event();
+    return local
+        .confirm(order.orders().selection())
+        .thenCompose(
+            counts ->
+                !counts
+                    ? completedFuture(Input.Signal.DISPLACED)
+                    : order
+                        .parking()
+                        .row()
+                        .map(queues::add)
+                        .orElse(completedFuture(null))
+                        .thenCompose(stored -> passParked(event)))
+        .exceptionally(
+            failure ->
+                refused(event, "it cannot be parked yet: " + FailureText.of(Stages.unwrap(failure))));
+  }
+
+  private CompletionStage<Input> passParked(List<Delivery> event) {
+    return session
+        .park(Backlog.last(event))
+        .handle(
+            (commit, failure) -> {
+              if (failure != null) {
+                return unknown(event, failure);
+              } else if (commit instanceof Commit.Refused refused) {
+                return refused(event, refused.error());
+              }
+              return commit instanceof Commit.Committed
+                  ? new Input.Passed(event, true)
+                  : Input.Signal.DISPLACED;
+            });
+  }
+
+  /** Moves on to a later offset without an event. */
+  CompletionStage<Input> moveOn(FeedOffset later) {
+    return session
+        .handle(List.of(), later)
+        .thenApply(
+            commit -> commit instanceof Commit.Committed ? new Input.MovedOn(later) : Input.Signal.DISPLACED);
+  }
+}

@@ -1,0 +1,410 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.subscription.InstanceStatus.State;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.EventHandling;
+import io.holdfast.internal.subscription.ProgressStore;
+import io.holdfast.internal.subscription.SubscriptionSettings;
+import io.holdfast.internal.subscription.instance.Input.Signal;
+import io.holdfast.internal.subscription.instance.InstanceState.Broken;
+import io.holdfast.internal.subscription.instance.InstanceState.Busy;
+import io.holdfast.internal.subscription.instance.InstanceState.Closed;
+import io.holdfast.internal.subscription.instance.InstanceState.Ended;
+import io.holdfast.internal.subscription.instance.InstanceState.Following;
+import io.holdfast.internal.subscription.instance.InstanceState.HandingOver;
+import io.holdfast.internal.subscription.instance.InstanceState.Idle;
+import io.holdfast.internal.subscription.instance.InstanceState.Leaving;
+import io.holdfast.internal.subscription.instance.InstanceState.Phase;
+import io.holdfast.internal.subscription.instance.InstanceState.Placed;
+import io.holdfast.internal.subscription.instance.InstanceState.Reading;
+import io.holdfast.internal.subscription.instance.InstanceState.Resting;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of an instance: a pure function from its state and an input to the next state and its
+ * effects.
+ *
+ * <p>An instance has one step in flight at a time, so there is never a second call of the handler.
+ * An input only changes the state. Then, if no step is in flight, {@link Turn#proceed} picks the
+ * next one. So a pause, a reset, a handover, another build and a stop all wait for the step in
+ * flight, and none of them can meet half of it.
+ *
+ * @param instances the number of instances, which decides the slices of this one
+ * @param maxEvents the most events of a batch, or {@link EventHandling#ONE_BY_ONE}
+ * @param storesOffsets see {@link ProgressStore#storesOffsets}
+ */
+record InstanceMachine(
+    SubscriptionSettings settings, int number, int instances, int maxEvents, boolean storesOffsets) {
+  /** The status names a step that takes more than this many heartbeat intervals. */
+  private static final int OVERDUE_HEARTBEATS = 6;
+
+  record Transition(InstanceState state, List<Effect> effects) {}
+
+  /** The state before the first input, which should be {@link Signal#POLLED}. */
+  InstanceState initial(Subscription known, Instant now) {
+    return new InstanceState(
+        new Idle(),
+        new Closed(),
+        Checkpoint.OFF,
+        InstanceProgress.startingAt(known.generation(), known.beginning()),
+        null,
+        null,
+        false,
+        false,
+        maxEvents,
+        now);
+  }
+
+  Transition on(InstanceState state, Input input, Instant now) {
+    return state.phase() instanceof Ended
+        ? new Transition(state, List.of())
+        : new Turn(this, state, now).take(input);
+  }
+
+  /** The draft of one transition. */
+  private static final class Turn {
+    private final InstanceMachine machine;
+    private final SubscriptionSettings settings;
+    private final Instant now;
+    private final List<Effect> effects = new ArrayList<>();
+    private Phase phase;
+    private Reading reading;
+    private Checkpoint checkpoint;
+    private InstanceProgress progress;
+    private @Nullable Orders wanted;
+    private @Nullable Orders followed;
+    private boolean isStopping;
+    private boolean isInspectionDue;
+    private int maxEvents;
+    private Instant movedAt;
+
+    Turn(InstanceMachine machine, InstanceState state, Instant now) {
+      this.machine = machine;
+      this.settings = machine.settings;
+      this.now = now;
+      this.phase = state.phase();
+      this.reading = state.reading();
+      this.checkpoint = state.checkpoint();
+      this.progress = state.progress();
+      this.wanted = state.wanted();
+      this.followed = state.followed();
+      this.isStopping = state.isStopping();
+      this.isInspectionDue = state.isInspectionDue();
+      this.maxEvents = state.maxEvents();
+      this.movedAt = state.movedAt();
+    }
+
+    private InstanceState state() {
+      return new InstanceState(
+          phase, reading, checkpoint, progress, wanted, followed, isStopping, isInspectionDue, maxEvents, movedAt);
+    }
+
+    Transition take(Input input) {
+      if (input instanceof Signal signal) {
+        signalled(signal);
+      } else if (input instanceof Input.Defined defined) {
+        defined(defined.orders());
+      } else if (input instanceof Input.Delivered delivered) {
+        reading = new Following(Backlog.of(delivered.deliveries()));
+      } else if (input instanceof Input.FeedEnded ended) {
+        close();
+        reading = new Broken(ended.error());
+      } else if (input instanceof Input.NothingBetween gap) {
+        moveOn(gap);
+      } else if (input instanceof Input.Reported reported) {
+        checkpoint = isFinal(reported.report()) ? Checkpoint.OFF : Checkpoint.written(reported);
+      } else if (input instanceof Input.NotReported failed) {
+        effects.add(new Effect.Warn("store its offset", failed.error()));
+        checkpoint = isFinal(failed.report()) ? Checkpoint.OFF : checkpoint.failed(settings, effects::add);
+      } else {
+        Effect.Step step = ((Busy) phase).step();
+        phase = new Idle();
+        completed(step, input);
+      }
+      proceed();
+      if (!(phase instanceof Ended)) {
+        checkpoint =
+            checkpoint.next(progress, state().isWaiting(), input == Signal.REPORT_DUE, settings, effects::add);
+      }
+      return new Transition(state(), effects);
+    }
+
+    private static boolean isFinal(Effect.Report report) {
+      return report.progress().state() == State.STOPPED;
+    }
+
+    private void signalled(Signal signal) {
+      switch (signal) {
+        case STOP -> isStopping = true;
+        case POLLED -> polled();
+        case RESTED -> phase = phase instanceof Resting || phase instanceof HandingOver ? new Idle() : phase;
+        case REPORT_DUE -> {}
+        case PULSE_ENDED -> checkpoint = checkpoint.mode() == Checkpoint.Mode.PULSE ? Checkpoint.FIRST : checkpoint;
+        case SUPERSEDED -> end(false);
+        case INSPECTED -> {
+          phase = new Idle();
+          progress = state().isWaiting() ? progress.in(usual()) : progress;
+        }
+        case DISPLACED -> reopen();
+        case STILL_HANDING_OVER -> {
+          phase = new HandingOver();
+          effects.add(new Effect.Wake(Signal.RESTED, settings.pollInterval()));
+        }
+        case HANDED_OVER -> end(!isStopping);
+      }
+    }
+
+    private void defined(Orders orders) {
+      if (wanted != null) {
+        if (!orders.generation().equals(wanted.generation())) {
+          effects.add(new Effect.Doubt());
+        }
+        wanted = orders;
+      }
+    }
+
+    private void polled() {
+      isInspectionDue = true;
+      Duration overdue = settings.heartbeatInterval().multipliedBy(OVERDUE_HEARTBEATS);
+      if (phase instanceof Busy busy && progress.error() == null && !now.isBefore(busy.since().plus(overdue))) {
+        progress =
+            progress.retrying(
+                0,
+                busy.step() instanceof Effect.Offer offer
+                    ? "its handler has not completed " + Backlog.describe(offer.events())
+                    : "the store of its progress does not answer");
+      }
+      // Otherwise a restart would read the logs from the last event on, whose rows must stay.
+      if (followed != null && mayMoveOn() && !now.isBefore(movedAt.plus(settings.idleTime()))) {
+        movedAt = now;
+        effects.add(new Effect.Seek(followed, progress.offset()));
+      }
+    }
+
+    private boolean mayMoveOn() {
+      return phase instanceof Idle && reading instanceof Following following && following.backlog().isEmpty();
+    }
+
+    private void moveOn(Input.NothingBetween gap) {
+      if (followed != null && followed.areLike(gap.orders()) && mayMoveOn() && gap.from().equals(progress.offset())) {
+        close();
+        begin(new Effect.MoveOn(gap.later()));
+      }
+    }
+
+    private void completed(Effect.Step step, Input result) {
+      if (result instanceof Input.Taken taken) {
+        taken(taken);
+      } else if (result instanceof Input.Opened opened) {
+        opened(opened.offset());
+      } else if (result instanceof Input.Passed passed) {
+        passed(passed);
+      } else if (result instanceof Input.MustPark parking) {
+        changeBacklog(backlog -> backlog.parking(parking));
+      } else if (result instanceof Input.Refused refused) {
+        refused(refused);
+      } else if (result instanceof Input.MovedOn moved) {
+        progress = progress.at(progress.generation(), moved.offset());
+      } else {
+        if (step instanceof Effect.Offer offer) {
+          shrink(offer.events());
+        }
+        close();
+        fail(step instanceof Effect.Take ? "start" : "go on", ((Input.Failed) result).error());
+      }
+    }
+
+    private void taken(Input.Taken taken) {
+      Subscription definition = taken.orders().definition();
+      wanted = taken.orders();
+      followed = taken.orders();
+      if (definition.instances() == machine.instances) {
+        progress =
+            InstanceProgress.startingAt(definition.generation(), definition.offsetOf(machine.number, taken.last()))
+                .in(usual());
+        // A report would replace the final offset of a handover.
+        checkpoint = definition.isRescaling() ? Checkpoint.OFF : Checkpoint.FIRST;
+      }
+    }
+
+    private void opened(FeedOffset offset) {
+      Orders orders = requireNonNull(followed);
+      progress = progress.at(progress.generation(), offset);
+      isInspectionDue = false;
+      if (orders.generation().equals(requireNonNull(wanted).generation())) {
+        effects.add(new Effect.Begin());
+      }
+      if (orders.definition().paused()) {
+        reading = new Placed();
+      } else {
+        reading = new Following(Backlog.EMPTY);
+        effects.add(new Effect.Follow(orders, offset));
+      }
+    }
+
+    private void passed(Input.Passed passed) {
+      progress = progress.after(passed.events(), !machine.storesOffsets).in(usual());
+      movedAt = now;
+      maxEvents = Math.min(machine.maxEvents, maxEvents + 1 + maxEvents / 16);
+      effects.add(new Effect.Announce(passed));
+      changeBacklog(backlog -> backlog.after(passed.events()));
+      if (reading instanceof Following following && following.backlog().isEmpty()) {
+        effects.add(new Effect.Demand());
+      }
+    }
+
+    private void refused(Input.Refused refused) {
+      List<Delivery> events = refused.events();
+      if (refused.isTheirFault()) {
+        changeBacklog(backlog -> backlog.blaming(events));
+      } else {
+        shrink(events);
+      }
+      if (!refused.isTheirFault() || Backlog.isSingle(events)) {
+        fail("go on", Backlog.describe(events) + ": " + refused.error());
+      }
+    }
+
+    /** A batch may be too large for a timeout, so a healthy handler gets a smaller one. */
+    private void shrink(List<Delivery> events) {
+      if (!Backlog.isSingle(events)) {
+        maxEvents = Math.max(1, Math.min(maxEvents, events.size()) / 2);
+      }
+    }
+
+    private void changeBacklog(UnaryOperator<Backlog> change) {
+      if (reading instanceof Following following) {
+        reading = new Following(change.apply(following.backlog()));
+      }
+    }
+
+    /** The status shows the failure until events pass, or an inspection finds nothing to do. */
+    private void fail(String operation, String error) {
+      progress = progress.retrying(progress.attempts() + 1, error);
+      effects.add(new Effect.Warn(operation, error));
+      rest(settings.backoff(progress.attempts()));
+    }
+
+    private void reopen() {
+      close();
+      effects.add(new Effect.Doubt());
+      rest(settings.minBackoff());
+    }
+
+    private void rest(Duration delay) {
+      phase = new Resting();
+      effects.add(new Effect.Wake(Signal.RESTED, delay));
+    }
+
+    private void close() {
+      if (reading instanceof Following) {
+        effects.add(new Effect.Unfollow());
+      }
+      reading = new Closed();
+    }
+
+    private void end(boolean isReplaced) {
+      close();
+      phase = new Ended();
+      effects.add(new Effect.End(isReplaced));
+    }
+
+    private void begin(Effect.Step step) {
+      phase = new Busy(step, now);
+      effects.add(step);
+    }
+
+    private State usual() {
+      return followed != null && followed.definition().paused() ? State.PAUSED : State.RUNNING;
+    }
+
+    /** Picks the next step. Earlier cases go first. */
+    private void proceed() {
+      if (phase instanceof Busy || phase instanceof Ended) {
+        return;
+      }
+      Orders orders = wanted;
+      if (isStopping || progress.state() == State.STOPPED || (orders != null && endsSlices(orders))) {
+        leave();
+      } else if (orders != null && !orders.areLike(requireNonNull(followed))) {
+        follow(orders);
+        work(orders);
+      } else if (phase instanceof Idle && orders == null) {
+        begin(new Effect.Take());
+      } else if (phase instanceof Idle && orders != null) {
+        work(orders);
+      }
+    }
+
+    private boolean endsSlices(Orders orders) {
+      return orders.definition().isRescaling() || orders.definition().instances() != machine.instances;
+    }
+
+    /** Stores a last report, which is not retried. Then the instance ends, or hands its slices over. */
+    private void leave() {
+      close();
+      if (progress.state() != State.STOPPED) {
+        progress = progress.in(State.STOPPED);
+        phase = new Leaving();
+      }
+      if (checkpoint.mode() != Checkpoint.Mode.OFF) {
+        if (checkpoint.mode() != Checkpoint.Mode.WRITING) {
+          checkpoint = checkpoint.write(progress, false, effects::add);
+        }
+        return;
+      }
+      Subscription old = wanted == null ? null : wanted.definition();
+      if (isStopping || old == null || !old.isRescaling() || old.instances() != machine.instances) {
+        end(!isStopping);
+      } else if (phase instanceof Leaving || phase instanceof Idle) {
+        boolean isReset = !old.generation().equals(progress.generation());
+        begin(new Effect.HandOver(old, isReset ? old.beginningOf(machine.number) : progress.offset()));
+      }
+    }
+
+    private void follow(Orders orders) {
+      close();
+      followed = orders;
+      phase = new Idle();
+      progress = progress.in(usual());
+      if (!orders.generation().equals(progress.generation())) {
+        progress = progress.at(orders.generation(), orders.definition().beginningOf(machine.number));
+      }
+    }
+
+    private void work(Orders orders) {
+      if (!orders.isOurs()) {
+        return; // The node stops the instance.
+      }
+      if (reading instanceof Broken broken) {
+        close();
+        broken.error().ifPresentOrElse(error -> fail("read the feed", error), this::reopen);
+      } else if (reading instanceof Closed) {
+        effects.add(new Effect.Doubt());
+        begin(new Effect.Open(progress.offset()));
+      } else if (isInspectionDue) {
+        isInspectionDue = false;
+        begin(new Effect.Inspect(orders, progress.offset()));
+      } else if (reading instanceof Following following
+          && !following.backlog().isEmpty()
+          && !checkpoint.isFull(progress, settings)) {
+        Backlog backlog = following.backlog();
+        begin(
+            backlog.parking().isPresent()
+                ? new Effect.Park(orders, backlog.parking().get())
+                : new Effect.Offer(
+                    orders, progress.offset(), backlog.next(maxEvents), backlog.attempts(), progress.attempts()));
+      }
+    }
+  }
+}

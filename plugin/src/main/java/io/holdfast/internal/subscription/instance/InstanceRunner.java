@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.AwaitedEvents;
+import io.holdfast.internal.subscription.EventLoop;
+import io.holdfast.internal.subscription.EventsAhead;
+import io.holdfast.internal.subscription.FailureText;
+import io.holdfast.internal.subscription.HandledAnswer;
+import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.RangeReads;
+import io.holdfast.internal.subscription.instance.Input.Signal;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs an {@link InstanceMachine}: carries out its effects, and passes their results back. It
+ * decides nothing. Use it on its event loop only.
+ */
+public final class InstanceRunner {
+  private final LocalSubscription local;
+  private final EventLoop loop;
+  private final int number;
+  private final UUID owner;
+  private final Consumer<Boolean> onEnd;
+  private final InstanceMachine machine;
+  private final EventSteps steps;
+  private final Handover handover;
+  private final HandledQuestions questions;
+  private final InstanceWatch watch;
+  private final Map<Signal, EventLoop.Timer> timers = new EnumMap<>(Signal.class);
+  private InstanceState state;
+  private @Nullable FeedRun feed;
+  private boolean isClosed;
+
+  /** The pulse that the instance's row may name. */
+  private volatile @Nullable UUID pulse;
+
+  /** One reading of the feed. */
+  private static final class FeedRun {
+    Runnable cancel = () -> {};
+    CompletableFuture<Void> demand = new CompletableFuture<>();
+  }
+
+  /**
+   * Starts an instance.
+   *
+   * @param replay replays parked events
+   * @param onEnd gets true if the number of instances has changed, and another runner should follow
+   */
+  public InstanceRunner(
+      LocalSubscription local,
+      EventLoop loop,
+      int number,
+      Function<List<ParkedEvent>, CompletionStage<?>> replay,
+      Consumer<Boolean> onEnd) {
+    Subscription definition = local.definition();
+    this.local = local;
+    this.loop = loop;
+    this.number = number;
+    this.owner = local.node().ids().get();
+    this.onEnd = onEnd;
+    this.machine =
+        new InstanceMachine(
+            local.settings(), number, definition.instances(), local.handling().maxEvents(), local.progress().storesOffsets());
+    this.state = machine.initial(definition, loop.now());
+    this.steps = new EventSteps(local, definition, number, owner, replay);
+    this.handover = new Handover(local, number, owner);
+    this.watch = new InstanceWatch(local, number, loop.now());
+    this.questions =
+        new HandledQuestions(
+            local, loop, steps.session(), local.parked(definition), () -> state.progress(), this::ahead);
+    loop.execute(this::polled);
+  }
+
+  /** Stops when the step in flight has completed and the offset is stored. */
+  public void stop() {
+    accept(Signal.STOP);
+  }
+
+  /** Stops immediately. Can be repeated. */
+  public void close() {
+    if (!isClosed) {
+      isClosed = true;
+      unfollow();
+      timers.values().forEach(EventLoop.Timer::cancel);
+      questions.doubt();
+      watch.close();
+      endPulse();
+    }
+  }
+
+  private void endPulse() {
+    UUID named = pulse;
+    if (named != null) {
+      local.node().pulse().end(named);
+    }
+  }
+
+  /**
+   * Asks whether events are handled; see {@link HandledQuestions#ask}. The caller may know of a
+   * reset that this instance has not noticed yet. Without an answer, it asks again.
+   */
+  public void ask(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
+    if (InstanceSlices.instanceOf(events.streamId(), machine.instances()) != number) {
+      return; // One of the two knows another number of instances.
+    }
+    Orders known = state.wanted();
+    if (known == null || events.mayBeIn(known.generation())) {
+      questions.ask(events, waitTime, reply);
+      return;
+    }
+    loop.whenComplete(
+        local.read(),
+        (read, failure) -> {
+          if (failure == null) {
+            accept(new Input.Defined(Orders.of(local)));
+            questions.ask(events, waitTime, reply);
+          }
+        });
+  }
+
+  private void polled() {
+    if (!isClosed) {
+      watch.look(state, steps.parkedCount(), loop.now());
+      accept(new Input.Defined(Orders.of(local)));
+      accept(Signal.POLLED);
+      loop.whenComplete(local.nextPoll(), (polled, failure) -> polled());
+    }
+  }
+
+  private void accept(Input input) {
+    if (!isClosed) {
+      InstanceMachine.Transition next = machine.on(state, input, loop.now());
+      state = next.state();
+      watch.saw(input);
+      next.effects().forEach(this::carryOut);
+    }
+  }
+
+  private void carryOut(Effect effect) {
+    if (effect instanceof Effect.Step step) {
+      // In a stage, so that an exception of the step itself is a failure, too.
+      loop.whenComplete(
+          completedFuture(step).thenCompose(this::begin),
+          (result, failure) ->
+              accept(failure == null ? requireNonNull(result) : new Input.Failed(FailureText.of(failure))));
+    } else if (effect instanceof Effect.Announce announce) {
+      announce.passed().events().forEach(part -> questions.passed(part, announce.passed().isParked()));
+    } else if (effect instanceof Effect.Demand) {
+      requireNonNull(feed).demand.complete(null);
+    } else if (effect instanceof Effect.Follow follow) {
+      follow(follow);
+    } else if (effect instanceof Effect.Unfollow) {
+      unfollow();
+    } else if (effect instanceof Effect.Wake wake) {
+      Optional.ofNullable(timers.put(wake.signal(), loop.after(wake.delay(), () -> accept(wake.signal()))))
+          .ifPresent(EventLoop.Timer::cancel);
+    } else if (effect instanceof Effect.Report report) {
+      report(report);
+    } else if (effect instanceof Effect.Beat beat) {
+      beat(beat);
+    } else if (effect instanceof Effect.Seek seek) {
+      seek(seek);
+    } else if (effect instanceof Effect.Doubt) {
+      questions.doubt();
+    } else if (effect instanceof Effect.Begin) {
+      questions.begin();
+    } else if (effect instanceof Effect.Warn warning) {
+      watch.warnOfRetry(warning.operation(), warning.error(), loop.now());
+    } else {
+      close();
+      onEnd.accept(((Effect.End) effect).isReplaced());
+    }
+  }
+
+  private CompletionStage<Input> begin(Effect.Step step) {
+    if (step instanceof Effect.Offer offer) {
+      watch.offered(offer.events().get(0));
+      return steps.offer(offer);
+    } else if (step instanceof Effect.Park park) {
+      return steps.park(park);
+    } else if (step instanceof Effect.Inspect inspect) {
+      return steps.inspect(inspect);
+    } else if (step instanceof Effect.Open open) {
+      return steps.open(open.reported());
+    } else if (step instanceof Effect.MoveOn move) {
+      return steps.moveOn(move.later());
+    } else if (step instanceof Effect.HandOver part) {
+      return handover.next(part.old(), part.reported());
+    }
+    return local
+        .store()
+        .take(local.name(), number, owner)
+        .thenCompose(last -> local.read().thenApply(read -> new Input.Taken(Orders.of(local), last)));
+  }
+
+  private void follow(Effect.Follow order) {
+    FeedRun run = new FeedRun();
+    feed = run;
+    Consumer<Optional<Throwable>> onFeedEnd =
+        failure -> during(run, () -> accept(new Input.FeedEnded(failure.map(Stages::unwrap).map(FailureText::of))));
+    try {
+      run.cancel =
+          local
+              .reads(order.orders().definition(), number)
+              .follow(
+                  order.from(),
+                  deliveries -> {
+                    CompletableFuture<Void> demand = new CompletableFuture<>();
+                    during(
+                        run,
+                        () -> {
+                          run.demand = demand;
+                          accept(new Input.Delivered(deliveries));
+                        });
+                    return demand;
+                  },
+                  onFeedEnd);
+    } catch (RuntimeException e) {
+      onFeedEnd.accept(Optional.of(e));
+    }
+  }
+
+  private void during(FeedRun run, Runnable action) {
+    loop.execute(
+        () -> {
+          if (run.equals(feed)) {
+            action.run();
+          }
+        });
+  }
+
+  private void unfollow() {
+    if (feed != null) {
+      feed.cancel.run();
+      feed = null;
+    }
+  }
+
+  private void report(Effect.Report report) {
+    Instant now = loop.now();
+    CompletionStage<Optional<UUID>> named =
+        report.isIdle() ? local.node().pulse().id() : completedFuture(Optional.empty());
+    loop.whenComplete(
+        named.thenCompose(
+            id -> {
+              id.ifPresent(present -> pulse = present);
+              return local
+                  .store()
+                  .checkpoint(local.name(), number, owner, report.progress().toStored(now, report.isIdle(), id))
+                  .<Input>thenApply(
+                      isOwner -> {
+                        pulse = id.orElse(null);
+                        return isOwner ? new Input.Reported(report, id) : Signal.SUPERSEDED;
+                      });
+            }),
+        (result, failure) -> {
+          if (failure != null) {
+            endPulse(); // The row may still say that the instance is idle.
+          }
+          accept(failure == null ? requireNonNull(result) : new Input.NotReported(report, FailureText.of(failure)));
+        });
+  }
+
+  private void beat(Effect.Beat beat) {
+    if (!local.node().pulse().beat(beat.pulse())) {
+      loop.execute(() -> accept(Signal.PULSE_ENDED));
+    } else if (beat.checksOwner()) {
+      loop.whenComplete(
+          local.store().isOwner(local.name(), number, owner),
+          (isOwner, failure) -> {
+            if (Boolean.FALSE.equals(isOwner)) {
+              accept(Signal.SUPERSEDED);
+            }
+          });
+    }
+  }
+
+  /** The events are read last, so that none before the end is missed. */
+  private void seek(Effect.Seek seek) {
+    loop.whenComplete(
+        local
+            .events()
+            .findOffset(FeedOffset.now())
+            .thenCompose(
+                later ->
+                    ahead(seek.from())
+                        .thenApply(found -> found.filter(events -> events.lag().events() == 0).map(none -> later))),
+        (later, failure) -> {
+          if (later != null && later.isPresent()) {
+            accept(new Input.NothingBetween(seek.orders(), seek.from(), later.get()));
+          }
+        });
+  }
+
+  /** The events after an offset that are stored now; empty if another build has to say that. */
+  private CompletionStage<Optional<EventsAhead>> ahead(FeedOffset offset) {
+    RangeReads reads =
+        new RangeReads(local, local.selection(local.definition()), InstanceSlices.slicesOf(number, machine.instances()));
+    return EventsAhead.read(reads, offset)
+        .thenCompose(
+            events -> local.confirm(reads.selection()).thenApply(counts -> Optional.of(events).filter(any -> counts)));
+  }
+}

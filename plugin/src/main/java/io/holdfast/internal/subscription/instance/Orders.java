@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.Selection;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.UUID;
+
+/**
+ * The stored definition, and what it means on this node.
+ *
+ * @param isOurs whether this node's build may pass events
+ */
+record Orders(Subscription definition, boolean isOurs, Selection selection) {
+  static Orders of(LocalSubscription local) {
+    Subscription now = local.definition();
+    return new Orders(now, local.build().countsIn(now), local.selection(now));
+  }
+
+  UUID generation() {
+    return definition.generation();
+  }
+
+  /** Whether an instance does the same under both. */
+  boolean areLike(Orders other) {
+    return generation().equals(other.generation())
+        && definition.paused() == other.definition.paused()
+        && definition.nextInstances() == other.definition.nextInstances()
+        && isOurs == other.isOurs
+        && selection.isSameAs(other.selection);
+  }
+}

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.store.ParkedRows;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * The parked events of one instance, as a queue for each stream. Only the instance adds events, and
+ * anybody may remove them. So a queue has all versions that may be parked, and the rows are read
+ * before a decision depends on one. The instance uses it in one step at a time.
+ */
+final class ParkedQueues {
+  /** The listings become rarer by one look for each this many events. */
+  private static final int EVENTS_PER_LOOK = 200;
+
+  /** The looks between two listings under a policy without order. */
+  private static final int UNORDERED_LOOKS = 10;
+
+  private static final int UNCOUNTED_LOOKS = 600;
+
+  private final ParkedRows rows;
+  private final int instance;
+  private final boolean keepsOrder;
+  private final Map<String, NavigableSet<Long>> queues = new HashMap<>();
+
+  /** The rows that were added since the feed was opened. */
+  private final Set<UUID> added = new HashSet<>();
+
+  /**
+   * Includes the events that were removed since the last listing. Empty if too many were removed to
+   * list the others; any stream may then have some.
+   */
+  private volatile OptionalInt count = OptionalInt.of(0);
+
+  private int looksLeft;
+
+  ParkedQueues(ParkedRows rows, int instance, boolean keepsOrder) {
+    this.rows = rows;
+    this.instance = instance;
+    this.keepsOrder = keepsOrder;
+  }
+
+  /** Can be called at any time. */
+  OptionalInt count() {
+    return count;
+  }
+
+  /** Must precede the first delivery of each reading. */
+  CompletionStage<?> open() {
+    added.clear();
+    return list().thenRun(() -> looksLeft = 0);
+  }
+
+  /**
+   * Notices removed events. Reads nothing while no event is parked.
+   *
+   * @return all rows; empty if they were not read this time
+   */
+  CompletionStage<Optional<List<ParkedEvent>>> look() {
+    if (count.equals(OptionalInt.of(0))) {
+      return completedFuture(Optional.of(List.of()));
+    }
+    return looksLeft-- > 0 ? completedFuture(Optional.empty()) : list();
+  }
+
+  private CompletionStage<Optional<List<ParkedEvent>>> list() {
+    return rows.ofInstance(instance)
+        .thenApply(
+            found -> {
+              queues.clear();
+              List<ParkedEvent> all = found.orElse(List.of());
+              all.forEach(this::remember);
+              added.retainAll(all.stream().map(ParkedEvent::generation).collect(Collectors.toSet()));
+              count = found.isEmpty() ? OptionalInt.empty() : OptionalInt.of(all.size());
+              looksLeft =
+                  found.isEmpty()
+                      ? UNCOUNTED_LOOKS
+                      : all.size() / EVENTS_PER_LOOK + (keepsOrder ? 0 : UNORDERED_LOOKS);
+              return found;
+            });
+  }
+
+  private void remember(ParkedEvent row) {
+    queues.computeIfAbsent(row.streamId(), stream -> new TreeSet<>()).add(row.version());
+  }
+
+  /** May be retried. */
+  CompletionStage<Void> add(ParkedEvent row) {
+    remember(row);
+    if (added.add(row.generation()) && count.isPresent()) {
+      count = OptionalInt.of(count.getAsInt() + 1);
+    }
+    return rows.park(row);
+  }
+
+  boolean hasAdded(ParkedEvent row) {
+    return added.contains(row.generation());
+  }
+
+  /** Whether the event may be parked itself, or may have to wait behind another one. */
+  boolean concern(Delivery event) {
+    NavigableSet<Long> queue = queues.get(event.streamId());
+    return mayHave(event) || (keepsOrder && queue != null && queue.floor(event.version()) != null);
+  }
+
+  private boolean mayHave(Delivery event) {
+    NavigableSet<Long> queue = queues.get(event.streamId());
+    return count.isEmpty() || (queue != null && queue.contains(event.version()));
+  }
+
+  /** The rows of the event itself. */
+  CompletionStage<List<ParkedEvent>> rowsOf(List<Delivery> parts) {
+    Delivery event = parts.get(0);
+    return !mayHave(event)
+        ? completedFuture(List.of())
+        : rows.ofStream(event.streamId(), event.version(), event.version())
+            .thenApply(
+                found ->
+                    found.stream()
+                        .filter(row -> parts.stream().anyMatch(part -> part.isParkedAs(row)))
+                        .toList());
+  }
+
+  /** The first parked event of the stream, if the event must wait behind it. */
+  CompletionStage<Optional<ParkedEvent>> ahead(Delivery event) {
+    if (!keepsOrder || !concern(event)) {
+      return completedFuture(Optional.empty());
+    }
+    String stream = event.streamId();
+    NavigableSet<Long> queue = queues.getOrDefault(stream, new TreeSet<>());
+    long from = count.isEmpty() ? 1 : queue.first();
+    return rows.ofStream(stream, from, from)
+        .thenCompose(
+            found ->
+                found.isEmpty() && from < event.version()
+                    ? rows.ofStream(stream, from + 1, event.version())
+                    : completedFuture(found))
+        .thenApply(
+            found -> {
+              Optional<ParkedEvent> first = found.stream().findFirst();
+              queue.headSet(first.map(ParkedEvent::version).orElse(event.version() + 1)).clear();
+              return first.filter(
+                  row -> row.version() < event.version() || row.part().orElse(0) < event.part());
+            });
+  }
+}

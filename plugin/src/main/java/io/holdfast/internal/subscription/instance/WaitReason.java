@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.InTurn;
+import io.holdfast.internal.subscription.Selection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Why an event is parked, or must be. A row stores only whether its event has failed. The other
+ * reasons follow from the row's place in its stream, and from the builds that are awaited now.
+ */
+public sealed interface WaitReason {
+  /** The text for people, in the event's row. */
+  String text();
+
+  /** The handler has failed at it too often. It waits for an operator. */
+  record Failed(int attempts, String text) implements WaitReason {}
+
+  /** An earlier event of its stream is parked. */
+  record Behind(long version) implements WaitReason {
+    @Override
+    public String text() {
+      return "waits behind event %s of its stream".formatted(version);
+    }
+  }
+
+  /** Only a newer build selects or knows it. */
+  record NewerBuild(String text) implements WaitReason {}
+
+  /**
+   * The reason of a row that has no other before it. If there is none, the event is <em>due</em>:
+   * its instance has it replayed without an operator.
+   */
+  static CompletionStage<Optional<WaitReason>> ofFirst(ParkedEvent row, Selection selection) {
+    return row.attempts() > 0
+        ? completedFuture(Optional.of(new Failed(row.attempts(), row.error())))
+        : selection
+            .hasDeferred(row)
+            .thenApply(
+                defers -> defers ? Optional.of(new NewerBuild(selection.reason())) : Optional.empty());
+  }
+
+  /** The queues among some rows whose first event is due. Without order, each row is a queue. */
+  static CompletionStage<List<List<ParkedEvent>>> dueQueues(
+      List<ParkedEvent> rows, boolean keepsOrder, Selection selection) {
+    Map<Object, List<ParkedEvent>> queues = new LinkedHashMap<>();
+    for (ParkedEvent row : rows) {
+      queues.computeIfAbsent(keepsOrder ? row.streamId() : row, first -> new ArrayList<>()).add(row);
+    }
+    List<List<ParkedEvent>> due = new ArrayList<>();
+    return InTurn.each(
+            queues.values(),
+            queue -> ofFirst(queue.get(0), selection).thenApply(why -> why.isEmpty() && due.add(queue)))
+        .thenApply(done -> due);
+  }
+}

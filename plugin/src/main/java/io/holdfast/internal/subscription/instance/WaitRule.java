@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.HandlerException.Blame;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Decides whether an event goes to the handler, is parked, or holds up its instance. Under an
+ * ordered policy, no event goes to the handler while an earlier one of its stream is parked. A pure
+ * function.
+ *
+ * @param parked how many events the instance has parked; empty if they cannot be counted
+ */
+record WaitRule(FailurePolicy policy, int maxAttempts, OptionalInt parked) {
+  /**
+   * The first parked event of a stream.
+   *
+   * @param reason empty if it is due
+   */
+  record First(ParkedEvent row, Optional<WaitReason> reason) {}
+
+  sealed interface Decision {}
+
+  record Handle() implements Decision {}
+
+  record Park(WaitReason reason) implements Decision {}
+
+  /** The instance adds nothing to a queue that is due, so that even a busy stream gets free. */
+  record ReplayFirst(ParkedEvent first) implements Decision {}
+
+  /** The instance tries again after a backoff. */
+  record Hold(String cause) implements Decision {}
+
+  /**
+   * @param ahead empty if no event that must come before this one is parked
+   */
+  Decision atArrival(Delivery event, Optional<First> ahead) {
+    if (ahead.isEmpty()) {
+      return event instanceof Delivery.Deferred deferred
+          ? defer(new WaitReason.NewerBuild(deferred.reason()), deferred.reason())
+          : new Handle();
+    }
+    ParkedEvent first = ahead.get().row();
+    WaitReason reason = ahead.get().reason().orElse(null);
+    WaitReason behind = new WaitReason.Behind(first.version());
+    if (reason == null) {
+      return new ReplayFirst(first);
+    } else if (reason instanceof WaitReason.NewerBuild) {
+      return defer(behind, reason.text());
+    }
+    return hasRoomUnder(policy)
+        ? new Park(behind)
+        : new Hold(
+            "event %s of stream '%s' is parked, and the policy %s has no room for later ones; replay or discard it"
+                .formatted(first.version(), first.streamId(), policy));
+  }
+
+  /** A rollback is no failure, so it parks under every policy. */
+  private Decision defer(WaitReason reason, String cause) {
+    return hasRoomUnder(policy.maxParked() == 0 ? FailurePolicy.parkStream() : policy)
+        ? new Park(reason)
+        : new Hold("the parked events leave no room, and its stream " + cause);
+  }
+
+  /**
+   * @param attempts the failures that count against the event, with this one
+   */
+  Decision afterFailure(Blame blame, int attempts, String error) {
+    boolean isGivenUp = blame == Blame.HOPELESS || (blame == Blame.EVENT && attempts >= maxAttempts);
+    return isGivenUp && hasRoomUnder(policy)
+        ? new Park(new WaitReason.Failed(attempts, error))
+        : new Hold(error);
+  }
+
+  private boolean hasRoomUnder(FailurePolicy bound) {
+    return !bound.keepsOrder() || parked.orElse(Integer.MAX_VALUE) < bound.maxParked();
+  }
+}

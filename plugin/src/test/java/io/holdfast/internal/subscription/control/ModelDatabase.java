@@ -1,0 +1,346 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FeedBatch;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.eventstore.subscription.FeedBatchHandler;
+import io.holdfast.eventstore.subscription.ParkEventException;
+import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.internal.subscription.EventHandling;
+import io.holdfast.internal.subscription.LedgerStore;
+import io.holdfast.internal.subscription.LedgerStore.Contents;
+import io.holdfast.internal.subscription.control.ModelLog.Event;
+import io.holdfast.internal.subscription.control.World.Rule;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The database of the handlers, which checks each effect. Transactions are atomic here; the module
+ * for SQL has the tests of locks and isolation.
+ */
+final class ModelDatabase {
+  enum Kind {
+    ONE_BY_ONE,
+    BATCHES,
+    TRANSACTIONS,
+    LEDGER
+  }
+
+  /**
+   * @param positions the entries of the log that were committed with an offset
+   */
+  private record Tables(
+      Map<Integer, String> offsets, Set<Event> effects, Map<String, Long> versions, Map<String, NavigableSet<Long>> parked, Set<Long> positions) {
+    Tables() {
+      this(new HashMap<>(), new HashSet<>(), new HashMap<>(), new HashMap<>(), new HashSet<>());
+    }
+
+    Tables copy() {
+      Map<String, NavigableSet<Long>> lists = new HashMap<>();
+      parked.forEach((stream, list) -> lists.put(stream, new TreeSet<>(list)));
+      return new Tables(new HashMap<>(offsets), new HashSet<>(effects), new HashMap<>(versions), lists, new HashSet<>(positions));
+    }
+  }
+
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  final Kind kind;
+  private final World world;
+  private final ModelLog log;
+  private final PlantedBug bug;
+  private final boolean keepsOrder;
+  private final boolean hasTimeout;
+  private final long millisPerEvent;
+  private Tables tables = new Tables();
+  private Tables backup = new Tables();
+  private boolean wasRestored;
+
+  /** The offsets before the last restore, until the next transaction. */
+  private @Nullable Map<Integer, String> remembered;
+
+  /** The rebuild that has locked all offsets. */
+  private @Nullable Object rebuild;
+
+  boolean isDown;
+
+  ModelDatabase(World world, ModelLog log, PlantedBug bug, Kind kind, boolean keepsOrder, boolean hasTimeout) {
+    this.world = world;
+    this.log = log;
+    this.bug = bug;
+    this.kind = kind;
+    this.keepsOrder = keepsOrder;
+    this.hasTimeout = hasTimeout;
+    this.millisPerEvent = world.oneIn(5) ? 600 : 1;
+  }
+
+  boolean has(Event event) {
+    return tables.effects().contains(event);
+  }
+
+  boolean hadSince(Event event, long millis) {
+    return has(event) || event.appliedUntil >= millis;
+  }
+
+  void backUp() {
+    backup = tables.copy();
+  }
+
+  void restore() {
+    remembered = tables.offsets();
+    wasRestored = true;
+    rebuild = null;
+    replace(backup.copy());
+  }
+
+  private void replace(Tables next) {
+    tables.effects().forEach(event -> event.appliedUntil = world.millis());
+    tables = next;
+  }
+
+  /** Commits all of the work or nothing. */
+  private Object transaction(Consumer<Tables> work) {
+    if (isDown || rebuild != null) {
+      throw outage(isDown ? "the database is down" : "waits for a lock");
+    }
+    Tables draft = tables.copy();
+    work.accept(draft);
+    for (Event event : log.events()) {
+      if (draft.effects().contains(event) && !has(event)) {
+        checkOrder(event, draft);
+      }
+    }
+    tables = draft;
+    remembered = null;
+    return true;
+  }
+
+  private RuntimeException outage(String reason) {
+    return kind == Kind.LEDGER ? new LedgerStore.OutageException(reason, null) : new IllegalStateException(reason);
+  }
+
+  private void checkOrder(Event event, Tables draft) {
+    world.trace(() -> "applies " + event);
+    for (Event earlier : log.stream(event.stream).subList(0, (int) event.version - 1)) {
+      world.require(
+          !keepsOrder || !log.isRequired(earlier) || draft.effects().contains(earlier),
+          earlier.parkedUntil < 0 ? Rule.SKIPS_NO_EVENT : Rule.KEEPS_ORDER,
+          () -> event + " has overtaken " + earlier);
+    }
+  }
+
+  private void compareAndSet(Tables draft, OffsetChange change) {
+    if (!change.before().equals(Optional.ofNullable(draft.offsets().get(change.instance())))
+        && bug != PlantedBug.OVERWRITES_OFFSET) {
+      throw outage("another offset is stored");
+    }
+    world.trace(change::toString);
+    draft.offsets().put(change.instance(), change.after());
+  }
+
+  private void apply(Tables draft, FeedEvent given) {
+    Event event = log.event(given.event().streamId(), given.event().version());
+    if (kind == Kind.LEDGER) {
+      if (event.version <= draft.versions().getOrDefault(event.stream, 0L)) {
+        return;
+      }
+      NavigableSet<Long> parked = draft.parked().getOrDefault(event.stream, new TreeSet<>());
+      if (parked.lower(event.version) != null) {
+        throw new LedgerStore.UnsettledException(event.stream, parked.first());
+      }
+      parked.remove(event.version);
+      draft.versions().put(event.stream, event.version);
+    }
+    if (!(given.event().payload() instanceof ModelLog.Wanted)) {
+      throw new IllegalStateException("no class for " + event);
+    } else if (event.isPoison) {
+      throw event.version % 2 == 0 ? new ParkEventException("poison") : new IllegalStateException("poison");
+    }
+    draft.effects().add(event);
+  }
+
+  private void commit(Tables draft, FeedBatch batch) {
+    batch.offset().ifPresent(change -> compareAndSet(draft, change));
+    batch.events().forEach(event -> apply(draft, event));
+    // After a restore, an instance may have to begin again, and a ledger leaves out what it has.
+    if (batch.offset().isPresent() && !(kind == Kind.LEDGER && wasRestored)) {
+      for (FeedEvent given : batch.events()) {
+        world.require(
+            draft.positions().add(given.event().timestamp()),
+            Rule.COMMITS_ONCE,
+            () -> "entry %s of the log is committed again".formatted(given.event().timestamp()));
+      }
+    }
+  }
+
+  /** A call may hang. A transaction that exceeds the timeout is cancelled. */
+  private CompletionStage<?> call(World.Machine machine, int events, Consumer<Tables> work) {
+    long time = events * millisPerEvent;
+    return (events > 0 && world.isFault() && world.oneIn(3)) || (hasTimeout && time > TIMEOUT.toMillis())
+        ? new CompletableFuture<>()
+        : machine.request(time, () -> transaction(work));
+  }
+
+  private Contents contents() {
+    if (isDown) {
+      throw outage("the database is down");
+    }
+    Map<String, Set<Long>> parked = new HashMap<>(tables.copy().parked());
+    parked.values().removeIf(list -> list.isEmpty() || bug == PlantedBug.IGNORES_LEDGER);
+    return new Contents(
+        Map.copyOf(bug == PlantedBug.TRUSTS_MEMORY && remembered != null ? remembered : tables.offsets()), parked);
+  }
+
+  EventHandling handling(World.Machine machine, Ledger ledger) {
+    FeedBatchHandler plain =
+        events -> call(machine, events.size(), draft -> commit(draft, new FeedBatch(events, Optional.empty())));
+    return switch (kind) {
+      case ONE_BY_ONE -> EventHandling.oneByOne(event -> plain.handle(List.of(event)));
+      case BATCHES -> EventHandling.inBatches(8, plain);
+      case LEDGER -> EventHandling.inTransactions(8, ledger);
+      case TRANSACTIONS ->
+          EventHandling.inTransactions(
+              8,
+              new TransactionalFeedHandler() {
+                @Override
+                public CompletionStage<Optional<String>> offset(int instance) {
+                  return machine.request(() -> Optional.ofNullable(contents().offsets().get(instance)));
+                }
+
+                @Override
+                public CompletionStage<?> handle(FeedBatch batch) {
+                  return ledger.handle(batch);
+                }
+              });
+    };
+  }
+
+  /** The database as a node reaches it. */
+  final class Ledger implements LedgerStore {
+    private final World.Machine machine;
+    private @Nullable Host host;
+
+    /** How many calls may have changed the database. */
+    int changes;
+
+    Ledger(World.Machine machine) {
+      this.machine = machine;
+    }
+
+    private CompletionStage<?> change(int events, Consumer<Tables> work) {
+      changes++;
+      return call(machine, events, work);
+    }
+
+    @Override
+    public void attach(Host subscription) {
+      host = subscription;
+    }
+
+    @Override
+    public Class<?> payloadType() {
+      return ModelLog.Wanted.class;
+    }
+
+    @Override
+    public CompletionStage<Contents> read() {
+      if (bug == PlantedBug.REPAIRS_WHILE_READING && wasRestored) {
+        var unused = change(0, draft -> {});
+      }
+      return machine.request(ModelDatabase.this::contents);
+    }
+
+    @Override
+    public CompletionStage<Contents> open(int instance) {
+      changes++;
+      return machine.request(
+          () -> {
+            transaction(draft -> {});
+            return contents();
+          });
+    }
+
+    @Override
+    public CompletionStage<?> handle(FeedBatch batch) {
+      return change(batch.events().size(), draft -> commit(draft, batch));
+    }
+
+    @Override
+    public CompletionStage<?> park(OffsetChange change, String stream, long version) {
+      return change(
+          0,
+          draft -> {
+            compareAndSet(draft, change);
+            if (version > draft.versions().getOrDefault(stream, 0L)) {
+              draft.parked().computeIfAbsent(stream, added -> new TreeSet<>()).add(version);
+            }
+          });
+    }
+
+    @Override
+    public CompletionStage<?> replay(String stream, long version, List<FeedEvent> parts) {
+      return change(
+          parts.size(),
+          draft -> {
+            if (draft.parked().getOrDefault(stream, new TreeSet<>()).remove(version)) {
+              parts.forEach(part -> apply(draft, part));
+            }
+          });
+    }
+
+    @Override
+    public CompletionStage<?> replaceOffsets(Map<Integer, String> before, Map<Integer, String> changed) {
+      return change(
+          0,
+          draft -> {
+            if (!draft.offsets().equals(before)) {
+              throw outage("other offsets are stored");
+            }
+            world.trace(() -> "assigns " + changed);
+            draft.offsets().putAll(changed);
+          });
+    }
+
+    /** The database ends the transaction if it takes too long. */
+    void rebuild() {
+      Host subscription = requireNonNull(host);
+      Object lock = new Object();
+      Runnable release = () -> rebuild = lock.equals(rebuild) ? null : rebuild;
+      subscription
+          .beginnings(Optional.empty())
+          .thenCompose(
+              offsets -> {
+                transaction(draft -> {});
+                rebuild = lock;
+                world.outside.later(3_000, release);
+                return subscription
+                    .rebuilding(offsets.size(), contents().parked())
+                    .thenCompose(done -> machine.request(() -> lock.equals(rebuild) && beginAgain(offsets)));
+              })
+          .whenComplete((done, failure) -> release.run());
+    }
+
+    private boolean beginAgain(List<String> offsets) {
+      world.trace(() -> "rebuilds");
+      Tables empty = new Tables();
+      empty.offsets().putAll(tables.offsets());
+      IntStream.range(0, offsets.size()).forEach(i -> empty.offsets().put(i, offsets.get(i)));
+      replace(empty);
+      return true;
+    }
+  }
+}

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.MemorySubscriptions;
+import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The subscription's rows, which nodes reach by requests. Each request is atomic. */
+final class ModelRows {
+  static final String NAME = "test";
+
+  private final World world;
+  private final ModelLog log;
+  private final PlantedBug bug;
+  private final SubscriptionStore rows;
+
+  /** The process that owns each instance. */
+  private final Map<Integer, World.Machine> owners = new HashMap<>();
+
+  /** Since when the owner has reported that it runs the instance. */
+  private final Map<Integer, Long> runningSince = new HashMap<>();
+
+  private @Nullable Object lease;
+  private long leasedUntil;
+
+  /** When a row of a parked event was last stored or removed. */
+  long parkedAt = -1;
+
+  ModelRows(World world, ModelLog log, PlantedBug bug, int instances) {
+    this.world = world;
+    this.log = log;
+    this.bug = bug;
+    this.rows = new MemorySubscriptions(log.store(world.outside, false));
+    rows.register(NAME, instances, FeedOffset.beginning());
+  }
+
+  private static <T> T now(CompletionStage<T> done) {
+    return done.toCompletableFuture().join();
+  }
+
+  Subscription definition() {
+    return now(rows.read(NAME));
+  }
+
+  List<ParkedEvent> parked() {
+    return now(new ParkedRows(rows, NAME, definition()).all());
+  }
+
+  boolean hasRunSince(World.Machine machine, int instance, long millis) {
+    return machine.equals(owners.get(instance)) && runningSince.getOrDefault(instance, Long.MAX_VALUE) < millis;
+  }
+
+  SubscriptionStore from(World.Machine machine) {
+    Map<String, String> firstBuild = new HashMap<>();
+    return (SubscriptionStore)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {SubscriptionStore.class},
+            (self, method, values) ->
+                method.isDefault()
+                    ? InvocationHandler.invokeDefault(self, method, values)
+                    : machine.request(() -> carryOut(machine, method, values, firstBuild)));
+  }
+
+  private @Nullable Object carryOut(World.Machine machine, Method method, Object[] values, Map<String, String> ownBuild) {
+    String name = method.getName();
+    if (name.equals("lease")) {
+      lease = world.millis() < leasedUntil ? lease : null;
+      if (Objects.equals(lease, values[1])) {
+        lease = values[2];
+        leasedUntil = world.millis() + ((Duration) values[3]).toMillis();
+      }
+      return Objects.equals(lease, values[2]);
+    } else if (name.equals("park") && bug == PlantedBug.PARKS_NO_ROW) {
+      return null;
+    }
+    plantInRequest(name, values);
+    Object result = invoke(method, values);
+    note(machine, name, values, result);
+    if (name.equals("setBuild") && Boolean.TRUE.equals(result)) {
+      ownBuild.put(NAME, (String) values[2]);
+    }
+    return planted(name, values, result, ownBuild.get(NAME));
+  }
+
+  private @Nullable Object invoke(Method method, Object[] values) {
+    try {
+      return now((CompletionStage<?>) method.invoke(rows, values));
+    } catch (IllegalAccessException | InvocationTargetException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private void note(World.Machine machine, String name, Object[] values, @Nullable Object result) {
+    if (!List.of("read", "readEach", "progress", "parked", "hasPulses", "beat", "isOwner").contains(name)) {
+      world.trace(() -> "%s %s -> %s".formatted(name, Arrays.toString(values), result));
+    }
+    if (name.equals("take")) {
+      owners.put((Integer) values[1], machine);
+      runningSince.remove((Integer) values[1]);
+    } else if (name.equals("checkpoint") && Boolean.TRUE.equals(result)) {
+      boolean isFree = HostingRule.isFree(Optional.of((Progress) values[3]));
+      runningSince.merge((Integer) values[1], isFree ? Long.MAX_VALUE : world.millis(), isFree ? Math::max : Math::min);
+    } else if (name.equals("park") || name.equals("removeParked")) {
+      ParkedEvent row = (ParkedEvent) values[1];
+      parkedAt = world.millis();
+      log.event(row.streamId(), row.version()).parkedUntil = parkedAt;
+    } else if (name.equals("setBuild") && Boolean.TRUE.equals(result) && machine.equals(world.outside)) {
+      log.acceptedAt = world.millis();
+    }
+  }
+
+  private void plantInRequest(String name, Object[] values) {
+    if (bug == PlantedBug.HIDES_FAILURES && name.equals("checkpoint") && ((Progress) values[3]).error() != null) {
+      values[3] = withState((Progress) values[3], "RUNNING");
+    } else if (bug == PlantedBug.MERGES_TO_LATEST && name.equals("rescale")) {
+      values[2] =
+          Collections.max(InstanceSlices.offsets((FeedOffset) values[2]), Comparator.comparing(ModelLog::position));
+    }
+  }
+
+  private static Progress withState(Progress report, String state) {
+    return new Progress(report.generation(), report.offset(), state, 0, null, report.at());
+  }
+
+  private @Nullable Object planted(String name, Object[] values, @Nullable Object result, @Nullable String ownBuild) {
+    if (bug == PlantedBug.IGNORES_QUEUE && name.equals("parked") && values.length > 2) {
+      return List.of();
+    } else if (bug == PlantedBug.HANDS_OVER_EARLY && name.equals("progress") && definition().isRescaling()) {
+      return ((Optional<?>) requireNonNull(result)).map(any -> withState((Progress) any, Progress.HANDED_OVER));
+    } else if (bug == PlantedBug.CONFIRMS_BLINDLY && ownBuild != null && result instanceof Subscription row) {
+      return new Subscription(
+          row.instances(), row.generation(), row.beginning(), row.paused(), row.firstInstances(), row.nextInstances(), ownBuild, row.interruption());
+    }
+    return result;
+  }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import io.holdfast.internal.subscription.control.World.Rule;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Faults that the simulation must notice. Each one disables a defence of the production classes
+ * from outside, by falsifying the answer on which that defence relies.
+ */
+enum PlantedBug {
+  NONE(null),
+  /** A node does not see that another build is stored, so it confirms whatever it has read. */
+  CONFIRMS_BLINDLY(Rule.SKIPS_NO_EVENT),
+  /** The offset moves past a parked event whose row is not stored. */
+  PARKS_NO_ROW(Rule.SKIPS_NO_EVENT),
+  /** An instance does not read the ledger's parked events, so it misses a lost replay. */
+  IGNORES_LEDGER(Rule.AWAITS_CAUGHT_UP),
+  /** All instances of a handover continue at the latest of the final offsets. */
+  MERGES_TO_LATEST(Rule.SKIPS_NO_EVENT),
+  /** An instance does not look up the queue of a stream. */
+  IGNORES_QUEUE(Rule.KEEPS_ORDER),
+  /** A transaction does not compare the offset that it replaces. */
+  OVERWRITES_OFFSET(Rule.COMMITS_ONCE),
+  /** Instance 0 takes any report for a final one. */
+  HANDS_OVER_EARLY(Rule.COMMITS_ONCE),
+  /** An instance answers from its memory, although the database may be restored. */
+  TRUSTS_MEMORY(Rule.AWAITS_HANDLED),
+  /** A read of the events ahead misses the last one. */
+  SCANS_SHORT(Rule.AWAITS_CAUGHT_UP),
+  /** An instance that retries reports that it runs. */
+  HIDES_FAILURES(Rule.CATCHES_UP_OR_SAYS_WHY),
+  /** An instance does not learn that its feed has failed. */
+  MISSES_END_OF_FEED(Rule.CATCHES_UP_OR_SAYS_WHY),
+  /** A node knows only the removals that it has seen as a member. */
+  MISSES_EARLIER_REMOVALS(Rule.WAITS_FOR_LOST_NODES),
+  /** Reading the offsets applies a lost replay. */
+  REPAIRS_WHILE_READING(Rule.QUESTIONS_CHANGE_NOTHING);
+
+  final @Nullable Rule breaks;
+
+  PlantedBug(@Nullable Rule breaks) {
+    this.breaks = breaks;
+  }
+}

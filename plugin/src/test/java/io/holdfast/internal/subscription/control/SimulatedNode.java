@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Backoff;
+import io.holdfast.internal.Retrying;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.metrics.SubscriptionMeters;
+import io.holdfast.internal.subscription.AwaitedEvents;
+import io.holdfast.internal.subscription.Build;
+import io.holdfast.internal.subscription.EventConsumer;
+import io.holdfast.internal.subscription.HandlerCalls;
+import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.SubscriptionNode;
+import io.holdfast.internal.subscription.SubscriptionSettings;
+import io.holdfast.internal.subscription.control.World.Rule;
+import io.holdfast.internal.subscription.instance.RunningInstance;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One start of a node, with the production classes below its actors. It stands in for those actors,
+ * and for Pekko's cluster.
+ */
+final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Sender {
+  static final Duration MARGIN = Duration.ofSeconds(6);
+
+  private static final SubscriptionSettings SETTINGS =
+      new SubscriptionSettings(
+          4, Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(2), 2, Duration.ofMillis(200), Duration.ofSeconds(2), "shop");
+
+  /** The node as the other members see it. */
+  enum Membership {
+    REACHABLE,
+    UNREACHABLE,
+    REMOVED
+  }
+
+  final World.Machine machine;
+  final boolean isNewBuild;
+  final long since;
+  final LocalSubscription local;
+  final HandledCalls calls;
+  final ModelDatabase.Ledger ledger;
+  private final SubscriptionHistory history;
+  private final World world;
+  private final String address;
+  private final Succession succession;
+  private final WaitingCalls waiting;
+  private final Map<Integer, RunningInstance> running = new TreeMap<>();
+
+  /** When each instance was reserved. */
+  private final Map<Integer, Long> reserved = new TreeMap<>();
+
+  private @Nullable Hosting hosting;
+  private int instances;
+  private boolean isStopping;
+  private Membership membership = Membership.REACHABLE;
+  private long lostAt = Long.MAX_VALUE;
+  private long removedAt;
+
+  SimulatedNode(SubscriptionHistory history, String address, boolean isNewBuild) {
+    this.history = history;
+    this.world = history.world;
+    this.machine = world.new Machine();
+    this.address = address;
+    this.isNewBuild = isNewBuild;
+    this.since = world.millis();
+    this.ledger = history.database.new Ledger(machine);
+    HandlerCalls threads =
+        new HandlerCalls(machine::execute, machine.clocks, Optional.of(ModelDatabase.TIMEOUT).filter(any -> history.hasTimeout));
+    EventConsumer consumer =
+        new EventConsumer(
+            ModelRows.NAME,
+            1,
+            history.filter(isNewBuild),
+            history.database.handling(machine, ledger).with(history.policy, threads).of(ModelLog.Wanted.class),
+            history.log.store(machine, isNewBuild));
+    this.local =
+        new LocalSubscription(
+            new SubscriptionNode(
+                "shop", SETTINGS, history.rows.from(machine), machine.clocks, world::newId, () -> isStopping, machine::isDead, (problem, text) -> {}),
+            consumer,
+            history.log.reader(machine, isNewBuild),
+            new SubscriptionMeters("store", ModelRows.NAME),
+            history.rows.definition());
+    this.instances = local.definition().instances();
+    this.succession = new Succession(local, this);
+    this.waiting = new WaitingCalls(ModelRows.NAME, machine, this);
+    this.calls =
+        new HandledCalls(consumer, completedFuture(call -> machine.execute(() -> begin(call))), machine.clocks, new CompletableFuture<>());
+  }
+
+  void start() {
+    new Retrying(machine.clocks, Backoff.ofMillis(200, 2_000))
+        .run(succession::start, (failures, failure) -> true)
+        .thenRun(() -> hosting = new Hosting(local, machine, this, succession, this));
+  }
+
+  /** Whether the application can use the subscription on this node. */
+  boolean isStarted() {
+    return hosting != null && machine.runs() && !isStopping;
+  }
+
+  boolean isHealthy() {
+    return machine.runs() && !isStopping && membership == Membership.REACHABLE;
+  }
+
+  /** An orderly stop, which waits some time for the handlers. */
+  void stop() {
+    isStopping = true;
+    Runnable end =
+        () -> {
+          machine.kill();
+          remove();
+        };
+    var unused = local.close().thenCombine(succession.leave(), (closed, left) -> true).whenComplete((done, failure) -> end.run());
+    world.outside.later(5_000, end);
+  }
+
+  void crash() {
+    machine.kill();
+    lose(Long.MAX_VALUE);
+  }
+
+  void freeze(long millis) {
+    machine.freeze();
+    world.outside.later(millis, machine::thaw);
+    lose(millis);
+  }
+
+  /**
+   * Cuts the node off from the other members for some time. If that is long, they remove it, and it
+   * ends within the margin. A frozen node can end only when it runs again.
+   */
+  void lose(long millis) {
+    membership = Membership.UNREACHABLE;
+    lostAt = world.millis();
+    if (millis < 3_000) {
+      world.outside.later(
+          millis,
+          () -> {
+            membership = Membership.REACHABLE;
+            lostAt = Long.MAX_VALUE;
+          });
+    } else {
+      world.outside.later(3_000, this::remove);
+      machine.later(3_000, () -> machine.later(MARGIN.toMillis() - 1, machine::kill));
+    }
+  }
+
+  private void remove() {
+    if (membership != Membership.REMOVED) {
+      membership = Membership.REMOVED;
+      removedAt = world.millis();
+    }
+  }
+
+  private Stream<SimulatedNode> others() {
+    return history.nodes.stream().filter(node -> !node.equals(this) && node.membership != Membership.REMOVED);
+  }
+
+  private boolean reaches(SimulatedNode other) {
+    return membership == Membership.REACHABLE && other.membership == Membership.REACHABLE;
+  }
+
+  private boolean shows(Build build) {
+    return !isStopping && local.build().id().equals(build.id());
+  }
+
+  @Override
+  public View view() {
+    Set<String> peers = new HashSet<>();
+    others().filter(node -> node.hosting != null && node.shows(local.build())).forEach(node -> peers.add(node.address));
+    Set<SimulatedNode> removed = new HashSet<>();
+    for (SimulatedNode node : history.nodes) {
+      if (node.membership == Membership.REMOVED
+          && (node.removedAt > since || history.bug != PlantedBug.MISSES_EARLIER_REMOVALS)) {
+        removed.add(node);
+      }
+    }
+    return new View(address, true, true, peers, membership == Membership.REACHABLE && others().allMatch(this::reaches), removed);
+  }
+
+  @Override
+  public Duration downRemovalMargin() {
+    return MARGIN;
+  }
+
+  @Override
+  public Duration keepAlive() {
+    return Duration.ofSeconds(3);
+  }
+
+  @Override
+  public CompletionStage<Boolean> anyHas(Build build) {
+    return machine.request(
+        () -> {
+          if (!others().allMatch(this::reaches)) {
+            throw new IllegalStateException("a member does not answer");
+          }
+          return others().anyMatch(node -> node.shows(build));
+        });
+  }
+
+  @Override
+  public CompletionStage<Boolean> anyHasSubscription() {
+    return machine.request(() -> others().anyMatch(this::reaches));
+  }
+
+  @Override
+  public CompletionStage<Boolean> anyRuns(int instance) {
+    return machine.request(() -> others().anyMatch(node -> reaches(node) && node.reserved.containsKey(instance)));
+  }
+
+  @Override
+  public void reserve(int number) {
+    reserved.put(number, world.millis());
+  }
+
+  @Override
+  public void begin(int number) {
+    long asked = requireNonNull(reserved.get(number));
+    world.trace(() -> "%s begins instance %s".formatted(this, number));
+    for (SimulatedNode lost : history.nodes) {
+      world.require(
+          lost.equals(this)
+              || lost.lostAt >= asked
+              || (lost.membership == Membership.REMOVED && world.millis() - lost.removedAt >= MARGIN.toMillis())
+              || !history.rows.hasRunSince(lost.machine, number, asked),
+          Rule.WAITS_FOR_LOST_NODES,
+          () -> "%s begins instance %s, which %s may still run".formatted(this, number, lost));
+    }
+    running.put(number, new RunningInstance(local, machine, number, new ParkedEvents(local)::replay, () -> ended(number)));
+  }
+
+  @Override
+  public void stop(int number) {
+    RunningInstance instance = running.get(number);
+    if (instance == null) {
+      ended(number);
+    } else {
+      instance.stop();
+    }
+  }
+
+  private void ended(int number) {
+    Optional.ofNullable(running.remove(number)).ifPresent(RunningInstance::close);
+    reserved.remove(number);
+    requireNonNull(hosting).ended(number);
+  }
+
+  @Override
+  public void counted(int number) {
+    instances = number;
+    waiting.rescaled(stream -> InstanceSlices.instanceOf(stream, number));
+  }
+
+  private void begin(CallerActor.Begin call) {
+    waiting.add(
+        new WaitingCalls.Call(InstanceSlices.instanceOf(call.events().streamId(), instances), call.events(), call.timeout(), call.result()));
+  }
+
+  @Override
+  public void ask(int instance, long number, AwaitedEvents events, Duration waitTime) {
+    for (SimulatedNode node : history.nodes) {
+      RunningInstance asked = node.running.get(instance);
+      if (asked != null && !world.isFault()) {
+        node.machine.later(
+            world.latency(),
+            () -> {
+              if (asked.equals(node.running.get(instance))) {
+                asked.ask(events, waitTime, answer -> machine.later(world.latency(), () -> waiting.answered(number, answer)));
+              }
+            });
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "%s (%s build, since %s)".formatted(address, isNewBuild ? "new" : "old", since);
+  }
+}

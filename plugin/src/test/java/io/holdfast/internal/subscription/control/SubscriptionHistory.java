@@ -1,0 +1,355 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.eventstore.subscription.InstanceStatus;
+import io.holdfast.eventstore.subscription.InstanceStatus.State;
+import io.holdfast.eventstore.subscription.SubscriptionStatus;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.Discards;
+import io.holdfast.internal.subscription.Lineage;
+import io.holdfast.internal.subscription.control.ModelDatabase.Kind;
+import io.holdfast.internal.subscription.control.ModelLog.Event;
+import io.holdfast.internal.subscription.control.World.Rule;
+import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** One history of {@link SubscriptionSimulationTest}: first with faults, and then without. */
+final class SubscriptionHistory {
+  private static final int STEPS = 40;
+
+  /** Enough for a lease to expire, and for several backoffs and margins. */
+  private static final long SETTLING_MILLIS = 240_000;
+
+  private static final Duration WAIT = Duration.ofSeconds(5);
+
+  /** One stream in each quarter of the slices. */
+  private static final List<String> STREAMS =
+      IntStream.range(0, 4)
+          .mapToObj(
+              quarter ->
+                  Stream.iterate(0, i -> i + 1)
+                      .map(i -> "s" + i)
+                      .filter(id -> InstanceSlices.instanceOf(id, 4) == quarter)
+                      .findFirst()
+                      .orElseThrow())
+          .toList();
+
+  final World world;
+  final PlantedBug bug;
+  final ModelLog log;
+  final ModelRows rows;
+  final ModelDatabase database;
+  final FailurePolicy policy;
+  final boolean hasTimeout;
+
+  /** All nodes that were ever started. */
+  final List<SimulatedNode> nodes = new ArrayList<>();
+
+  /** The latest start at each address. */
+  private final SimulatedNode[] latest = new SimulatedNode[3];
+
+  /** The builds differ in their filters, or else only in the types that they know. */
+  private final boolean hasFilters;
+
+  private final SubscriptionStore tool;
+  private boolean rollsOut;
+  private long backedUpAt;
+  private UUID backedUpIn;
+
+  SubscriptionHistory(long seed, PlantedBug bug) {
+    this.world = new World(seed);
+    this.bug = bug;
+    Kind kind = world.any(List.of(Kind.ONE_BY_ONE, Kind.BATCHES, Kind.TRANSACTIONS, Kind.LEDGER, Kind.LEDGER));
+    this.policy =
+        kind != Kind.LEDGER && world.oneIn(3)
+            ? FailurePolicy.parkEvent()
+            : world.any(List.of(FailurePolicy.retryForever(), FailurePolicy.parkStream(3), FailurePolicy.parkStream()));
+    this.hasTimeout = !world.oneIn(3);
+    this.hasFilters = world.oneIn(2);
+    this.log = new ModelLog(world, bug);
+    this.rows = new ModelRows(world, log, bug, 1 << world.random.nextInt(2));
+    this.database = new ModelDatabase(world, log, bug, kind, policy.keepsOrder(), hasTimeout);
+    this.tool = rows.from(world.outside);
+    this.backedUpIn = rows.definition().generation();
+    world.trace(() -> "%s, %s, timeout %s, filters %s".formatted(kind, policy, hasTimeout, hasFilters));
+  }
+
+  FeedFilter filter(boolean isNewBuild) {
+    return hasFilters ? FeedFilter.all().eventType(ModelLog.OLD, isNewBuild ? ModelLog.NEW : ModelLog.OLD) : FeedFilter.all();
+  }
+
+  Optional<World.Violation> run() {
+    IntStream.range(0, latest.length).forEach(address -> start(address, false));
+    world.run(2_000);
+    world.faultRate = world.any(List.of(0, 30, 100));
+    for (int i = 0; i < STEPS; i++) {
+      step();
+      world.run(world.random.nextInt(world.oneIn(3) ? 2_000 : 100));
+    }
+    world.faultRate = 0;
+    database.isDown = false;
+    world.run(4_000); // Requests that are still in flight may pause the subscription.
+    catchUpOrSayWhy();
+    repair();
+    return world.violation();
+  }
+
+  private void start(int address, boolean isNewBuild) {
+    SimulatedNode node = new SimulatedNode(this, "node-%s-%s".formatted(address, nodes.size()), isNewBuild);
+    world.trace(() -> "starts " + node);
+    latest[address] = node;
+    nodes.add(node);
+    node.start();
+  }
+
+  private void step() {
+    int address = world.random.nextInt(latest.length);
+    SimulatedNode node = latest[address];
+    rollsOut ^= world.oneIn(12);
+    if (!node.isHealthy() && !world.oneIn(3)) {
+      if (node.machine.isDead()) {
+        start(address, rollsOut);
+      }
+      return;
+    }
+    int choice = world.random.nextInt(10);
+    if (choice < 2) {
+      disturb(node);
+    } else if (!node.isStarted()) {
+      return;
+    } else if (choice < 6) {
+      append(node);
+    } else if (choice < 8) {
+      ask(node);
+    } else {
+      operate(node);
+    }
+  }
+
+  private void append(SimulatedNode node) {
+    for (int i = world.random.nextInt(world.oneIn(4) ? 8 : 2); i >= 0; i--) {
+      String type = node.isNewBuild && world.oneIn(2) ? ModelLog.NEW : world.oneIn(6) ? ModelLog.OTHER : ModelLog.OLD;
+      log.append(world.any(STREAMS), type, node.since).isPoison = world.oneIn(10);
+    }
+    if (world.oneIn(5)) {
+      log.add(world.any(log.events()));
+    }
+  }
+
+  private void disturb(SimulatedNode node) {
+    int choice = world.random.nextInt(10);
+    world.trace(() -> "disturbance %s of %s".formatted(choice, node));
+    if (choice < 5 && !node.isHealthy()) {
+      return;
+    }
+    switch (choice) {
+      case 0 -> node.crash();
+      case 1 -> node.freeze(world.random.nextInt(20_000));
+      case 2 -> node.lose(world.random.nextInt(8_000));
+      case 3, 4 -> replace(node);
+      case 5 -> {
+        database.isDown = true;
+        world.outside.later(world.random.nextInt(3_000), () -> database.isDown = false);
+      }
+      case 6, 7 -> backUp();
+      default -> restore();
+    }
+  }
+
+  /** A deployment replaces one node, or all. */
+  private void replace(SimulatedNode chosen) {
+    boolean isAll = world.oneIn(2);
+    rollsOut = !chosen.isNewBuild;
+    for (int address = 0; address < latest.length; address++) {
+      if (latest[address].isHealthy() && (isAll || latest[address].equals(chosen))) {
+        latest[address].stop();
+        start(address, rollsOut);
+      }
+    }
+  }
+
+  /** A backup from the middle of a handover does not say whose final offsets it has. */
+  private void backUp() {
+    if (!rows.definition().isRescaling() && (database.kind == Kind.LEDGER || rows.parked().isEmpty())) {
+      database.backUp();
+      backedUpAt = world.millis();
+      backedUpIn = rows.definition().generation();
+    }
+  }
+
+  /** Only a ledger knows the replays and the numbers of instances that a restore undoes. */
+  private void restore() {
+    Subscription now = rows.definition();
+    if (database.kind == Kind.LEDGER
+        || (database.kind == Kind.TRANSACTIONS && rows.parkedAt < backedUpAt && !now.isRescaling() && now.generation().equals(backedUpIn))) {
+      world.trace(() -> "restores");
+      database.restore();
+      Arrays.stream(latest).filter(SimulatedNode::isStarted).limit(1).forEach(this::ask);
+    }
+  }
+
+  private void operate(SimulatedNode node) {
+    String name = ModelRows.NAME;
+    List<ParkedEvent> parked = rows.parked();
+    int choice = world.random.nextInt(12);
+    world.trace(() -> "operation %s on %s".formatted(choice, node));
+    switch (choice) {
+      case 0 -> tool.setPaused(name, true);
+      case 1, 2 -> tool.setPaused(name, false);
+      case 3 -> {
+        if (database.kind == Kind.LEDGER) {
+          node.ledger.rebuild();
+        } else if (database.kind != Kind.TRANSACTIONS) {
+          tool.reset(name, FeedOffset.beginning());
+        }
+      }
+      case 4, 5 -> tool.requestInstances(name, 1 << world.random.nextInt(3));
+      case 6 -> Lineage.acceptRollback(tool, name);
+      case 7 -> tool.interrupt(name);
+      case 8 -> {
+        if (!parked.isEmpty()) {
+          ParkedEvent row = world.any(parked);
+          log.event(row.streamId(), row.version()).isDiscarded = true;
+          new Discards(new ParkedRows(tool, name, rows.definition())).discard(row);
+        }
+      }
+      default -> {
+        log.events().forEach(event -> event.isPoison &= world.oneIn(3));
+        new ParkedEvents(node.local).replay();
+      }
+    }
+  }
+
+  /** The events that a node's waits are about. */
+  private List<Event> selectedBy(SimulatedNode node) {
+    return log.events().stream().filter(event -> node.isNewBuild || !event.type.equals(ModelLog.NEW)).toList();
+  }
+
+  private void ask(SimulatedNode node) {
+    List<Event> selected = selectedBy(node);
+    long asked = world.millis();
+    if (selected.isEmpty()) {
+      return;
+    } else if (world.oneIn(2)) {
+      awaitCaughtUp(node);
+      return;
+    }
+    Event event = selected.get(selected.size() - 1 - world.random.nextInt(Math.min(4, selected.size())));
+    world.trace(() -> "%s awaits %s".formatted(node, event));
+    node.calls
+        .await(event.stream, event.version, WAIT)
+        .thenRun(
+            () ->
+                world.require(
+                    !log.isRequired(event) || database.hadSince(event, asked),
+                    Rule.AWAITS_HANDLED,
+                    () -> "%s is not handled, as asked at %s".formatted(event, asked)));
+  }
+
+  private CompletableFuture<Void> awaitCaughtUp(SimulatedNode node) {
+    List<Event> selected = selectedBy(node);
+    long asked = world.millis();
+    world.trace(() -> node + " awaits all");
+    return CatchUp.await(ModelRows.NAME, completedFuture(node.local), node.calls, WAIT, node.machine.clocks)
+        .thenRun(
+            () -> {
+              rows.parked().forEach(row -> log.event(row.streamId(), row.version()).parkedUntil = world.millis());
+              for (Event event : selected) {
+                world.require(
+                    !log.isRequired(event) || database.hadSince(event, asked) || event.parkedUntil >= asked,
+                    Rule.AWAITS_CAUGHT_UP,
+                    () -> "%s is neither handled nor parked, as asked at %s".formatted(event, asked));
+              }
+            })
+        .toCompletableFuture();
+  }
+
+  private <T> Optional<T> result(CompletionStage<T> stage) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    return world.run(15_000, future::isDone) && !future.isCompletedExceptionally()
+        ? Optional.ofNullable(future.join())
+        : Optional.empty();
+  }
+
+  private SimulatedNode restartAll(boolean isNewBuild) {
+    for (int address = 0; address < latest.length; address++) {
+      if (!latest[address].isHealthy()) {
+        start(address, isNewBuild);
+      }
+    }
+    return Arrays.stream(latest).filter(node -> node.isNewBuild).findFirst().orElse(latest[0]);
+  }
+
+  /** The faults have stopped. Bad events and calls that hang are still there. */
+  private void catchUpOrSayWhy() {
+    tool.setPaused(ModelRows.NAME, false);
+    restartAll(rollsOut);
+    // This node only asks. Its filter is the old one, which every instance must catch up with.
+    SimulatedNode observer = new SimulatedNode(this, "observer", false);
+    long end = world.millis() + SETTLING_MILLIS;
+    Optional<SubscriptionStatus> status;
+    do {
+      world.run(3_000);
+      status = result(new StatusReader(observer.local).read());
+    } while (world.violation().isEmpty() && status.filter(this::explainsItself).isEmpty() && world.millis() < end);
+    Optional<SubscriptionStatus> last = status;
+    world.require(last.filter(this::explainsItself).isPresent(), Rule.CATCHES_UP_OR_SAYS_WHY, last::toString);
+    world.require(observer.ledger.changes == 0, Rule.QUESTIONS_CHANGE_NOTHING, () -> "status() has begun a transaction");
+  }
+
+  /** A handover waits for an instance whose call hangs. */
+  private boolean explainsItself(SubscriptionStatus status) {
+    Predicate<InstanceStatus> namesEvent =
+        instance -> instance.state() == State.RETRYING && instance.error().orElse("").contains(" of stream '");
+    return rows.definition().isRescaling()
+        ? status.instances().stream().anyMatch(namesEvent)
+        : status.instances().stream().allMatch(namesEvent.or(instance -> instance.lag().events() == 0));
+  }
+
+  /** The operator corrects the handler, deploys the new build, and replays. */
+  private void repair() {
+    log.events().forEach(event -> event.isPoison = false);
+    if (Arrays.stream(latest).noneMatch(node -> node.isNewBuild)) {
+      latest[0].stop();
+    }
+    SimulatedNode node = restartAll(true);
+    long end = world.millis() + SETTLING_MILLIS;
+    boolean isDone = false;
+    for (int round = 0; !isDone && world.violation().isEmpty() && world.millis() < end; round++) {
+      if (round % 4 == 0) {
+        tool.interrupt(ModelRows.NAME);
+      }
+      world.run(1_000);
+      result(new ParkedEvents(node.local).replay());
+      isDone = result(awaitCaughtUp(node).thenApply(done -> true)).isPresent() && rows.parked().isEmpty() && missing().isEmpty();
+    }
+    world.require(
+        isDone,
+        result(awaitCaughtUp(node).thenApply(done -> true)).isPresent() && rows.parked().isEmpty()
+            ? Rule.SKIPS_NO_EVENT
+            : Rule.CATCHES_UP_OR_SAYS_WHY,
+        () -> "%s are missing, and %s are parked".formatted(missing(), rows.parked()));
+  }
+
+  private List<Event> missing() {
+    return log.events().stream().filter(event -> log.isRequired(event) && !database.has(event)).toList();
+  }
+}

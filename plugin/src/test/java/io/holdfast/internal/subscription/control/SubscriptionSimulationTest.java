@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Runs the production classes of durable subscriptions on one thread, with a virtual clock. Three
+ * nodes of two builds crash, freeze, lose the cluster and are replaced. Requests are delayed or lose
+ * their answers, the feed repeats events, handlers fail and hang, and their database is restored.
+ * Meanwhile an operator calls every operation. {@link World.Rule} lists what must hold.
+ *
+ * <p>Actors, Pekko streams and CQL are not part of it; live tests cover them.
+ *
+ * <p>More seeds: {@code -Dholdfast.test.seeds}. To see one history, set {@code -Dholdfast.test.seed},
+ * {@code -Dholdfast.test.seeds=1} and {@code -Dholdfast.test.trace}.
+ */
+class SubscriptionSimulationTest {
+  private static final long FIRST = Long.getLong("holdfast.test.seed", 1);
+  private static final int SEEDS = Integer.getInteger("holdfast.test.seeds", 1_000);
+
+  private static Optional<World.Violation> run(long seed, PlantedBug bug) {
+    try {
+      return new SubscriptionHistory(seed, bug).run();
+    } catch (RuntimeException | AssertionError e) {
+      throw new AssertionError("failed with -Dholdfast.test.seed=" + seed, e);
+    }
+  }
+
+  @Test
+  void keepsAllRules() {
+    System.out.println("Subscriptions: %s seeds from %s".formatted(SEEDS, FIRST));
+    assertThat(
+            LongStream.range(FIRST, FIRST + SEEDS)
+                .boxed()
+                .flatMap(seed -> run(seed, PlantedBug.NONE).map(broken -> "-Dholdfast.test.seed=%s: %s".formatted(seed, broken)).stream())
+                .limit(10)
+                .toList())
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void findsPlantedBug(PlantedBug bug) {
+    assertThat(
+            LongStream.range(1, 3_000)
+                .filter(seed -> run(seed, bug).filter(broken -> broken.rule() == bug.breaks).isPresent())
+                .findFirst())
+        .isPresent();
+  }
+
+  @Test
+  void hasAPlantedBugForEachRule() {
+    assertThat(Stream.of(PlantedBug.values()).map(bug -> bug.breaks)).contains(World.Rule.values());
+  }
+
+  @Test
+  void repeatsTheHistoryOfASeed() {
+    for (long seed = 1; seed <= 10; seed++) {
+      SubscriptionHistory one = new SubscriptionHistory(seed, PlantedBug.NONE);
+      SubscriptionHistory other = new SubscriptionHistory(seed, PlantedBug.NONE);
+      assertThat(one.run()).isEqualTo(other.run());
+      assertThat(one.world.fingerprint()).as("seed %s", seed).isEqualTo(other.world.fingerprint());
+    }
+  }
+}
