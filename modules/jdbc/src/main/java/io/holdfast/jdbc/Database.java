@@ -2,26 +2,30 @@
 package io.holdfast.jdbc;
 
 import static io.holdfast.internal.subscription.SubscriptionFailures.ALL_STREAMS;
+import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
-import io.holdfast.eventstore.subscription.ParkEventException;
-import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
+import io.holdfast.internal.subscription.LedgerStore.Contents;
+import io.holdfast.internal.subscription.LedgerStore.UnsettledException;
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import io.holdfast.jdbc.Transaction.Culprit;
 import io.holdfast.jdbc.Transaction.Failure;
 import io.holdfast.jdbc.Transaction.Work;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Runs the transactions of a read model on one node, and decides whose fault a failure is.
  *
  * <p>A failure is that of the events if it comes from the application's part of a transaction in
  * which Holdfast's own statements have worked, unless the connection is lost or the database names
- * another cause. Every other failure is a {@link DatabaseException}. Thread-safe.
+ * another cause. Every other failure is an {@link OutageException}. Thread-safe.
  */
 final class Database {
   private final Definition definition;
@@ -43,7 +47,7 @@ final class Database {
   }
 
   /** Whether the tables can be read. This needs no right to create tables. */
-  boolean hasTables() throws Exception {
+  private boolean hasTables() throws Exception {
     Optional<Failure> failure =
         attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.read(t.ledger()));
     if (failure.isPresent()
@@ -72,14 +76,32 @@ final class Database {
     }
   }
 
-  /** Runs a transaction that answers a question. All questions share one connection. */
-  void read(Work work) throws Exception {
-    questions.run(bookkeeping().answer(), () -> write(work));
+  /** Answers a question. All questions share one connection. */
+  Contents read() throws Exception {
+    AtomicReference<Contents> found = new AtomicReference<>(new Contents(Map.of(), Map.of()));
+    Work query = transaction -> found.set(memory.check(transaction.ledger()::contents));
+    questions.run(
+        bookkeeping().answer(),
+        () -> {
+          boolean willCreateTables = !memory.hasHadOffset() && definition.createsTables();
+          Failure failure = attempt(PlainTransactions::run, bookkeeping(), query).orElse(null);
+          if (failure != null
+              && !(willCreateTables && SqlFailures.isMissingTable(failure.cause()))) {
+            throw verdict(failure, bookkeeping());
+          }
+        });
+    return requireNonNull(found.get());
   }
 
   /** Runs a transaction without the application's code. */
   void write(Work work) throws Exception {
     run(PlainTransactions::run, bookkeeping(), work);
+  }
+
+  /** Replaces an offset, and nothing else. */
+  void move(OffsetChange change) throws Exception {
+    write(advancing(change, transaction -> {}));
+    memory.remember();
   }
 
   /** Runs a transaction that replaces the offset of one of some instances. */
@@ -125,12 +147,21 @@ final class Database {
     };
   }
 
-  /** Runs a transaction that begins by locking all offsets. */
+  /** Runs a transaction while no instance has one. */
   void exclusively(Work work) throws Exception {
-    run(runner, exclusive(), work);
+    run(
+        runner,
+        exclusive(),
+        transaction -> {
+          Ledger ledger = transaction.ledger();
+          // The lock misses rows that a restore has replaced while it waited.
+          memory.check(() -> new Contents(ledger.lockOffsets(), Map.of()));
+          LedgerSchema.requireRestored(ledger);
+          work.run(transaction);
+        });
   }
 
-  /** Like {@link #exclusively}, with the failures of {@link JdbcReadModel#rebuild}. */
+  /** Runs a transaction with the failures of {@link JdbcReadModel#rebuild}. */
   void rebuild(Work work) {
     try {
       prepare(true);
@@ -176,19 +207,19 @@ final class Database {
 
   private Exception verdict(Failure failure, Limits limits) {
     Exception cause = failure.cause();
-    if (cause instanceof DatabaseException || cause instanceof ParkEventException) {
+    if (cause instanceof OutageException || cause instanceof UnsettledException) {
       return cause;
     } else if (failure.culprit() == Culprit.APPLICATION && !SqlFailures.isOutage(cause)) {
       return SqlFailures.violatesForeignKey(cause) ? new ForeignKeyException(cause) : cause;
     } else if (!failure.hasOffset() && SqlFailures.isConflict(cause)) {
-      return new DatabaseException(
+      return new OutageException(
           "waits for a lock on holdfast_offsets, held by %s: %s"
               .formatted(holders(limits), cause.getMessage()),
           null);
     } else if (!failure.hasOffset() && SqlFailures.isMissingTable(cause)) {
       return memory.hasHadOffset() ? OffsetMemory.missing() : LedgerSchema.unreadable(cause);
     }
-    return new DatabaseException(cause.toString(), cause);
+    return new OutageException(cause.toString(), cause);
   }
 
   private String holders(Limits limits) {

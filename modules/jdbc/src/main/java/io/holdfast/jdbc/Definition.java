@@ -18,4 +18,5 @@ record Definition(
     Optional<Duration> handlerTimeout,
     DurableSubscriptionBuilder subscription,
     EventStore store,
+    Class<?> payloadType,
     JdbcHandler<List<StreamDomainEvent<?>>> handler) {}

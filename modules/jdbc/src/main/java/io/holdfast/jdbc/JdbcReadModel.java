@@ -117,7 +117,7 @@ public final class JdbcReadModel {
     }
     OffsetMemory memory = new OffsetMemory();
     Database database = new Database(definition, runner, binding, memory);
-    LedgerTransactions transactions = new LedgerTransactions(database, memory, definition.handler());
+    LedgerTransactions transactions = new LedgerTransactions(definition, database, memory);
     ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     started =
         new Started(

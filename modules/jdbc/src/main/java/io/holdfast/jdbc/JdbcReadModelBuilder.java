@@ -127,8 +127,9 @@ public final class JdbcReadModelBuilder {
       TypedStreams<E> streams, JdbcHandler<List<StreamDomainEvent<E>>> handler) {
     requireNonNull(handler, "handler");
     return filter(filter.entityType(streams.entityType()))
-        .buildInBatches(
+        .define(
             streams.store(),
+            streams.eventType(),
             (connection, events) -> {
               List<StreamDomainEvent<E>> typed =
                   events.stream()
@@ -147,6 +148,11 @@ public final class JdbcReadModelBuilder {
    */
   public JdbcReadModel buildInBatches(
       EventStore store, JdbcHandler<List<StreamDomainEvent<?>>> handler) {
+    return define(store, Object.class, handler);
+  }
+
+  private JdbcReadModel define(
+      EventStore store, Class<?> payloadType, JdbcHandler<List<StreamDomainEvent<?>>> handler) {
     Definition definition =
         new Definition(
             dataSource,
@@ -156,6 +162,7 @@ public final class JdbcReadModelBuilder {
             handlerTimeout,
             subscription().filter(filter),
             requireNonNull(store, "store"),
+            payloadType,
             requireNonNull(handler, "handler"));
     subscription = null;
     return new JdbcReadModel(definition);

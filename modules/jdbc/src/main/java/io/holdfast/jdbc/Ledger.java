@@ -5,6 +5,7 @@ import static io.holdfast.jdbc.LedgerSchema.key;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.internal.subscription.LedgerStore.Contents;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.sql.Connection;
@@ -33,8 +34,8 @@ record Ledger(Dialect dialect, String name) {
   /** Some databases allow no longer list after {@code IN}. */
   private static final int MAX_LIST = 1_000;
 
-  private static final String OFFSET =
-      "SELECT feed_offset FROM holdfast_offsets WHERE read_model = ? AND instance_nr = ?";
+  private static final String LOCK_OFFSET =
+      "SELECT feed_offset FROM holdfast_offsets WHERE read_model = ? AND instance_nr = ? FOR UPDATE";
   private static final String UPDATE_OFFSET =
       "UPDATE holdfast_offsets SET feed_offset = ? WHERE read_model = ? AND instance_nr = ?";
   private static final String VERSIONS =
@@ -54,8 +55,6 @@ record Ledger(Dialect dialect, String name) {
   private interface RowReader {
     void read(ResultSet row) throws SQLException;
   }
-
-  record Contents(Map<Integer, String> offsets, Map<String, Set<Long>> parked) {}
 
   Connection connection() {
     return dialect.connection;
@@ -87,18 +86,10 @@ record Ledger(Dialect dialect, String name) {
     return dialect.confrontHolders(name, limits);
   }
 
-  Optional<String> offset(int instance) throws SQLException {
-    return readOffset(OFFSET, instance);
-  }
-
   /** A missing row is not locked, but only one transaction can insert it. */
   Optional<String> lockOffset(int instance) throws SQLException {
-    return readOffset(OFFSET + " FOR UPDATE", instance);
-  }
-
-  private Optional<String> readOffset(String sql, int instance) throws SQLException {
     List<String> found = new ArrayList<>();
-    query(sql, row -> found.add(row.getString(1)), instance);
+    query(LOCK_OFFSET, row -> found.add(row.getString(1)), instance);
     return found.stream().findFirst();
   }
 

@@ -3,7 +3,7 @@ package io.holdfast.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
@@ -99,8 +99,8 @@ final class LedgerSchema {
         "SELECT 1 FROM holdfast_offsets, holdfast_streams, holdfast_batches, holdfast_parked WHERE 1 = 0");
   }
 
-  static DatabaseException unreadable(Exception failure) {
-    return new DatabaseException(
+  static OutageException unreadable(Exception failure) {
+    return new OutageException(
         "the tables holdfast_offsets, holdfast_streams, holdfast_batches and holdfast_parked cannot be read. If they are missing, run the script of JdbcReadModel.schema(): "
             + failure.getMessage(),
         null);
@@ -123,7 +123,7 @@ final class LedgerSchema {
 
   private static void refuse(String reason, List<String> repairs) {
     if (!repairs.isEmpty()) {
-      throw new DatabaseException(
+      throw new OutageException(
           "%s. Unless a restore is still filling them, run: %s;"
               .formatted(reason, String.join("; ", repairs)),
           null);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.LedgerStore.Contents;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ import scala.concurrent.ExecutionContext;
  */
 final class OffsetMemory {
   interface Query {
-    Ledger.Contents run() throws SQLException;
+    Contents run() throws SQLException;
   }
 
   private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
@@ -38,7 +39,7 @@ final class OffsetMemory {
     Runnable look =
         () -> {
           try {
-            database.read(transaction -> check(transaction.ledger()::contents));
+            database.read();
           } catch (Exception ignored) {
             // The instances report the failures of the database.
           }
@@ -49,9 +50,9 @@ final class OffsetMemory {
   }
 
   /** Runs a query, and fails if the offsets have vanished. */
-  Ledger.Contents check(Query query) throws SQLException {
+  Contents check(Query query) throws SQLException {
     boolean isExpected = hasHadOffset(); // The first offset may be committed during the query.
-    Ledger.Contents contents = query.run();
+    Contents contents = query.run();
     if (!contents.offsets().isEmpty()) {
       remember();
     } else if (isExpected) {
@@ -60,8 +61,8 @@ final class OffsetMemory {
     return contents;
   }
 
-  static DatabaseException missing() {
-    return new DatabaseException(
+  static OutageException missing() {
+    return new OutageException(
         "the database has no offset of this read model any more, or lacks one of Holdfast's tables. The read model waits until a restore brings them back. To begin again instead, call rebuild",
         null);
   }

@@ -4,8 +4,8 @@ package io.holdfast.jdbc;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
-import io.holdfast.internal.subscription.HandlerCalls;
-import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
+import io.holdfast.internal.subscription.LedgerStore;
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -105,7 +105,7 @@ final class Transaction implements TransactionRunner.Participant {
     String mark =
         change.before().map(Transaction::marked).orElseGet(() -> beginningLike(change.after()));
     if (!ledger().storeOffset(new OffsetChange(change.instance(), change.before(), mark))) {
-      throw new DatabaseException(
+      throw new OutageException(
           "the offset of instance %s has changed".formatted(change.instance()), null);
     }
     LedgerSchema.requireRestored(ledger());
@@ -156,7 +156,7 @@ final class Transaction implements TransactionRunner.Participant {
     }
     undo.push(used -> dialect.end());
     undo.push(used -> cancellation.prevent());
-    HandlerCalls.whenGivenUp(
+    LedgerStore.whenGivenUp(
         () -> cancellation.cancel(own -> dialect.abort(own, definition.dataSource())));
     dialect.begin(ledger().name(), limits);
   }

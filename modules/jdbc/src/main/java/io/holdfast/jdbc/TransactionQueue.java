@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import io.holdfast.internal.subscription.HandlerCalls;
-import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
+import io.holdfast.internal.subscription.LedgerStore;
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -27,12 +27,12 @@ final class TransactionQueue {
   void run(Duration limit, Entry entry) throws Exception {
     try {
       if (!turn.tryAcquire(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new DatabaseException(
+        throw new OutageException(
             "has waited %s s for %s in the database".formatted(limit.toSeconds(), ahead), null);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new DatabaseException("was interrupted while it waited for " + ahead, null);
+      throw new OutageException("was interrupted while it waited for " + ahead, null);
     }
     AtomicBoolean hasTurn = new AtomicBoolean(true);
     Runnable leave =
@@ -42,7 +42,7 @@ final class TransactionQueue {
           }
         };
     try {
-      HandlerCalls.whenGivenUp(leave); // The handler may never return.
+      LedgerStore.whenGivenUp(leave); // The handler may never return.
       entry.run();
     } finally {
       leave.run();
