@@ -33,7 +33,6 @@ final class Database {
   private final Transaction.Binding binding;
   private final OffsetMemory memory;
   private final Turns turns = new Turns();
-  private final TransactionQueue questions = new TransactionQueue("an earlier query");
 
   Database(
       Definition definition,
@@ -76,20 +75,15 @@ final class Database {
     }
   }
 
-  /** Answers a question. All questions share one connection. */
+  /** Answers a question. Before the first start has created the tables, they count as empty. */
   Contents read() throws Exception {
     AtomicReference<Contents> found = new AtomicReference<>(new Contents(Map.of(), Map.of()));
     Work query = transaction -> found.set(memory.check(transaction.ledger()::contents));
-    questions.run(
-        bookkeeping().answer(),
-        () -> {
-          boolean willCreateTables = !memory.hasHadOffset() && definition.createsTables();
-          Failure failure = attempt(PlainTransactions::run, bookkeeping(), query).orElse(null);
-          if (failure != null
-              && !(willCreateTables && SqlFailures.isMissingTable(failure.cause()))) {
-            throw verdict(failure, bookkeeping());
-          }
-        });
+    boolean willCreateTables = !memory.hasHadOffset() && definition.createsTables();
+    Failure failure = attempt(PlainTransactions::run, bookkeeping(), query).orElse(null);
+    if (failure != null && !(willCreateTables && SqlFailures.isMissingTable(failure.cause()))) {
+      throw verdict(failure, bookkeeping());
+    }
     return requireNonNull(found.get());
   }
 
@@ -115,7 +109,7 @@ final class Database {
             transaction.ledger().lockOffset(0); // This row is the turn among the nodes.
             advancing(change, work).run(transaction);
           };
-      turns.queue.run(exclusive().lock(), () -> run(runner, limits, inTurn));
+      turns.take(exclusive().lock(), () -> run(runner, limits, inTurn));
     }
     memory.remember();
   }
