@@ -53,9 +53,9 @@ class Dialect {
     return List.of();
   }
 
-  /** Like {@link #repairs}, for the faults that tables have while a restore fills them. */
-  List<String> unfinished() throws SQLException {
-    return List.of();
+  /** Whether the tables look as they do while a restore fills them. They then need repairs. */
+  boolean isBeingRestored() throws SQLException {
+    return false;
   }
 
   /**

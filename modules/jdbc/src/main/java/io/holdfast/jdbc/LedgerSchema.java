@@ -108,9 +108,10 @@ final class LedgerSchema {
 
   static void requireFit(Ledger ledger) throws SQLException {
     read(ledger);
-    refuse(
-        "Holdfast's tables need transactions, primary keys, case-sensitive keys, and room for long strings",
-        ledger.dialect().repairs());
+    List<String> repairs = ledger.dialect().repairs();
+    if (!repairs.isEmpty()) {
+      throw unfit(repairs);
+    }
   }
 
   /**
@@ -118,15 +119,15 @@ final class LedgerSchema {
    * on {@code holdfast_offsets}, whose lock keeps a restore from beginning.
    */
   static void requireRestored(Ledger ledger) throws SQLException {
-    refuse("Holdfast's tables lack their primary keys", ledger.dialect().unfinished());
+    if (ledger.dialect().isBeingRestored()) {
+      requireFit(ledger);
+    }
   }
 
-  private static void refuse(String reason, List<String> repairs) {
-    if (!repairs.isEmpty()) {
-      throw new OutageException(
-          "%s. Unless a restore is still filling them, run: %s;"
-              .formatted(reason, String.join("; ", repairs)),
-          null);
-    }
+  private static OutageException unfit(List<String> repairs) {
+    return new OutageException(
+        "Holdfast's tables need transactions, primary keys, case-sensitive keys, and room for long strings. Unless a restore is still filling them, run: %s;"
+            .formatted(String.join("; ", repairs)),
+        null);
   }
 }

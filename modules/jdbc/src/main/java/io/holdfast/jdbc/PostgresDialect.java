@@ -74,14 +74,14 @@ final class PostgresDialect extends Dialect {
 
   @Override
   List<String> repairs() throws SQLException {
-    List<String> repairs = new ArrayList<>(unfinished());
+    List<String> repairs = new ArrayList<>(run(connection, MISSING_KEYS));
     repairs.addAll(run(connection, SHORT_TEXTS));
     return repairs;
   }
 
   @Override
-  List<String> unfinished() throws SQLException {
-    return run(connection, MISSING_KEYS);
+  boolean isBeingRestored() throws SQLException {
+    return !run(connection, MISSING_KEYS).isEmpty();
   }
 
   @Override
