@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
-import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.feed.FeedOffset;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -24,12 +25,12 @@ import java.util.stream.Stream;
  * @param awaited each stays until a build covers it, or an operator accepts the rollback
  * @param abandoned hashes of the types that only the builds of accepted rollbacks knew
  */
-public record Lineage(List<String> order, List<Build> awaited, Set<String> abandoned) {
+public record Lineage(List<String> order, List<Build> awaited, @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<String> abandoned) {
   /** Keeps the row small. It is enough for 50 builds. */
   private static final int MAX_ORDER = 100;
 
   public Lineage {
-    abandoned = Objects.requireNonNullElse(abandoned, Set.of()); // Rows of releases lack it.
+    abandoned = Objects.requireNonNullElse(abandoned, Set.of()); // Most rows lack it.
   }
 
   public static Lineage beginningWith(Build first) {

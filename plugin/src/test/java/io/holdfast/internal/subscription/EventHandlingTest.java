@@ -4,7 +4,6 @@ package io.holdfast.internal.subscription;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.subscription.FeedEventHandler;
-import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.subscription.instance.MemoryFeed;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

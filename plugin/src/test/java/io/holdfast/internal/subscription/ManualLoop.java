@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import io.holdfast.internal.Clocks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 
 /** An event loop on the test's thread. Time passes only when the test says so. */
 public final class ManualLoop implements EventLoop {

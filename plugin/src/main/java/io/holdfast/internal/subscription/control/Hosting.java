@@ -9,9 +9,10 @@ import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,9 @@ public final class Hosting {
   private final Members members;
   private final Succession succession;
   private final Instances instances;
-  private final Set<Integer> reserved = new TreeSet<>();
+  
+  /** A token for each reservation, because an answer may come when the next one has begun. */
+  private final Map<Integer, Object> reserved = new TreeMap<>();
 
   /** The instances that have begun lately. One that another cluster has taken is not taken back at once. */
   private final Set<Integer> begun = new HashSet<>();
@@ -107,26 +110,40 @@ public final class Hosting {
     boolean wasCalm = isCalm();
     Set<Integer> share = local.isClosed() ? Set.of() : succession.rule().share(local.name(), definition);
     begun.retainAll(share);
-    List.copyOf(reserved).stream().filter(number -> !share.contains(number)).forEach(instances::stop);
+    for (int number : List.copyOf(reserved.keySet())) {
+      if (!share.contains(number)) {
+        instances.stop(number);
+      }
+    }
     for (int number : share) {
-      if (!begun.contains(number) && reserved.add(number)) {
-        instances.reserve(number);
-        loop.whenComplete(
-            members.anyRuns(number), (isTaken, failure) -> asked(number, Boolean.FALSE.equals(isTaken), wasCalm));
+      if (!begun.contains(number) && !reserved.containsKey(number)) {
+        reserve(number, wasCalm);
       }
     }
   }
 
-  private void asked(int number, boolean isUnclaimed, boolean wasCalm) {
-    if (isUnclaimed && !(wasCalm && isCalm())) {
-      loop.whenComplete(
-          local.report(number), (report, failure) -> decided(number, report != null && HostingRule.isFree(report)));
-    } else {
-      decided(number, isUnclaimed);
-    }
+  private void reserve(int number, boolean wasCalm) {
+    Object token = new Object();
+    reserved.put(number, token);
+    instances.reserve(number);
+    loop.whenComplete(
+        members.anyRuns(number),
+        (isTaken, failure) -> {
+          boolean isUnclaimed = Boolean.FALSE.equals(isTaken);
+          if (isUnclaimed && !(wasCalm && isCalm())) {
+            loop.whenComplete(
+                local.report(number),
+                (report, unread) -> decided(number, token, report != null && HostingRule.isFree(report)));
+          } else {
+            decided(number, token, isUnclaimed);
+          }
+        });
   }
 
-  private void decided(int number, boolean mayBegin) {
+  private void decided(int number, Object token, boolean mayBegin) {
+    if (!token.equals(reserved.get(number))) {
+      return;
+    }
     if (mayBegin) {
       begun.add(number);
       instances.begin(number);

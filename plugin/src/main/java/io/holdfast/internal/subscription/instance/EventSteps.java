@@ -292,7 +292,7 @@ final class EventSteps {
                         .thenCompose(stored -> passParked(event)))
         .exceptionally(
             failure ->
-                refused(event, "it cannot be parked yet: " + FailureText.of(Stages.unwrap(failure))));
+                refused(event, "%sit cannot be parked yet: %s".formatted(order.parking().row().map(row -> row.error() + "; ").orElse(""), FailureText.of(Stages.unwrap(failure)))));
   }
 
   private CompletionStage<Input> passParked(List<Delivery> event) {

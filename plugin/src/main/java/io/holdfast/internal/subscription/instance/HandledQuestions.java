@@ -284,8 +284,9 @@ final class HandledQuestions {
 
   private void reportTo(Waiter waiter, @Nullable EventsAhead ahead) {
     InstanceProgress now = progress.get();
-    waiter.reply.accept(
-        new HandledAnswer.Behind(now.state(), now.error(), ahead == null ? null : ahead.lag()));
+    if (now.state() != State.UNKNOWN) {
+ waiter.reply.accept(new HandledAnswer.Behind(now.state(), now.error(), ahead == null ? null : ahead.lag()));
+}
   }
 
   /**

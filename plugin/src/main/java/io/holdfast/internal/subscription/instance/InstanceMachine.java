@@ -22,6 +22,7 @@ import io.holdfast.internal.subscription.instance.InstanceState.Phase;
 import io.holdfast.internal.subscription.instance.InstanceState.Placed;
 import io.holdfast.internal.subscription.instance.InstanceState.Reading;
 import io.holdfast.internal.subscription.instance.InstanceState.Resting;
+import io.holdfast.internal.subscription.instance.InstanceState.Skipping;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.time.Instant;
@@ -175,14 +176,14 @@ record InstanceMachine(
 
     private void polled() {
       isInspectionDue = true;
-      Duration overdue = settings.heartbeatInterval().multipliedBy(OVERDUE_HEARTBEATS);
-      if (phase instanceof Busy busy && progress.error() == null && !now.isBefore(busy.since().plus(overdue))) {
-        progress =
-            progress.retrying(
-                0,
-                busy.step() instanceof Effect.Offer offer
-                    ? "its handler has not completed " + Backlog.describe(offer.events())
-                    : "the store of its progress does not answer");
+      if (phase instanceof Busy busy && !now.isBefore(busy.overdueAt())) {
+        phase = new Busy(busy.step(), Instant.MAX);
+        String delay =
+            busy.step() instanceof Effect.Offer offer
+                ? "its handler has not completed " + Backlog.describe(offer.events())
+                : "the store of its progress does not answer";
+        String before = progress.attempts() == 0 ? "" : "; the last failure was: " + progress.error();
+        progress = progress.retrying(progress.attempts(), delay + before);
       }
       // Otherwise a restart would read the logs from the last event on, whose rows must stay.
       if (followed != null && mayMoveOn() && !now.isBefore(movedAt.plus(settings.idleTime()))) {
@@ -192,13 +193,13 @@ record InstanceMachine(
     }
 
     private boolean mayMoveOn() {
-      return phase instanceof Idle && reading instanceof Following following && following.backlog().isEmpty();
+      return reading instanceof Following following && following.backlog().isEmpty();
     }
 
     private void moveOn(Input.NothingBetween gap) {
       if (followed != null && followed.areLike(gap.orders()) && mayMoveOn() && gap.from().equals(progress.offset())) {
         close();
-        begin(new Effect.MoveOn(gap.later()));
+        reading = new Skipping(gap.later());
       }
     }
 
@@ -320,7 +321,7 @@ record InstanceMachine(
     }
 
     private void begin(Effect.Step step) {
-      phase = new Busy(step, now);
+      phase = new Busy(step, now.plus(settings.heartbeatInterval().multipliedBy(OVERDUE_HEARTBEATS)));
       effects.add(step);
     }
 
@@ -389,7 +390,10 @@ record InstanceMachine(
       if (reading instanceof Broken broken) {
         close();
         broken.error().ifPresentOrElse(error -> fail("read the feed", error), this::reopen);
-      } else if (reading instanceof Closed) {
+      } else if (reading instanceof Skipping skipping) {
+ close();
+ begin(new Effect.MoveOn(skipping.later()));
+ } else if (reading instanceof Closed) {
         effects.add(new Effect.Doubt());
         begin(new Effect.Open(progress.offset()));
       } else if (isInspectionDue) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
+import io.holdfast.feed.FeedOffset;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,12 @@ record InstanceState(
   /** Nothing is to be done: no event has come, or the instance is paused, or its report is due. */
   record Idle() implements Phase {}
 
-  /** A step is in flight. */
-  record Busy(Effect.Step step, Instant since) implements Phase {}
+  /**
+ * A step is in flight.
+ *
+ * @param overdueAt when the status begins to name it
+ */
+ record Busy(Effect.Step step, Instant overdueAt) implements Phase {}
 
   /** The backoff after a failure. */
   record Resting() implements Phase {}
@@ -54,6 +59,9 @@ record InstanceState(
   record Placed() implements Reading {}
 
   record Following(Backlog backlog) implements Reading {}
+
+  /** The feed has no event before a later offset, to which the instance moves next. */
+  record Skipping(FeedOffset later) implements Reading {}
 
   /** The feed has ended. A backoff follows when the step in flight has completed. */
   record Broken(Optional<String> error) implements Reading {}

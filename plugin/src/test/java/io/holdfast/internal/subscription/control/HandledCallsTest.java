@@ -3,15 +3,14 @@ package io.holdfast.internal.subscription.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.EventHandling;
-import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.instance.MemoryFeed;
 import io.holdfast.test.Patience;
 import java.lang.reflect.InvocationHandler;
@@ -20,8 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
 class HandledCallsTest {

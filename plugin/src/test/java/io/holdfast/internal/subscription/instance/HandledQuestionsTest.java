@@ -109,7 +109,7 @@ class HandledQuestionsTest {
     List<HandledAnswer> answers = instance.ask(3);
     instance.pass(SECOND);
     assertThat(answers)
-        .containsExactly(new Behind(State.PAUSED, null, new Lag(4, false, Duration.ZERO)));
+        .containsExactly(new Behind(State.PAUSED, null, new Lag(4, false, SECOND)));
     store.setPaused(false);
     instance.pass(SECOND);
     assertThat(answers).last().isEqualTo(HANDLED);

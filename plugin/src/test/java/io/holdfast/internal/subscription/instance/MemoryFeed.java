@@ -2,26 +2,27 @@
 package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
-import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.feed.offset.FeedPosition;
-import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.Delivery;
-import io.holdfast.internal.subscription.EventsAhead;
-import java.time.Duration;
+import io.holdfast.internal.subscription.FeedReader;
+import io.holdfast.internal.subscription.InTurn;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /** A feed of one stream. The version of an event is its place in the feed, from 1. */

@@ -4,8 +4,6 @@ package io.holdfast.internal.subscription.instance;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.FeedPosition;
-import io.holdfast.internal.subscription.EventHandling;
-import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;

@@ -11,7 +11,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.HandlerException;
 import io.holdfast.internal.subscription.instance.MemoryStore.Operation;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
@@ -132,14 +131,14 @@ class SubscriptionInstanceTest {
     instance.refuse(2);
     store.fail(Operation.PARK, 3);
     feed.append(3);
-    // Two pauses of the handler, 100 and 200 ms, and then two of parking.
+    // The handler has two backoffs, of 100 and 200 ms. Those of parking go on from 400 ms.
     instance.pass(Duration.ofMillis(600));
     assertThat(instance.calls()).containsExactly(1L, 2L, 2L, 2L);
     assertThat(store.last().state()).isEqualTo("RETRYING");
     assertThat(store.last().error()).contains("refused 2");
     assertThat(store.parked()).isEmpty();
 
-    instance.pass(Duration.ofMillis(400));
+    instance.pass(Duration.ofMillis(2_600));
     assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(2L);
     assertThat(store.parked()).extracting(ParkedEvent::attempts).containsExactly(3);
     assertThat(instance.calls()).containsExactly(1L, 2L, 2L, 2L, 3L);
@@ -401,9 +400,7 @@ class SubscriptionInstanceTest {
     instance.run();
     feed.fail();
     instance.pass(SECOND);
-    assertThat(feed.isOpen()).as("during a call of the handler").isFalse();
-    instance.release();
-    assertThat(instance.calls()).containsExactly(1L, 2L);
+    assertThat(feed.isOpen()).as("during a call of the handler").isFalse(); instance.release(); instance.pass(Duration.ofMillis(100)); assertThat(instance.calls()).containsExactly(1L, 2L);
     assertThat(store.last().state()).isEqualTo("RUNNING");
   }
 

@@ -1,18 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.metrics.Problem;
+import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.internal.subscription.AwaitedEvents;
-import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.EventConsumer;
+import io.holdfast.internal.subscription.EventHandling;
 import io.holdfast.internal.subscription.HandledAnswer;
-import io.holdfast.internal.subscription.InstanceHandler;
+import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.ManualLoop;
-import io.holdfast.internal.subscription.RetryWarnings;
+import io.holdfast.internal.subscription.SubscriptionNode;
 import io.holdfast.internal.subscription.SubscriptionSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
