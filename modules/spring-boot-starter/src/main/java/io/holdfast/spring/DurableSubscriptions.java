@@ -72,12 +72,15 @@ public final class DurableSubscriptions {
    * In a rollout, a new filter must count before the web server lets requests append events for it.
    */
   private void awaitStarted() {
+    CompletableFuture<?>[] starts =
+        started.values().stream().map(one -> one.started().toCompletableFuture()).toArray(CompletableFuture[]::new);
+    CompletableFuture<Void> all = CompletableFuture.allOf(starts);
+    for (CompletableFuture<?> start : starts) {
+      // A refusal does not wait for the other starts.
+      var unused = start.handle((done, failure) -> failure != null && all.completeExceptionally(failure));
+    }
     try {
-      CompletableFuture.allOf(
-              started.values().stream()
-                  .map(one -> one.started().toCompletableFuture())
-                  .toArray(CompletableFuture[]::new))
-          .get(START_SECONDS, TimeUnit.SECONDS);
+      all.get(START_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw new IllegalStateException("a subscription is not started: " + e.getMessage(), e);
     } catch (TimeoutException e) {

@@ -17,6 +17,8 @@ import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.testkit.TestClock;
 import io.opentelemetry.api.OpenTelemetry;
+import io.holdfast.feed.FeedOffset;
+import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +153,32 @@ class HoldfastAutoConfigurationTest {
                     .getFailure()
                     .rootCause()
                     .hasMessageContaining("two beans are the subscription 'greetings'"));
+  }
+
+  private record Beginning(String name, FeedOffset from) implements EventSubscription {
+    @Override
+    public CompletionStage<?> handle(FeedEvent event) {
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+
+  @Test
+  void failsAtARefusedSubscriptionWhileAnotherOneIsPending() {
+    EventStore memory = InMemoryEventStore.create();
+    EventStore findsNoEnd =
+        (EventStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {EventStore.class},
+                (self, method, values) ->
+                    method.getName().equals("findOffset") && values[0].equals(FeedOffset.now())
+                        ? new CompletableFuture<FeedOffset>()
+                        : method.invoke(memory, values));
+    application
+        .withBean(EventStore.class, () -> findsNoEnd)
+        .withBean("pending", EventSubscription.class, () -> new Beginning("pending", FeedOffset.now()))
+        .withBean("refused", EventSubscription.class, () -> new Beginning("refused", FeedOffset.parse("0123456789abcdef:2:1.2")))
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("a subscription is not started").hasStackTraceContaining("subscription 'refused'"));
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -43,8 +43,8 @@ public final class HandlerCalls {
 
   private static final ThreadLocal<CompletionStage<?>> RUNNING = new ThreadLocal<>();
 
-  /** A read of offsets does not get the handler's timeout, which may be far below a pool's. */
-  private static final Duration MIN_READ_TIMEOUT = Duration.ofSeconds(30);
+  /** Reads of offsets are shared, so each must end. A handler's timeout may be far below a pool's. */
+  private static final Duration MIN_READ_TIMEOUT = Duration.ofMinutes(1);
 
   private final Executor executor;
   private final Clocks clocks;
@@ -94,7 +94,7 @@ public final class HandlerCalls {
   <T> CompletionStage<T> ask(Callable<? extends CompletionStage<? extends T>> read) {
     return call(
         read,
-        timeout.map(time -> time.compareTo(MIN_READ_TIMEOUT) < 0 ? MIN_READ_TIMEOUT : time),
+        Optional.of(timeout.filter(time -> time.compareTo(MIN_READ_TIMEOUT) > 0).orElse(MIN_READ_TIMEOUT)),
         "the handler has not read its offset within %s ms");
   }
 

@@ -18,6 +18,7 @@ import io.holdfast.eventstore.protocol.StreamActors;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestCluster.Node;
@@ -26,8 +27,10 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorNotFound;
 import org.apache.pekko.actor.Address;
@@ -212,38 +215,49 @@ class StandInsTest {
     }
   }
 
-  /** No fence stops a handler, so the node that is cut off must get time to shut itself down. */
+  /**
+   * No fence stops a handler, so the node that is cut off must get time to shut itself down. A node
+   * that joins meanwhile has never seen it.
+   */
   @Test
   @Tag("exhaustive")
   void subscriptionsWaitForTheMarginAfterARemoval() {
-    String settings = "pekko.cluster.down-removal-margin = 12 s";
+    String settings = "pekko.cluster.down-removal-margin = 15 s";
+    Set<String> hanging = ConcurrentHashMap.newKeySet();
+    CompletableFuture<Long> repeatedAt = new CompletableFuture<>();
+    FeedEventHandler survivor =
+        event -> CompletableFuture.completedFuture(hanging.contains(event.event().id()) && repeatedAt.complete(System.nanoTime()));
     try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 2, SETTINGS + settings)) {
       Node a = cluster.node(0);
       Node b = cluster.node(1);
-      for (Node node : List.of(a, b)) {
-        get(
-            DurableSubscription.named("halves")
-                .instances(2)
-                .start(node.system(), node.store(), CompletableFuture::completedFuture)
-                .started());
-      }
-      await().until(() -> instances(a) == 1 && instances(b) == 1);
+      subscribe(a, survivor);
+      subscribe(
+          b,
+          event -> {
+            hanging.add(event.event().id());
+            return repeatedAt;
+          });
+      await()
+          .until(
+              () -> {
+                IntStream.range(0, 40).forEach(i -> get(append(a, "m" + i * 7_919)));
+                return hanging.size() >= 6;
+              });
 
       link(a, List.of(b), false);
       await().until(() -> !Cluster.get(a.system()).state().unreachable().isEmpty());
       long downed = System.nanoTime();
       Cluster.get(a.system()).down(address(b));
       Cluster.get(b.system()).down(address(b));
+      await().until(() -> Cluster.get(a.system()).state().members().size() == 1);
+      subscribe(cluster.addNode(), survivor);
 
-      await().until(() -> instances(a) == 2);
-      assertThat(NANOSECONDS.toSeconds(System.nanoTime() - downed)).isGreaterThanOrEqualTo(12);
+      assertThat(NANOSECONDS.toSeconds(get(repeatedAt) - downed)).isGreaterThanOrEqualTo(15);
     }
   }
 
-  private static long instances(Node node) {
-    return IntStream.range(0, 2)
-        .filter(number -> exists(node, "/system/*halves*instances/" + number))
-        .count();
+  private static void subscribe(Node node, FeedEventHandler handler) {
+    get(DurableSubscription.named("shared").instances(16).start(node.system(), node.store(), handler).started());
   }
 
   private static AppendBatchInput batch(String stream) {

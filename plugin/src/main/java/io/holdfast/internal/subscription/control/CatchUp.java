@@ -118,7 +118,7 @@ public final class CatchUp {
                     reported,
                     position ->
                         EventsAhead.read(local.reads(now, instance), position.offset())
-                            .thenCompose(ahead -> awaitEvents(local, now, instance, reported, ahead))));
+                            .thenCompose(ahead -> awaitEvents(local, now, instance, reported, position, ahead))));
   }
 
   private CompletionStage<Optional<Duration>> withPosition(
@@ -144,7 +144,7 @@ public final class CatchUp {
   }
 
   private CompletionStage<Optional<Duration>> awaitEvents(
-      LocalSubscription local, Subscription now, int instance, Optional<Progress> reported, EventsAhead ahead) {
+      LocalSubscription local, Subscription now, int instance, Optional<Progress> reported, Position from, EventsAhead ahead) {
     State state = reported.map(new StatusReader(local)::state).orElse(State.UNKNOWN);
     if (ahead.lag().atLeast()) {
       HandledAnswer.Behind behind = new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), ahead.lag());
@@ -160,10 +160,12 @@ public final class CatchUp {
                     IntStream.iterate(lane, i -> i < events.size(), i -> i + lanes).mapToObj(events::get).toList(),
                     awaited -> handled(awaited.in(now.generation()))))
         .thenCompose(
-            handled -> withPosition(local, now, instance, reported, position -> awaitReplays(local, now, instance, state, position)));
+            handled -> awaitReplays(local, now, instance, state, from));
   }
 
-  /** A restore may have undone a replay. Such an event is neither handled nor parked. */
+  /**
+ * A restore may have undone a replay. Such an event is before the offset, and neither handled nor parked.
+ */
   private CompletionStage<Optional<Duration>> awaitReplays(
       LocalSubscription local, Subscription now, int instance, State state, Position position) {
     return local

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The application's side of a durable subscription. {@code SubscriptionControl} starts it and
- * carries out its operations. {@code HandledCalls} and {@code WaitingCalls} carry out {@code
+ * carries out its operations. {@code HostingRule} decides where it runs. {@code HandledCalls} and {@code WaitingCalls} carry out {@code
  * awaitHandled}.
  */
 @NullMarked

@@ -176,7 +176,7 @@ record InstanceMachine(
 
     private void polled() {
       isInspectionDue = true;
-      if (phase instanceof Busy busy && !now.isBefore(busy.overdueAt())) {
+      if (phase instanceof Busy busy && !isLeaving() && !now.isBefore(busy.overdueAt())) {
         phase = new Busy(busy.step(), Instant.MAX);
         String delay =
             busy.step() instanceof Effect.Offer offer
@@ -216,6 +216,9 @@ record InstanceMachine(
         refused(refused);
       } else if (result instanceof Input.MovedOn moved) {
         progress = progress.at(progress.generation(), moved.offset());
+      } else if (step instanceof Effect.HandOver) {
+        effects.add(new Effect.Warn("hand its slices over", ((Input.Failed) result).error()));
+        signalled(Signal.STILL_HANDING_OVER);
       } else {
         if (step instanceof Effect.Offer offer) {
           shrink(offer.events());
@@ -335,7 +338,7 @@ record InstanceMachine(
         return;
       }
       Orders orders = wanted;
-      if (isStopping || progress.state() == State.STOPPED || (orders != null && endsSlices(orders))) {
+      if (isStopping || isLeaving() || (orders != null && endsSlices(orders))) {
         leave();
       } else if (orders != null && !orders.areLike(requireNonNull(followed))) {
         follow(orders);
@@ -347,15 +350,19 @@ record InstanceMachine(
       }
     }
 
-    private boolean endsSlices(Orders orders) {
+    /** There is no way back from the last report. */
+ private boolean isLeaving() {
+ return progress.state() == State.STOPPED;
+ }
+
+ private boolean endsSlices(Orders orders) {
       return orders.definition().isRescaling() || orders.definition().instances() != machine.instances;
     }
 
     /** Stores a last report, which is not retried. Then the instance ends, or hands its slices over. */
     private void leave() {
       close();
-      if (progress.state() != State.STOPPED) {
-        progress = progress.in(State.STOPPED);
+      if (!isLeaving()) { progress = progress.in(State.STOPPED);
         phase = new Leaving();
       }
       if (checkpoint.mode() != Checkpoint.Mode.OFF) {

@@ -288,6 +288,7 @@ public final class InstanceRunner {
           local.store().isOwner(local.name(), number, owner),
           (isOwner, failure) -> {
             if (Boolean.FALSE.equals(isOwner)) {
+ pulse = null;
               accept(Signal.SUPERSEDED);
             }
           });

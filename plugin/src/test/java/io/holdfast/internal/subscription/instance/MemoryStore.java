@@ -43,6 +43,7 @@ final class MemoryStore {
       new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, false, 0, 0);
   private @Nullable Object owner;
  private int beats;
+ private int readsOfReports;
 
  /** Whether all nodes know pulses. */
  boolean hasPulses;
@@ -80,6 +81,16 @@ final class MemoryStore {
   void reset() {
     subscription =
         new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, subscription.paused(), 0, 0);
+  }
+
+  /** Asks for another number of instances; 0 withdraws it. */
+  void setNextInstances(int next) {
+    subscription = new Subscription(1, subscription.generation(), subscription.beginning(), false, 0, next);
+  }
+
+  /** How often a report was read. That always fails. */
+  int readsOfReports() {
+    return readsOfReports;
   }
 
   UUID generation() {
@@ -157,6 +168,7 @@ final class MemoryStore {
  case "removeParked" -> CompletableFuture.completedFuture(parked.remove(arguments[1]));
  case "readEach" -> CompletableFuture.completedFuture(Map.of("test", subscription));
  case "isOwner" -> CompletableFuture.completedFuture(arguments[2].equals(owner));
+ case "progress" -> CompletableFuture.failedFuture(new TimeoutException("read " + ++readsOfReports));
  case "hasPulses" -> CompletableFuture.completedFuture(hasPulses);
  case "beat" -> CompletableFuture.completedFuture(++beats);
  default -> throw new AssertionError("there is one instance: " + method);

@@ -423,6 +423,19 @@ class SubscriptionInstanceTest {
   }
 
   @Test
+  void retriesAHandoverAtIntervalsAndEndsWhenItIsWithdrawn() {
+    TestInstance instance = start();
+    store.setNextInstances(2);
+    instance.pass(SECOND.multipliedBy(5));
+    assertThat(store.readsOfReports()).isEqualTo(5);
+    assertThat(store.last().state()).isEqualTo("STOPPED");
+
+    store.setNextInstances(0);
+    instance.pass(SECOND.multipliedBy(2));
+    assertThat(instance.hasEnded()).isTrue();
+  }
+
+  @Test
   void doesNotCountACallFromBeforeAReset() {
     feed.append(3);
     TestInstance instance = start();
