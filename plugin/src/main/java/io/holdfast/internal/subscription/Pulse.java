@@ -60,7 +60,7 @@ public final class Pulse {
       lastBeat = now;
     }
     // After failures, the status shows the instances as unknown.
-    var unused = store.beat(named, now.wall(), interval.multipliedBy(KEPT_HEARTBEATS));
+    store.beat(named, now.wall(), interval.multipliedBy(KEPT_HEARTBEATS));
     return true;
   }
 

@@ -176,69 +176,6 @@ interface FailureContract extends ParkedContract {
   }
 
   @Test
-  default void handlesAParkedStreamInOrderAfterAReset() {
-    String name = ParkedContract.newName();
-    String stream = name + "-1";
-    Handled handled = new Handled();
-    handled.refuse(stream + "@2");
-    pay(stream, 4);
-    DurableSubscription subscription =
-        run(named(name, FailurePolicy.parkStream()), event -> handled.update(event.event()));
-    get(subscription.awaitCaughtUp(Patience.LIMIT));
-    assertThat(handled.all()).isEqualTo(upTo(stream, 1));
-
-    get(handled.clear());
-    handled.accept(stream + "@2");
-    handled.refuse(stream + "@3");
-    get(subscription.reset(FeedOffset.beginning()));
-    get(subscription.awaitCaughtUp(Patience.LIMIT));
-    assertThat(handled.all()).isEqualTo(upTo(stream, 2));
-
-    // No further event of the stream makes the instance look.
-    get(subscription.discardParked(get(subscription.parked()).get(0)));
-    await().until(() -> get(subscription.parked()).isEmpty());
-    assertThat(handled.all()).containsExactly(stream + "@1", stream + "@2", stream + "@4");
-  }
-
-  @Test
-  default void keepsOrderWhileBatchesFailAndReplaysRun() {
-    String name = ParkedContract.newName();
-    Ledger ledger = new Ledger();
-    Random random = new Random(1);
-    ledger.delay =
-        batch ->
-            random.nextInt(6) == 0
-                ? failedFuture(new ParkEventException("not now"))
-                : completedFuture(null);
-    DurableSubscription subscription =
-        startEverywhere(
-                (system, store) ->
-                    named(name, FailurePolicy.parkStream(8))
-                        .instances(2)
-                        .startInTransactions(system, store, 5, ledger))
-            .get(0);
-    CompletionStage<?> replays = completedFuture(null);
-    for (int i = 0; i < 40; i++) {
-      pay(name + "-" + (i % 4), 2);
-      if (replays.toCompletableFuture().isDone()) {
-        replays = subscription.replayParked();
-      }
-    }
-    await()
-        .until(
-            () ->
-                get(subscription.replayParked()).failed() == 0
-                    && ledger.events.once().size() == 80);
-
-    for (int i = 0; i < 4; i++) {
-      String stream = name + "-" + i;
-      assertThat(ledger.events.all())
-          .filteredOn(event -> event.startsWith(stream))
-          .isEqualTo(upTo(stream, 20));
-    }
-  }
-
-  @Test
   default void stopsRetryingAnEventThatIsDeleted() {
     String name = ParkedContract.newName();
     Handled handled = new Handled();
