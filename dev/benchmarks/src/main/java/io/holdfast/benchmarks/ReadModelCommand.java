@@ -59,7 +59,8 @@ final class ReadModelCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     if (streams < 1 || eventsOfAStream < 1 || rounds < 1) {
       throw new IllegalArgumentException(
-          "--streams is %s, --events is %s and --rounds is %s; each must be at least 1".formatted(streams, eventsOfAStream, rounds));
+          "--streams is %s, --events is %s and --rounds is %s; each must be at least 1"
+              .formatted(streams, eventsOfAStream, rounds));
     }
     Results results = new Results();
     try (Postgres postgres = new Postgres();

@@ -120,9 +120,7 @@ record Ledger(Dialect dialect, String name) {
       return isExpected;
     }
     try (PreparedStatement statement =
-        connection()
-            .prepareStatement(
-                UPDATE_OFFSET + " AND feed_offset = ?")) {
+        connection().prepareStatement(UPDATE_OFFSET + " AND feed_offset = ?")) {
       bind(statement, List.of(change.after(), name, change.instance(), change.before().get()));
       return statement.executeUpdate() == 1;
     }

@@ -73,11 +73,14 @@ public final class DurableSubscriptions {
    */
   private void awaitStarted() {
     CompletableFuture<?>[] starts =
-        started.values().stream().map(one -> one.started().toCompletableFuture()).toArray(CompletableFuture[]::new);
+        started.values().stream()
+            .map(one -> one.started().toCompletableFuture())
+            .toArray(CompletableFuture[]::new);
     CompletableFuture<Void> all = CompletableFuture.allOf(starts);
     for (CompletableFuture<?> start : starts) {
       // A refusal does not wait for the other starts.
-      var unused = start.handle((done, failure) -> failure != null && all.completeExceptionally(failure));
+      var unused =
+          start.handle((done, failure) -> failure != null && all.completeExceptionally(failure));
     }
     try {
       all.get(START_SECONDS, TimeUnit.SECONDS);

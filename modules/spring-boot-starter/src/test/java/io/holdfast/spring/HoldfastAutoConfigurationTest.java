@@ -9,6 +9,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.tracing.TracingEventStore;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import io.holdfast.metrics.HoldfastMetrics;
@@ -17,7 +18,6 @@ import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.testkit.TestClock;
 import io.opentelemetry.api.OpenTelemetry;
-import io.holdfast.feed.FeedOffset;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.List;
@@ -176,9 +176,18 @@ class HoldfastAutoConfigurationTest {
                         : method.invoke(memory, values));
     application
         .withBean(EventStore.class, () -> findsNoEnd)
-        .withBean("pending", EventSubscription.class, () -> new Beginning("pending", FeedOffset.now()))
-        .withBean("refused", EventSubscription.class, () -> new Beginning("refused", FeedOffset.parse("0123456789abcdef:2:1.2")))
-        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("a subscription is not started").hasStackTraceContaining("subscription 'refused'"));
+        .withBean(
+            "pending", EventSubscription.class, () -> new Beginning("pending", FeedOffset.now()))
+        .withBean(
+            "refused",
+            EventSubscription.class,
+            () -> new Beginning("refused", FeedOffset.parse("0123456789abcdef:2:1.2")))
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("a subscription is not started")
+                    .hasStackTraceContaining("subscription 'refused'"));
   }
 
   @Configuration(proxyBeanMethods = false)

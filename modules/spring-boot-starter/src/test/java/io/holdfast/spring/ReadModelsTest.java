@@ -3,18 +3,8 @@ package io.holdfast.spring;
 
 import static io.holdfast.test.Patience.get;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.awaitility.Awaitility.await;
-import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
-import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.event.TransactionalEventListener;
-import org.springframework.transaction.event.TransactionalEventListenerFactory;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.TypedStreams;
@@ -26,18 +16,28 @@ import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.event.TransactionalEventListenerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 class ReadModelsTest {
@@ -159,7 +159,9 @@ class ReadModelsTest {
               }
               await().until(() -> committed.contains(8));
               assertThat(committed).containsExactly(4, 5, 6, 7, 8);
-              await().untilAsserted(() -> assertThat(context.getBean(Listener.class).names).isEqualTo(names));
+              await()
+                  .untilAsserted(
+                      () -> assertThat(context.getBean(Listener.class).names).isEqualTo(names));
             });
   }
 
@@ -175,7 +177,8 @@ class ReadModelsTest {
             database,
             "greetings",
             people,
-            (connection, event) -> jdbc.execute(calls.incrementAndGet() == 1 ? endless : "SELECT 1"));
+            (connection, event) ->
+                jdbc.execute(calls.incrementAndGet() == 1 ? endless : "SELECT 1"));
     application
         .withBean(JdbcReadModel.class, () -> model)
         .run(

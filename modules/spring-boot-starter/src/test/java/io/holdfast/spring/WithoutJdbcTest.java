@@ -28,7 +28,9 @@ class WithoutJdbcTest {
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(
-                entry -> !entry.matches(".*(holdfast-jdbc|modules.jdbc|spring-jdbc|spring-orm|spring-tx).*"))
+                entry ->
+                    !entry.matches(
+                        ".*(holdfast-jdbc|modules.jdbc|spring-jdbc|spring-orm|spring-tx).*"))
             .collect(Collectors.joining(File.pathSeparator));
     ChildJvm child =
         ChildJvm.startSmall(

@@ -161,7 +161,8 @@ public final class DurableSubscription {
   /**
    * Declares that a rollback lasts. Until then, a build that has come back parks the events that
    * only the newer build selects or knows. Now its own filter applies to these events and to later
-   * ones: it skips those that it excludes, and only a reset or a rebuild brings them back. A handler of typed streams also skips the types that only the newer build knew.
+   * ones: it skips those that it excludes, and only a reset or a rebuild brings them back. A
+   * handler of typed streams also skips the types that only the newer build knew.
    *
    * @return fails with a {@link io.holdfast.eventstore.RejectedException} if the subscription waits
    *     for no newer build

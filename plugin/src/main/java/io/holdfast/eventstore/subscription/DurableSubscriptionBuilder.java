@@ -138,11 +138,13 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Starts the subscription for one type of entities. The handler gets the events of these streams
-   * that match the filter, with their type. It does not get {@linkplain ErasedPayload erased} ones, or those of other classes that the serializer knows.
-   * All else is as for the other {@code start}.
+   * that match the filter, with their type. It does not get {@linkplain ErasedPayload erased} ones,
+   * or those of other classes that the serializer knows. All else is as for the other {@code
+   * start}.
    *
    * @param handler completes with any value when the event is handled. If the stage fails, or if
-   *     the handler throws an exception, the event is tried again; see {@link FeedEventHandler}. An event of a type that the serializer does not know counts as such a failure
+   *     the handler throws an exception, the event is tried again; see {@link FeedEventHandler}. An
+   *     event of a type that the serializer does not know counts as such a failure
    */
   public <E> DurableSubscription start(
       ActorSystem<?> system,
@@ -152,9 +154,13 @@ public final class DurableSubscriptionBuilder {
     return filter(filter.entityType(streams.entityType()))
         .start(
             system,
-            streams.store(), EventHandling.oneByOne(event -> event.event().payload() instanceof ErasedPayload
-                    ? CompletableFuture.completedFuture(event)
-                    : handler.apply(streams.typed(event.event()))).of(streams.eventType()));
+            streams.store(),
+            EventHandling.oneByOne(
+                    event ->
+                        event.event().payload() instanceof ErasedPayload
+                            ? CompletableFuture.completedFuture(event)
+                            : handler.apply(streams.typed(event.event())))
+                .of(streams.eventType()));
   }
 
   /**
@@ -209,7 +215,9 @@ public final class DurableSubscriptionBuilder {
                 name,
                 instances,
                 filter,
-                handling.with(policy, new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout)),
+                handling.with(
+                    policy,
+                    new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout)),
                 store),
             from));
   }

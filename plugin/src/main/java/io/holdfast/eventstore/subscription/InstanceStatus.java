@@ -49,7 +49,10 @@ public record InstanceStatus(
     RUNNING,
     /** It waits until the subscription is resumed. */
     PAUSED,
-    /** The handler has failed or takes very long, or reading the feed has failed. The instance keeps trying. */
+    /**
+     * The handler has failed or takes very long, or reading the feed has failed. The instance keeps
+     * trying.
+     */
     RETRYING,
     /** It has stopped normally. It continues on another node or after the next start. */
     STOPPED,

@@ -12,12 +12,15 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>For a SQL database, use {@code JdbcReadModel} of the module {@code holdfast-jdbc} instead.
  *
- * <p>Both methods are called on threads of their own, and may block. An instance has one transaction in flight at a time, but {@link #offset} may be called at any time.
+ * <p>Both methods are called on threads of their own, and may block. An instance has one
+ * transaction in flight at a time, but {@link #offset} may be called at any time.
  */
 public interface TransactionalFeedHandler {
   /**
    * Reads the offset that the last committed transaction of an instance has stored. An instance
-   * asks before it begins to read the feed, also after a pause or a failure. To notice a restored database, it asks again in each poll interval. {@code status} and the waits of the subscription ask, too.
+   * asks before it begins to read the feed, also after a pause or a failure. To notice a restored
+   * database, it asks again in each poll interval. {@code status} and the waits of the subscription
+   * ask, too.
    *
    * @param instance the number of the instance, from 0
    * @return empty if none is stored: the instance then begins where the subscription began. If the

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Gives parked events up. A {@link LedgerStore} has its own list of them, which a restore may
- * bring back. Each listed event that has no row any more is replayed, unless the event is marked
- * here as discarded. Thread-safe.
+ * Gives parked events up. A {@link LedgerStore} has its own list of them, which a restore may bring
+ * back. Each listed event that has no row any more is replayed, unless the event is marked here as
+ * discarded. Thread-safe.
  */
 public record Discards(ParkedRows rows) {
   /** Marks are rows of parked events, in a partition that no instance has. */
@@ -50,7 +50,8 @@ public record Discards(ParkedRows rows) {
   }
 
   /**
-   * Must precede the removal of a row by a replay or a rebuild. The event may have been discarded before an earlier rebuild.
+   * Must precede the removal of a row by a replay or a rebuild. The event may have been discarded
+   * before an earlier rebuild.
    */
   public CompletionStage<Void> unmark(String stream, long version) {
     return marks(stream, version).thenCompose(rows::removeRows);

@@ -36,7 +36,8 @@ public record EventHandling(
     FeedBatchHandler handler,
     Optional<TransactionalFeedHandler> transactional,
     FailurePolicy policy,
-    HandlerCalls calls, Class<?> payloadType) {
+    HandlerCalls calls,
+    Class<?> payloadType) {
   public static final int ONE_BY_ONE = 0;
 
   private EventHandling(
@@ -47,7 +48,9 @@ public record EventHandling(
         transactional,
         FailurePolicy.parkEvent(),
         new HandlerCalls(Runnable::run, Clocks.system(), Optional.empty()),
-        transactional.orElse(null) instanceof LedgerStore ledger ? ledger.payloadType() : Object.class);
+        transactional.orElse(null) instanceof LedgerStore ledger
+            ? ledger.payloadType()
+            : Object.class);
   }
 
   /** The same handler with a policy, and with other threads than those of its callers. */
@@ -85,7 +88,8 @@ public record EventHandling(
   /** A failure quotes no payload of a subject. */
   private CompletionStage<?> handleTogether(List<FeedEvent> events) {
     return Stages.translated(
-        calls.<Object>call(() -> handler.handle(events)), failure -> HandlerException.at(events, failure));
+        calls.<Object>call(() -> handler.handle(events)),
+        failure -> HandlerException.at(events, failure));
   }
 
   /**

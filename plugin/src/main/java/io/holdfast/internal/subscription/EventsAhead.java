@@ -67,7 +67,8 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
         addUnreadable();
         return false;
       }
-      long at = event instanceof Delivery.Given given ? given.event().event().timestamp() : nowMillis;
+      long at =
+          event instanceof Delivery.Given given ? given.event().event().timestamp() : nowMillis;
       streams.merge(
           event.streamId(),
           new AwaitedEvents(event.streamId(), event.version(), event.version(), at),

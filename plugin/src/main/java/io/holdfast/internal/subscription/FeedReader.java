@@ -13,7 +13,9 @@ import java.util.function.Function;
  * on after an event that cannot be deserialized. Callbacks run on any thread.
  */
 public interface FeedReader {
-  /** The receiver of an endless reading. Each method is called when its last stage has completed. */
+  /**
+   * The receiver of an endless reading. Each method is called when its last stage has completed.
+   */
   interface Follower {
     /** Replaces a group of events before they are delivered. An empty result ends the reading. */
     CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events);
@@ -35,5 +37,7 @@ public interface FeedReader {
 
   /** Reads the events after an offset that are stored now, for as long as the reader says true. */
   CompletionStage<Void> scan(
-      FeedFilter filter, FeedOffset from, Function<List<Delivery>, CompletionStage<Boolean>> reader);
+      FeedFilter filter,
+      FeedOffset from,
+      Function<List<Delivery>, CompletionStage<Boolean>> reader);
 }

@@ -43,7 +43,9 @@ public final class HandlerCalls {
 
   private static final ThreadLocal<CompletionStage<?>> RUNNING = new ThreadLocal<>();
 
-  /** Reads of offsets are shared, so each must end. A handler's timeout may be far below a pool's. */
+  /**
+   * Reads of offsets are shared, so each must end. A handler's timeout may be far below a pool's.
+   */
   private static final Duration MIN_READ_TIMEOUT = Duration.ofMinutes(1);
 
   private final Executor executor;
@@ -87,25 +89,30 @@ public final class HandlerCalls {
 
   /** Calls the application. Its failure comes in the stage, as a {@link HandlerException}. */
   <T> CompletionStage<T> call(Callable<? extends CompletionStage<? extends T>> handler) {
-    return call(handler, timeout, "the handler has not completed within its handlerTimeout of %s ms");
+    return call(
+        handler, timeout, "the handler has not completed within its handlerTimeout of %s ms");
   }
 
   /** Like {@link #call}, for a read of offsets. */
   <T> CompletionStage<T> ask(Callable<? extends CompletionStage<? extends T>> read) {
     return call(
         read,
-        Optional.of(timeout.filter(time -> time.compareTo(MIN_READ_TIMEOUT) > 0).orElse(MIN_READ_TIMEOUT)),
+        Optional.of(
+            timeout.filter(time -> time.compareTo(MIN_READ_TIMEOUT) > 0).orElse(MIN_READ_TIMEOUT)),
         "the handler has not read its offset within %s ms");
   }
 
   private <T> CompletionStage<T> call(
-      Callable<? extends CompletionStage<? extends T>> handler, Optional<Duration> limit, String late) {
+      Callable<? extends CompletionStage<? extends T>> handler,
+      Optional<Duration> limit,
+      String late) {
     lost.removeIf(call -> !call.hasThread);
     if (lost.size() >= MAX_LOST_THREADS) {
       return failedFuture(
-          HandlerException.of(new GivenUpException(
-              "%s earlier calls of the handler ignore their interrupts; end what blocks them, or restart the node"
-                  .formatted(MAX_LOST_THREADS))));
+          HandlerException.of(
+              new GivenUpException(
+                  "%s earlier calls of the handler ignore their interrupts; end what blocks them, or restart the node"
+                      .formatted(MAX_LOST_THREADS))));
     }
     Call<T> call = new Call<>(handler);
     CompletionStage<T> result = call.result;

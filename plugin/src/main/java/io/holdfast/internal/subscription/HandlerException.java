@@ -43,7 +43,9 @@ public final class HandlerException extends RuntimeException {
     }
     try {
       return new HandlerException(
-          String.valueOf(isOfLedger(cause) ? cause.getMessage() : cause.toString()), cause, blame(cause));
+          String.valueOf(isOfLedger(cause) ? cause.getMessage() : cause.toString()),
+          cause,
+          blame(cause));
     } catch (RuntimeException | StackOverflowError e) {
       return new HandlerException(
           cause.getClass().getName() + ", whose message cannot be had: " + e.getClass().getName(),
@@ -95,7 +97,8 @@ public final class HandlerException extends RuntimeException {
    */
   ProgressStore.Commit refusal(Blame ifGivenUp) {
     return new ProgressStore.Commit.Refused(
-        getCause() instanceof HandlerCalls.GivenUpException ? ifGivenUp : blame, FailureText.of(this));
+        getCause() instanceof HandlerCalls.GivenUpException ? ifGivenUp : blame,
+        FailureText.of(this));
   }
 
   Optional<LedgerStore.UnsettledException> unsettled() {

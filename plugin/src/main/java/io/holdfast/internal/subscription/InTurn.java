@@ -29,7 +29,9 @@ public final class InTurn {
   public static <T> CompletionStage<List<T>> together(
       int count, IntFunction<CompletionStage<T>> step) {
     List<CompletableFuture<T>> begun =
-        IntStream.range(0, count).mapToObj(number -> step.apply(number).toCompletableFuture()).toList();
+        IntStream.range(0, count)
+            .mapToObj(number -> step.apply(number).toCompletableFuture())
+            .toList();
     return CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new))
         .thenApply(done -> begun.stream().map(CompletableFuture::join).toList());
   }

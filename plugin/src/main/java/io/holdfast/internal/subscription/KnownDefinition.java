@@ -46,7 +46,10 @@ final class KnownDefinition {
     String text = in.build();
     Parsed last = parsed;
     if (last == null || !Objects.equals(last.build(), text)) {
-      last = new Parsed(text, new Selection(consumer, build, Optional.ofNullable(text).map(Build.Stored::parse)));
+      last =
+          new Parsed(
+              text,
+              new Selection(consumer, build, Optional.ofNullable(text).map(Build.Stored::parse)));
       parsed = last;
     }
     return last.selection();

@@ -45,7 +45,8 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
               return InTurn.each(
                   new TreeMap<>(parked).entrySet(),
                   stream ->
-                      rows.ofStream(stream.getKey(), Collections.min(stream.getValue()), Long.MAX_VALUE)
+                      rows.ofStream(
+                              stream.getKey(), Collections.min(stream.getValue()), Long.MAX_VALUE)
                           .thenCompose(found -> InTurn.each(found, row -> remove(rows, row))));
             });
   }

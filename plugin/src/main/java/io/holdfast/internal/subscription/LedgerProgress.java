@@ -75,11 +75,13 @@ final class LedgerProgress implements ProgressStore {
   private static Position position(Contents contents, Subscription in, int instance) {
     Map<String, Set<Long>> own = new HashMap<>(contents.parked());
     own.keySet().removeIf(stream -> InstanceSlices.instanceOf(stream, in.instances()) != instance);
-    return new Position(offset(contents, in, instance).orElseGet(() -> in.beginningOf(instance)), own);
+    return new Position(
+        offset(contents, in, instance).orElseGet(() -> in.beginningOf(instance)), own);
   }
 
   /** The contents, unless their offset is foreign because the number of instances is changing. */
-  private CompletionStage<Optional<Position>> own(Contents contents, Subscription in, int instance) {
+  private CompletionStage<Optional<Position>> own(
+      Contents contents, Subscription in, int instance) {
     Optional<Position> position = Optional.of(position(contents, in, instance));
     return offset(contents, in, instance).isPresent()
         ? completedFuture(position)
@@ -95,7 +97,8 @@ final class LedgerProgress implements ProgressStore {
   @Override
   public Session session(Subscription definition, int instance) {
     OffsetChain chain =
-        new OffsetChain(instance, () -> reads.get().thenApply(contents -> text(contents, instance)));
+        new OffsetChain(
+            instance, () -> reads.get().thenApply(contents -> text(contents, instance)));
     return new Session() {
       @Override
       public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
@@ -130,7 +133,8 @@ final class LedgerProgress implements ProgressStore {
             events,
             offset,
             change ->
-                calls.<Object>call(() -> ledger.handle(new FeedBatch(events, Optional.of(change)))));
+                calls.<Object>call(
+                    () -> ledger.handle(new FeedBatch(events, Optional.of(change)))));
       }
 
       @Override
@@ -182,7 +186,7 @@ final class LedgerProgress implements ProgressStore {
   }
 
   @Override
-  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> sealed) {
+  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
     return reads
         .get()
         .thenCompose(
@@ -196,15 +200,16 @@ final class LedgerProgress implements ProgressStore {
                                     .<Object>call(
                                         () ->
                                             ledger.replaceOffsets(
-                                                contents.offsets(), firsts(contents, old, sealed)))
+                                                contents.offsets(), firsts(contents, old, finals)))
                                     .thenApply(done -> Optional.of(old.beginning()))
                                 : completedFuture(Optional.empty())));
   }
 
   /** The divided offsets are right only if the ledger still has the final ones, or has these. */
   private static Map<Integer, String> firsts(
-      Contents contents, Subscription old, List<FeedOffset> sealed) {
-    List<OffsetText> divided = OffsetText.divided(InstanceSlices.ofInstances(sealed), old.nextInstances());
+      Contents contents, Subscription old, List<FeedOffset> finals) {
+    List<OffsetText> divided =
+        OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     Map<Integer, String> firsts = new TreeMap<>();
     divided.forEach(first -> firsts.put(firsts.size(), first.text()));
     boolean isIntact =
@@ -217,10 +222,11 @@ final class LedgerProgress implements ProgressStore {
                           && found
                               .offset()
                               .orElseGet(() -> old.beginningOf(instance))
-                              .equals(sealed.get(instance));
+                              .equals(finals.get(instance));
                     });
     if (!isIntact) {
-      firsts.replaceAll((instance, first) -> new OffsetText(divided.size(), Optional.empty()).text());
+      firsts.replaceAll(
+          (instance, first) -> new OffsetText(divided.size(), Optional.empty()).text());
     }
     return firsts;
   }

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  * @param awaited each stays until a build covers it, or an operator accepts the rollback
  * @param abandoned hashes of the types that only the builds of accepted rollbacks knew
  */
-public record Lineage(List<String> order, List<Build> awaited, @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<String> abandoned) {
+public record Lineage(
+    List<String> order,
+    List<Build> awaited,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<String> abandoned) {
   /** Keeps the row small. It is enough for 50 builds. */
   private static final int MAX_ORDER = 100;
 
@@ -58,11 +61,16 @@ public record Lineage(List<String> order, List<Build> awaited, @JsonInclude(Json
       hashes(next).forEach(all::remove);
     }
     all.addAll(hashes(next));
-    return new Lineage(all.stream().skip(Math.max(0, all.size() - MAX_ORDER)).toList(), open, unknownTo(next, abandoned.stream()));
+    return new Lineage(
+        all.stream().skip(Math.max(0, all.size() - MAX_ORDER)).toList(),
+        open,
+        unknownTo(next, abandoned.stream()));
   }
 
   private static Set<String> unknownTo(Build build, Stream<String> types) {
-    return types.filter(type -> !build.types().contains(type)).collect(Collectors.toCollection(TreeSet::new));
+    return types
+        .filter(type -> !build.types().contains(type))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   boolean hasAbandoned(String type) {
@@ -85,7 +93,13 @@ public record Lineage(List<String> order, List<Build> awaited, @JsonInclude(Json
     awaited.forEach(build -> hashes(build).forEach(all::remove));
     hashes(stored).forEach(all::remove);
     all.addAll(hashes(stored));
-    return new Lineage(List.copyOf(all), List.of(), unknownTo(stored, Stream.concat(abandoned.stream(), awaited.stream().flatMap(build -> build.types().stream()))));
+    return new Lineage(
+        List.copyOf(all),
+        List.of(),
+        unknownTo(
+            stored,
+            Stream.concat(
+                abandoned.stream(), awaited.stream().flatMap(build -> build.types().stream()))));
   }
 
   /** Stops awaiting builds. Fails with an {@link IllegalArgumentException} if none is awaited. */

@@ -127,7 +127,8 @@ public final class LocalSubscription {
     return node.polls()
         .next(name())
         .thenCompose(
-            polled -> polled.equals(Optional.of(definition())) ? completedFuture(definition()) : read());
+            polled ->
+                polled.equals(Optional.of(definition())) ? completedFuture(definition()) : read());
   }
 
   /**

@@ -52,7 +52,6 @@ public final class MemorySubscriptions implements SubscriptionStore {
   @GuardedBy("this")
   private final Map<UUID, Instant> pulses = new HashMap<>();
 
-
   @GuardedBy("this")
   private final Map<String, Subscription> subscriptions = new HashMap<>();
 
@@ -72,7 +71,6 @@ public final class MemorySubscriptions implements SubscriptionStore {
   private final Map<InstanceKey, Progress> progress = new HashMap<>();
 
   /** A row that was removed is empty: it does not come back. */
-
   @GuardedBy("this")
   private final Map<InstanceKey, Map<ParkedKey, Optional<ParkedEvent>>> parked = new HashMap<>();
 
@@ -232,7 +230,9 @@ public final class MemorySubscriptions implements SubscriptionStore {
   public synchronized CompletionStage<Optional<Progress>> progress(String name, int instance) {
     Progress row = progress.get(new InstanceKey(name, instance));
     return completedFuture(
-        row == null ? Optional.empty() : Optional.of(row.withBeat(Optional.ofNullable(pulses.get(row.pulse())))));
+        row == null
+            ? Optional.empty()
+            : Optional.of(row.withBeat(Optional.ofNullable(pulses.get(row.pulse())))));
   }
 
   @Override

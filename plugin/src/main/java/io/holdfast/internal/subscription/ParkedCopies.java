@@ -44,7 +44,8 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
                                 : reconcile(listed.orElse(List.of()), position.get())));
   }
 
-  private CompletionStage<Optional<FeedOffset>> reconcile(List<ParkedEvent> listed, Position position) {
+  private CompletionStage<Optional<FeedOffset>> reconcile(
+      List<ParkedEvent> listed, Position position) {
     List<ParkedEvent> surplus =
         listed.stream()
             .filter(row -> !position.lists(row.streamId(), row.version(), row.version()))

@@ -148,5 +148,5 @@ public interface ProgressStore {
    *
    * @return where the next generation begins; empty if the handover is over
    */
-  CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> sealed);
+  CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals);
 }

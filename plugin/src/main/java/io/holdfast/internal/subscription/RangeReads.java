@@ -54,7 +54,10 @@ public record RangeReads(LocalSubscription local, Selection selection, SliceRang
                 local
                     .feed()
                     .follow(
-                        own, InstanceSlices.within(from, slices), local.handling().maxEvents(), follower))
+                        own,
+                        InstanceSlices.within(from, slices),
+                        local.handling().maxEvents(),
+                        follower))
         .orElse(() -> {});
   }
 
@@ -68,7 +71,10 @@ public record RangeReads(LocalSubscription local, Selection selection, SliceRang
                     .scan(
                         own,
                         InstanceSlices.within(from, slices),
-                        event -> selection.sort(event).thenApply(parts -> parts.stream().allMatch(reader))))
+                        event ->
+                            selection
+                                .sort(event)
+                                .thenApply(parts -> parts.stream().allMatch(reader))))
         .orElse(completedFuture(null));
   }
 

@@ -75,7 +75,7 @@ record ReportedProgress(EventHandling handling) implements ProgressStore, Progre
   }
 
   @Override
-  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> sealed) {
-    return completedFuture(Optional.of(InstanceSlices.ofInstances(sealed)));
+  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
+    return completedFuture(Optional.of(InstanceSlices.ofInstances(finals)));
   }
 }

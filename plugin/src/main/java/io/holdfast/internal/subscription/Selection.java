@@ -80,9 +80,13 @@ public final class Selection {
     this.knownTypes = store.knownTypes();
     this.others = awaited.stream().map(other -> including(List.of(other), build)).toList();
     this.widest =
-        awaited.isEmpty() ? own : including(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
+        awaited.isEmpty()
+            ? own
+            : including(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
     this.builds =
-        awaited.isEmpty() ? List.of() : Stream.concat(Stream.of(running), awaited.stream()).map(Build::id).toList();
+        awaited.isEmpty()
+            ? List.of()
+            : Stream.concat(Stream.of(running), awaited.stream()).map(Build::id).toList();
     this.reason =
         "waits for a newer build, which knows it: build %s has replaced %s. Start the newer one again, or give its events up with acceptRollback() or holdfast subscriptions accept-rollback"
             .formatted(running.shortId(), awaited.stream().map(Build::shortId).toList());
@@ -174,7 +178,9 @@ public final class Selection {
       if (isForHandler(part.event())) {
         kept.add(part);
       } else if (part.last() && before != null && !before.last()) {
-        kept.set(kept.size() - 1, new FeedEvent(before.event(), part.offset(), true, before.storedBytes()));
+        kept.set(
+            kept.size() - 1,
+            new FeedEvent(before.event(), part.offset(), true, before.storedBytes()));
       }
     }
     return kept;
@@ -224,7 +230,8 @@ public final class Selection {
       return completedFuture(events);
     }
     List<List<Delivery>> sorted = new ArrayList<>();
-    return InTurn.each(events, event -> sort(event).thenApply(parts -> !parts.isEmpty() && sorted.add(parts)))
+    return InTurn.each(
+            events, event -> sort(event).thenApply(parts -> !parts.isEmpty() && sorted.add(parts)))
         .thenApply(done -> sorted);
   }
 
@@ -233,7 +240,10 @@ public final class Selection {
    * stored event.
    */
   CompletionStage<List<Delivery>> sort(List<Delivery> whole) {
-    if (!awaitsBuilds() || whole.stream().allMatch(part -> part instanceof Delivery.Given given && isOwn(given.event().event()))) {
+    if (!awaitsBuilds()
+        || whole.stream()
+            .allMatch(
+                part -> part instanceof Delivery.Given given && isOwn(given.event().event()))) {
       return completedFuture(whole);
     }
     Delivery last = whole.get(whole.size() - 1);
@@ -281,7 +291,8 @@ public final class Selection {
     // The filter may select only some parts of the event.
     EventQuery types = new EventQuery(List.of(new EventQuery.Item(own.eventTypes(), Set.of())));
     return store
-        .readStream(stream, ReadStreamOptions.all().fromVersion(version).toVersion(version).matching(types))
+        .readStream(
+            stream, ReadStreamOptions.all().fromVersion(version).toVersion(version).matching(types))
         .thenApply(read -> FeedEvent.sharing(offset, read.events()));
   }
 

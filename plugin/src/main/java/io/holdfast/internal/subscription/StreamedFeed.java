@@ -80,7 +80,9 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
 
   @Override
   public CompletionStage<Void> scan(
-      FeedFilter filter, FeedOffset from, Function<List<Delivery>, CompletionStage<Boolean>> reader) {
+      FeedFilter filter,
+      FeedOffset from,
+      Function<List<Delivery>, CompletionStage<Boolean>> reader) {
     return Stages.on(
             system.executionContext(),
             failingInTurn(events(offset -> store.readAll(filter, offset), from))

@@ -24,7 +24,8 @@ public record SubscriptionNode(
     SubscriptionStore store,
     Clocks clocks,
     Supplier<UUID> ids,
-    BooleanSupplier isStopping, BooleanSupplier hasEnded,
+    BooleanSupplier isStopping,
+    BooleanSupplier hasEnded,
     BiConsumer<Problem, String> problems,
     DefinitionPolls polls,
     Pulse pulse) {
@@ -34,7 +35,8 @@ public record SubscriptionNode(
       SubscriptionStore store,
       Clocks clocks,
       Supplier<UUID> ids,
-      BooleanSupplier isStopping, BooleanSupplier hasEnded,
+      BooleanSupplier isStopping,
+      BooleanSupplier hasEnded,
       BiConsumer<Problem, String> problems) {
     this(
         service,
@@ -42,7 +44,9 @@ public record SubscriptionNode(
         store,
         clocks,
         ids,
-        isStopping, hasEnded, problems,
+        isStopping,
+        hasEnded,
+        problems,
         new DefinitionPolls(store, clocks, settings.pollInterval()),
         new Pulse(store, clocks, settings.heartbeatInterval()));
   }

@@ -41,7 +41,8 @@ public final class SubscriptionRegistry {
       ActorSystem<?> system, String scope, SubscriptionStore store, String config) {
     this.scope = scope;
     SubscriptionSettings settings =
-        SubscriptionSettings.of(Section.ofStore(system.settings().config(), config).section("subscription"));
+        SubscriptionSettings.of(
+            Section.ofStore(system.settings().config(), config).section("subscription"));
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     this.node =
         new SubscriptionNode(
@@ -52,7 +53,7 @@ public final class SubscriptionRegistry {
             SubscriptionStore::newOwner,
             () -> shutdown.getShutdownReason().isPresent(),
             () -> system.getWhenTerminated().toCompletableFuture().isDone(),
- Measurements.get(system)::report);
+            Measurements.get(system)::report);
   }
 
   /** The subscriptions to one store. */
@@ -89,7 +90,8 @@ public final class SubscriptionRegistry {
    * service-stop} of the coordinated shutdown. Requests are answered by then, and streams can still
    * be used.
    */
-  public LocalSubscription local(ActorSystem<?> system, EventConsumer consumer, Subscription stored) {
+  public LocalSubscription local(
+      ActorSystem<?> system, EventConsumer consumer, Subscription stored) {
     LocalSubscription local =
         new LocalSubscription(
             node,
@@ -98,7 +100,8 @@ public final class SubscriptionRegistry {
             Measurements.get(system).subscription(scope, consumer.name()),
             stored);
     CoordinatedShutdown.get(system)
-        .addTask(CoordinatedShutdown.PhaseServiceStop(), processName(consumer.name()), local::close);
+        .addTask(
+            CoordinatedShutdown.PhaseServiceStop(), processName(consumer.name()), local::close);
     return local;
   }
 

@@ -152,13 +152,13 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
                     ? new OffsetText(OffsetText.NONE, found.offset())
                     : foreign.get())
         .thenApply(
-            sealed -> sealed.map(text -> text.offset().orElseGet(() -> old.beginningOf(instance))));
+            stored -> stored.map(text -> text.offset().orElseGet(() -> old.beginningOf(instance))));
   }
 
   /** A handler whose offsets are deleted rebuilds its data, so the beginning stays. */
   @Override
-  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> sealed) {
-    List<OffsetText> firsts = OffsetText.divided(InstanceSlices.ofInstances(sealed), old.nextInstances());
+  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
+    List<OffsetText> firsts = OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     CompletionStage<Boolean> isOn = completedFuture(true);
     for (int i = 0; i < firsts.size(); i++) {
       int instance = i;

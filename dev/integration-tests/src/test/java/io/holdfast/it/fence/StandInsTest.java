@@ -226,7 +226,9 @@ class StandInsTest {
     Set<String> hanging = ConcurrentHashMap.newKeySet();
     CompletableFuture<Long> repeatedAt = new CompletableFuture<>();
     FeedEventHandler survivor =
-        event -> CompletableFuture.completedFuture(hanging.contains(event.event().id()) && repeatedAt.complete(System.nanoTime()));
+        event ->
+            CompletableFuture.completedFuture(
+                hanging.contains(event.event().id()) && repeatedAt.complete(System.nanoTime()));
     try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 2, SETTINGS + settings)) {
       Node a = cluster.node(0);
       Node b = cluster.node(1);
@@ -257,7 +259,11 @@ class StandInsTest {
   }
 
   private static void subscribe(Node node, FeedEventHandler handler) {
-    get(DurableSubscription.named("shared").instances(16).start(node.system(), node.store(), handler).started());
+    get(
+        DurableSubscription.named("shared")
+            .instances(16)
+            .start(node.system(), node.store(), handler)
+            .started());
   }
 
   private static AppendBatchInput batch(String stream) {

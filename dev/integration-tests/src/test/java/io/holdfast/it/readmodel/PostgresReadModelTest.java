@@ -7,17 +7,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.subscription.NotHandledException;
-import io.holdfast.it.readmodel.Booking.Booked;
-import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Page;
+import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.readmodel.Booking.Booked;
 import io.holdfast.it.readmodel.Booking.Upgraded;
 import io.holdfast.it.readmodel.ReadModelsGuideTest.CustomerRegistered;
 import io.holdfast.it.readmodel.ReadModelsGuideTest.Invoices;
 import io.holdfast.it.readmodel.ReadModelsGuideTest.OrderPaid;
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.test.Postgres;
+import io.holdfast.testkit.CassandraExtension;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -25,13 +29,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.holdfast.it.fixtures.Keyspaces;
-import io.holdfast.it.fixtures.TestCluster;
-import io.holdfast.test.Postgres;
-import io.holdfast.testkit.CassandraExtension;
-import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The contract on PostgreSQL, with the events and the subscription in Cassandra. */
@@ -120,11 +120,11 @@ class PostgresReadModelTest extends ReadModelContract {
     CompletionStage<Void> restored;
     try (Connection gate = DriverManager.getConnection(postgres.url())) {
       EffectLog.execute(gate, "SELECT pg_advisory_lock(7)");
-      restored = CompletableFuture.runAsync(postgres::restoreDump, task -> new Thread(task).start());
+      restored =
+          CompletableFuture.runAsync(postgres::restoreDump, task -> new Thread(task).start());
       await().until(() -> log.count("pg_locks WHERE locktype = 'advisory' AND NOT granted") > 0);
       awaitError(model, "restore");
-      failure(
-          model.subscription().awaitCaughtUp(Duration.ofSeconds(1)), NotHandledException.class);
+      failure(model.subscription().awaitCaughtUp(Duration.ofSeconds(1)), NotHandledException.class);
       assertThat(calls).hasValue(150);
     }
     get(restored);
@@ -159,7 +159,8 @@ class PostgresReadModelTest extends ReadModelContract {
     awaitError(model, "|order", "docs/read-models.md, \"Foreign keys\"");
     followsRecipe.set(true);
     assertComplete(model);
-    assertThat(log.count("invoices JOIN customers ON id = customer WHERE name = 'Ada'")).isEqualTo(20);
+    assertThat(log.count("invoices JOIN customers ON id = customer WHERE name = 'Ada'"))
+        .isEqualTo(20);
   }
 
   private void appendBookings(int count) {

@@ -750,7 +750,8 @@ abstract class ReadModelContract {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"SELECT FROM WHERE", "SELECT * FROM missing", "SELECT added FROM effects"})
+  @ValueSource(
+      strings = {"SELECT FROM WHERE", "SELECT * FROM missing", "SELECT added FROM effects"})
   @Tag("slow")
   void namesTheEventThatItRetriesUntilItsStreamIsDeleted(String sql) {
     builder.onFailure(
@@ -811,7 +812,8 @@ abstract class ReadModelContract {
   void instancesThatShareRowsTakeTurns() {
     int rows = 5;
     log.execute("CREATE TABLE totals (nr INT PRIMARY KEY, total INT NOT NULL)");
-    IntStream.range(0, rows).forEach(nr -> log.execute("INSERT INTO totals VALUES (" + nr + ", 0)"));
+    IntStream.range(0, rows)
+        .forEach(nr -> log.execute("INSERT INTO totals VALUES (" + nr + ", 0)"));
     AtomicInteger conflicts = new AtomicInteger();
     then =
         (connection, event) -> {

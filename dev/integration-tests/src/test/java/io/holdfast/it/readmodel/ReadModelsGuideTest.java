@@ -17,8 +17,6 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import java.sql.Connection;
-import java.sql.SQLException;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.Stages;
@@ -27,7 +25,9 @@ import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
@@ -86,36 +86,40 @@ class ReadModelsGuideTest {
     }
   }
 
-record CustomerRegistered(String id, String name) {}
+  record CustomerRegistered(String id, String name) {}
 
-static class Invoices {
-  static JdbcReadModel start(ActorSystem<?> system, DataSource database, EventStore store) {
-    return JdbcReadModel.builder(database, "invoices")
-        .filter(FeedFilter.all().eventType("CustomerRegistered", "OrderPaid"))
-        .build(store, (connection, event) -> apply(connection, event.payload()))
-        .start(system);
-  }
-
-  static void apply(Connection connection, Object event) throws SQLException {
-    String placeholder = "INSERT INTO customers (id) VALUES (?) ON CONFLICT DO NOTHING";
-    if (event instanceof CustomerRegistered customer) {
-      run(connection, placeholder, customer.id());
-      run(connection, "UPDATE customers SET name = ? WHERE id = ?", customer.name(), customer.id());
-    } else if (event instanceof OrderPaid paid) {
-      run(connection, placeholder, paid.customer());
-      run(connection, "INSERT INTO invoices VALUES (?, ?)", paid.customer(), paid.cents());
+  static class Invoices {
+    static JdbcReadModel start(ActorSystem<?> system, DataSource database, EventStore store) {
+      return JdbcReadModel.builder(database, "invoices")
+          .filter(FeedFilter.all().eventType("CustomerRegistered", "OrderPaid"))
+          .build(store, (connection, event) -> apply(connection, event.payload()))
+          .start(system);
     }
-  }
 
-  static void run(Connection connection, String sql, Object... values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < values.length; i++) {
-        statement.setObject(i + 1, values[i]);
+    static void apply(Connection connection, Object event) throws SQLException {
+      String placeholder = "INSERT INTO customers (id) VALUES (?) ON CONFLICT DO NOTHING";
+      if (event instanceof CustomerRegistered customer) {
+        run(connection, placeholder, customer.id());
+        run(
+            connection,
+            "UPDATE customers SET name = ? WHERE id = ?",
+            customer.name(),
+            customer.id());
+      } else if (event instanceof OrderPaid paid) {
+        run(connection, placeholder, paid.customer());
+        run(connection, "INSERT INTO invoices VALUES (?, ?)", paid.customer(), paid.cents());
       }
-      statement.executeUpdate();
+    }
+
+    static void run(Connection connection, String sql, Object... values) throws SQLException {
+      try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        for (int i = 0; i < values.length; i++) {
+          statement.setObject(i + 1, values[i]);
+        }
+        statement.executeUpdate();
+      }
     }
   }
-}
 
   interface Broker {
     /** Completes when the broker has stored the message. */
@@ -196,10 +200,15 @@ static class Invoices {
     JdbcTemplate jdbc = new JdbcTemplate(database);
     jdbc.execute(Page.ofDocs("read-models.md").blocks("sql").get(1).code());
     get(orders.append("17", new OrderPaid("7", 1200)));
-    get(store.streams("Customer", CustomerRegistered.class).append("7", new CustomerRegistered("7", "Ada")));
+    get(
+        store
+            .streams("Customer", CustomerRegistered.class)
+            .append("7", new CustomerRegistered("7", "Ada")));
 
     get(Invoices.start(system, database, store).subscription().awaitCaughtUp(Patience.LIMIT));
-    assertThat(jdbc.queryForList("SELECT name FROM invoices JOIN customers ON id = customer", String.class))
+    assertThat(
+            jdbc.queryForList(
+                "SELECT name FROM invoices JOIN customers ON id = customer", String.class))
         .containsExactly("Ada");
   }
 

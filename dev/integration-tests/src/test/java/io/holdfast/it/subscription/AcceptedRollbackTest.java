@@ -42,8 +42,14 @@ class AcceptedRollbackTest {
             1,
             "holdfast.subscription { service = shop, poll-interval = 100 ms, heartbeat-interval = 1 s }\n",
             store -> store.serializer(JsonEventSerializer.create(types)))) {
-      JdbcReadModel model = JdbcReadModel.of(sql.database(), "payments", cluster.store(0).streams("Order", OrderPaid.class), SqlEffects::add);
-      work.accept(cluster.store(0), get(model.start(cluster.node(0).system()).subscription().started()));
+      JdbcReadModel model =
+          JdbcReadModel.of(
+              sql.database(),
+              "payments",
+              cluster.store(0).streams("Order", OrderPaid.class),
+              SqlEffects::add);
+      work.accept(
+          cluster.store(0), get(model.start(cluster.node(0).system()).subscription().started()));
     }
   }
 

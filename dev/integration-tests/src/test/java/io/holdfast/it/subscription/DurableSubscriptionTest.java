@@ -82,7 +82,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Durable subscriptions on two nodes, and the example of {@code docs/feed.md}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
-class DurableSubscriptionTest implements AwaitHandledContract, RescaleContract, FailureContract, ProgressContract {
+class DurableSubscriptionTest
+    implements AwaitHandledContract, RescaleContract, FailureContract, ProgressContract {
   interface View {
     CompletionStage<Void> update(StreamDomainEvent<?> event);
   }

@@ -65,7 +65,8 @@ class HandlerDatabaseTest {
   }
 
   private static TypedStreams<OrderPaid> orders() {
-    return InMemoryEventStore.create(OrderPlaced.class, OrderPaid.class).streams("Order", OrderPaid.class);
+    return InMemoryEventStore.create(OrderPlaced.class, OrderPaid.class)
+        .streams("Order", OrderPaid.class);
   }
 
   /** A batch of more than 600 events never completes in time. */
@@ -73,7 +74,9 @@ class HandlerDatabaseTest {
   void getsThroughABacklogThatIsTooLargeForOneTimeout() {
     TypedStreams<OrderPaid> orders = orders();
     for (int i = 0; i < 3; i++) {
-      get(orders.append("1", Collections.nCopies(1_000, new OrderPaid()).toArray(OrderPaid[]::new)));
+      get(
+          orders.append(
+              "1", Collections.nCopies(1_000, new OrderPaid()).toArray(OrderPaid[]::new)));
     }
     SqlEffects sql = SqlEffects.create();
     JdbcReadModel model =
@@ -106,9 +109,18 @@ class HandlerDatabaseTest {
 
     for (DurableSubscription subscription :
         List.of(
-            JdbcReadModel.of(sql.database(), "payments", orders, SqlEffects::add).start(system).subscription(),
-            DurableSubscription.named("mails").onFailure(FailurePolicy.retryForever()).start(system, orders, handled::update))) {
-      assertThat(await().until(() -> get(subscription.status()).instances().get(0).error(), Optional::isPresent).orElseThrow())
+            JdbcReadModel.of(sql.database(), "payments", orders, SqlEffects::add)
+                .start(system)
+                .subscription(),
+            DurableSubscription.named("mails")
+                .onFailure(FailurePolicy.retryForever())
+                .start(system, orders, handled::update))) {
+      assertThat(
+              await()
+                  .until(
+                      () -> get(subscription.status()).instances().get(0).error(),
+                      Optional::isPresent)
+                  .orElseThrow())
           .contains("event 3 of stream 'Order|1'", "OrderLost", "register a class");
     }
     assertThat(sql.all()).isEqualTo(handled.all()).containsExactly("Order|1@2");
@@ -173,7 +185,8 @@ class HandlerDatabaseTest {
                 });
 
     CompletionStage<Void> patient = subscription.awaitCaughtUp(Patience.LIMIT);
-    assertThat(failure(subscription.awaitCaughtUp(SHORT), NotHandledException.class).reason()).isEqualTo(Reason.TIMED_OUT);
+    assertThat(failure(subscription.awaitCaughtUp(SHORT), NotHandledException.class).reason())
+        .isEqualTo(Reason.TIMED_OUT);
     connected.complete(null);
     get(patient);
   }
@@ -183,7 +196,8 @@ class HandlerDatabaseTest {
     TypedStreams<OrderPaid> orders = orders();
     Ledger ledger = new Ledger();
     DurableSubscription subscription =
-        DurableSubscription.named("restored").startInTransactions(system, orders.store(), 10, ledger);
+        DurableSubscription.named("restored")
+            .startInTransactions(system, orders.store(), 10, ledger);
     get(orders.append("1", new OrderPaid()));
     get(subscription.awaitHandled("Order|1", 1, Patience.LIMIT));
 

@@ -26,14 +26,19 @@ class IdleSubscriptionsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
-  private static final String SETTINGS = "\nholdfast.subscription { poll-interval = 200 ms, heartbeat-interval = 1 s }\n";
+  private static final String SETTINGS =
+      "\nholdfast.subscription { poll-interval = 200 ms, heartbeat-interval = 1 s }\n";
 
   private static long count(Predicate<String> query) {
     return QueryLog.QUERIES.stream().filter(query).count();
   }
 
   private static long writes(boolean isConditional) {
-    return count(query -> query.startsWith("UPDATE") && query.contains(".subscription_instances ") && query.contains(" IF ") == isConditional);
+    return count(
+        query ->
+            query.startsWith("UPDATE")
+                && query.contains(".subscription_instances ")
+                && query.contains(" IF ") == isConditional);
   }
 
   /** Lets five heartbeat intervals pass. The node reads 20 definitions with one request. */
@@ -44,12 +49,19 @@ class IdleSubscriptionsTest {
 
   @Test
   void writeForTheirNodeAndNotForEachInstance() {
-    try (TestCluster cluster = TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, QueryLog.SETTING + SETTINGS)) {
+    try (TestCluster cluster =
+        TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, QueryLog.SETTING + SETTINGS)) {
       TestCluster.Node node = cluster.node(0);
       List<DurableSubscription> all =
           IntStream.range(0, 10)
               .mapToObj(
-                  i -> get(DurableSubscription.named("idle-" + i).instances(4).start(node.system(), node.store(), CompletableFuture::completedFuture).started()))
+                  i ->
+                      get(
+                          DurableSubscription.named("idle-" + i)
+                              .instances(4)
+                              .start(
+                                  node.system(), node.store(), CompletableFuture::completedFuture)
+                              .started()))
               .toList();
       get(all.get(0).pause());
 
@@ -63,12 +75,17 @@ class IdleSubscriptionsTest {
       observe();
       long beats = writes(false);
       assertThat(writes(true)).isZero();
-      assertThat(beats).isBetween(1L, 2 * (Duration.ofNanos(System.nanoTime() - began).toSeconds() + 2));
+      assertThat(beats)
+          .isBetween(1L, 2 * (Duration.ofNanos(System.nanoTime() - began).toSeconds() + 2));
 
       // Their own rows are older than three heartbeat intervals by now.
       for (DurableSubscription subscription : all) {
         State expected = subscription.equals(all.get(0)) ? State.PAUSED : State.RUNNING;
-        await().until(() -> get(subscription.status()).instances().stream().allMatch(instance -> instance.state() == expected));
+        await()
+            .until(
+                () ->
+                    get(subscription.status()).instances().stream()
+                        .allMatch(instance -> instance.state() == expected));
       }
       assertThat(writes(true)).isZero();
     }

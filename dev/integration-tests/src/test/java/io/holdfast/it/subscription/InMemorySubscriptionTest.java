@@ -63,7 +63,8 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Durable subscriptions to the store in memory, for the tests of applications. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class InMemorySubscriptionTest implements AwaitHandledContract, RescaleContract, FailureContract, ProgressContract {
+class InMemorySubscriptionTest
+    implements AwaitHandledContract, RescaleContract, FailureContract, ProgressContract {
   interface Mail {
     CompletionStage<Void> send(StreamDomainEvent<?> event);
   }

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Offsets and parked events behave alike wherever they are stored: in Cassandra or in memory, in the
- * database of a transactional handler, or in SQL.
+ * Offsets and parked events behave alike wherever they are stored: in Cassandra or in memory, in
+ * the database of a transactional handler, or in SQL.
  */
 interface ProgressContract extends ParkedContract {
   enum Store {
@@ -38,14 +38,16 @@ interface ProgressContract extends ParkedContract {
 
   private Subject start(Store kind, String name, FailurePolicy policy) {
     FeedFilter filter = FeedFilter.all().category(name);
-    DurableSubscriptionBuilder builder = DurableSubscription.named(name).filter(filter).onFailure(policy);
+    DurableSubscriptionBuilder builder =
+        DurableSubscription.named(name).filter(filter).onFailure(policy);
     Ledger ledger = new Ledger();
     SqlEffects sql = SqlEffects.create();
     List<DurableSubscription> nodes =
         startEverywhere(
             (system, store) ->
                 switch (kind) {
-                  case OF_THE_SUBSCRIPTION -> builder.start(system, store, event -> ledger.events.update(event.event()));
+                  case OF_THE_SUBSCRIPTION ->
+                      builder.start(system, store, event -> ledger.events.update(event.event()));
                   case OF_THE_HANDLER -> builder.startInTransactions(system, store, 10, ledger);
                   case SQL ->
                       JdbcReadModel.builder(sql.database(), name)
@@ -60,7 +62,8 @@ interface ProgressContract extends ParkedContract {
                           .start(system)
                           .subscription();
                 });
-    return new Subject(nodes.get(0), ledger.events, kind == Store.SQL ? sql::all : ledger.events::all);
+    return new Subject(
+        nodes.get(0), ledger.events, kind == Store.SQL ? sql::all : ledger.events::all);
   }
 
   @ParameterizedTest
@@ -77,15 +80,20 @@ interface ProgressContract extends ParkedContract {
 
     get(subscription.rescale(2));
     pay(stream, 1);
-    assertThat(failure(subscription.awaitHandled(stream, 5, Patience.LIMIT), NotHandledException.class).reason())
+    assertThat(
+            failure(subscription.awaitHandled(stream, 5, Patience.LIMIT), NotHandledException.class)
+                .reason())
         .isEqualTo(NotHandledException.Reason.PARKED);
-    assertThat(get(subscription.parked())).extracting(ParkedEvent::version).containsExactly(2L, 3L, 4L, 5L);
+    assertThat(get(subscription.parked()))
+        .extracting(ParkedEvent::version)
+        .containsExactly(2L, 3L, 4L, 5L);
 
     subject.taste().accept(stream + "@2");
     assertThat(get(subscription.replayParked())).isEqualTo(new ReplayedEvents(2, 0, 2));
     get(subscription.discardParked(get(subscription.parked()).get(0)));
     get(subscription.awaitCaughtUp(Patience.LIMIT));
-    assertThat(subject.effects().get()).containsExactly(stream + "@1", stream + "@2", stream + "@3", stream + "@5");
+    assertThat(subject.effects().get())
+        .containsExactly(stream + "@1", stream + "@2", stream + "@3", stream + "@5");
     assertThat(get(subscription.parked())).isEmpty();
   }
 
@@ -99,13 +107,18 @@ interface ProgressContract extends ParkedContract {
     pay(stream, 3);
 
     InstanceStatus status =
-        await().until(() -> get(subject.subscription().status()).instances().get(0), found -> found.attempts() > 1);
+        await()
+            .until(
+                () -> get(subject.subscription().status()).instances().get(0),
+                found -> found.attempts() > 1);
     assertThat(status.state()).isEqualTo(State.RETRYING);
-    assertThat(status.error().orElseThrow()).contains("event 2 of stream '" + stream + "'", "no taste");
+    assertThat(status.error().orElseThrow())
+        .contains("event 2 of stream '" + stream + "'", "no taste");
     assertThat(status.lag().events()).isEqualTo(2);
 
     subject.taste().accept(stream + "@2");
     get(subject.subscription().awaitHandled(stream, 3, Patience.LIMIT));
-    assertThat(subject.effects().get()).containsExactly(stream + "@1", stream + "@2", stream + "@3");
+    assertThat(subject.effects().get())
+        .containsExactly(stream + "@1", stream + "@2", stream + "@3");
   }
 }

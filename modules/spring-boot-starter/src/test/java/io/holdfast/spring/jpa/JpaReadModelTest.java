@@ -89,7 +89,8 @@ class JpaReadModelTest {
               Receipts receipts = context.getBean(Receipts.class);
               get(orders.append("1", new OrderPaid("Ada", 11)));
               get(model.subscription().awaitCaughtUp(Patience.LIMIT));
-              String offset = jdbc.queryForObject("SELECT feed_offset FROM holdfast_offsets", String.class);
+              String offset =
+                  jdbc.queryForObject("SELECT feed_offset FROM holdfast_offsets", String.class);
               // The offset cannot pass an event, so its row must not be committed either.
               jdbc.execute(
                   "ALTER TABLE holdfast_offsets ADD CONSTRAINT halt CHECK (feed_offset LIKE '%#%' OR feed_offset = '"
@@ -97,17 +98,22 @@ class JpaReadModelTest {
                       + "') NOCHECK");
               get(orders.append("1", new OrderPaid("Ada", 12)));
               await()
-                  .until(() -> get(model.subscription().status()).instances().get(0).attempts() > 2);
+                  .until(
+                      () -> get(model.subscription().status()).instances().get(0).attempts() > 2);
               assertThat(receipts.findAll()).hasSize(1);
 
               jdbc.execute("ALTER TABLE holdfast_offsets DROP CONSTRAINT halt");
               get(model.subscription().awaitCaughtUp(Patience.LIMIT));
-              assertThat(receipts.findAll()).extracting(row -> row.cents).containsExactlyInAnyOrder(11L, 12L);
+              assertThat(receipts.findAll())
+                  .extracting(row -> row.cents)
+                  .containsExactlyInAnyOrder(11L, 12L);
 
               jdbc.update("UPDATE receipt SET cents = 0");
               get(model.rebuild(connection -> receipts.deleteAll()));
               get(model.subscription().awaitCaughtUp(Patience.LIMIT));
-              assertThat(receipts.findAll()).extracting(row -> row.cents).containsExactlyInAnyOrder(11L, 12L);
+              assertThat(receipts.findAll())
+                  .extracting(row -> row.cents)
+                  .containsExactlyInAnyOrder(11L, 12L);
             });
   }
 

@@ -29,5 +29,6 @@ public record InstanceRow(UUID owner, @Nullable Progress progress) {
       String state,
       int attempts,
       @Nullable String error,
-      Instant at, @Nullable UUID pulse) {}
+      Instant at,
+      @Nullable UUID pulse) {}
 }

@@ -19,7 +19,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code subscription_instances}. Only conditional statements write it, apart from the rows of pulses. */
+/**
+ * The table {@code subscription_instances}. Only conditional statements write it, apart from the
+ * rows of pulses.
+ */
 public final class SubscriptionInstancesTable {
   public static final TableDefinition DEFINITION =
       new TableDefinition(
@@ -96,7 +99,8 @@ public final class SubscriptionInstancesTable {
                 requireNonNull(row.getString("state"), "state"),
                 row.getInt("attempts"),
                 row.getString("error"),
-                requireNonNull(row.getInstant("reported_at"), "reported_at"), row.getUuid("pulse")));
+                requireNonNull(row.getInstant("reported_at"), "reported_at"),
+                row.getUuid("pulse")));
   }
 
   /**
@@ -132,7 +136,8 @@ public final class SubscriptionInstancesTable {
             progress.state(),
             progress.attempts(),
             progress.error(),
-            progress.at(), progress.pulse(),
+            progress.at(),
+            progress.pulse(),
             name,
             instance,
             owner)
@@ -143,14 +148,21 @@ public final class SubscriptionInstancesTable {
   public CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept) {
     int seconds = (int) Math.min(kept.toSeconds() + 1, Duration.ofDays(365).toSeconds());
     return requests
-        .send(statements.get(BEAT).bind(seconds, at, pulse.toString(), PULSE), "report the idle subscriptions of pulse %s", pulse)
+        .send(
+            statements.get(BEAT).bind(seconds, at, pulse.toString(), PULSE),
+            "report the idle subscriptions of pulse %s",
+            pulse)
         .thenApply(stored -> null);
   }
 
   public CompletionStage<Optional<Instant>> lastBeat(UUID pulse) {
     return requests
-        .send(statements.get(SELECT).bind(pulse.toString(), PULSE), "read the subscriptions' pulse %s", pulse)
-        .thenApply(result -> Optional.ofNullable(result.one()).map(row -> row.getInstant("reported_at")));
+        .send(
+            statements.get(SELECT).bind(pulse.toString(), PULSE),
+            "read the subscriptions' pulse %s",
+            pulse)
+        .thenApply(
+            result -> Optional.ofNullable(result.one()).map(row -> row.getInstant("reported_at")));
   }
 
   /** Replaces the holder of the lease for replays. Returns whether {@code next} holds it now. */

@@ -29,7 +29,8 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  */
 final class CallerActor extends LoopActor implements WaitingCalls.Sender {
   /** Begins a call. */
-  record Begin(AwaitedEvents events, Duration timeout, CompletableFuture<Void> result) implements Message, NoSerializationVerificationNeeded {}
+  record Begin(AwaitedEvents events, Duration timeout, CompletableFuture<Void> result)
+      implements Message, NoSerializationVerificationNeeded {}
 
   /** The subscription has another number of instances. */
   record Rescaled(int instances) implements Message, NoSerializationVerificationNeeded {}
@@ -58,8 +59,11 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
   private CallerActor(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
-      LocalSubscription local, SubscriptionRegistry registry) {
- super(context, timers); this.name = local.name(); this.instances = local.definition().instances();
+      LocalSubscription local,
+      SubscriptionRegistry registry) {
+    super(context, timers);
+    this.name = local.name();
+    this.instances = local.definition().instances();
     this.registry = registry;
     this.calls = new WaitingCalls(name, this, this);
     this.listings = context.messageAdapter(Receptionist.Listing.class, Found::new);
@@ -67,9 +71,7 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
 
   static Behavior<Message> create(LocalSubscription local, SubscriptionRegistry registry) {
     return Behaviors.withTimers(
-        timers ->
-            Behaviors.setup(
-                context -> new CallerActor(context, timers, local, registry)));
+        timers -> Behaviors.setup(context -> new CallerActor(context, timers, local, registry)));
   }
 
   @Override

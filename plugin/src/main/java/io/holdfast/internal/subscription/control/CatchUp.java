@@ -83,10 +83,12 @@ public final class CatchUp {
   private void look(LocalSubscription local) {
     local
         .read()
-        .thenCompose(now -> InTurn.together(now.instances(), instance -> catchUp(local, now, instance)))
+        .thenCompose(
+            now -> InTurn.together(now.instances(), instance -> catchUp(local, now, instance)))
         .thenAccept(
             pauses -> {
-              Optional<Duration> pause = pauses.stream().flatMap(Optional::stream).max(Comparator.naturalOrder());
+              Optional<Duration> pause =
+                  pauses.stream().flatMap(Optional::stream).max(Comparator.naturalOrder());
               if (pause.isEmpty()) {
                 result.complete(null);
               } else {
@@ -106,7 +108,8 @@ public final class CatchUp {
   }
 
   /** Returns the delay until the next look; empty if the instance has caught up. */
-  private CompletionStage<Optional<Duration>> catchUp(LocalSubscription local, Subscription now, int instance) {
+  private CompletionStage<Optional<Duration>> catchUp(
+      LocalSubscription local, Subscription now, int instance) {
     return local
         .report(instance)
         .thenCompose(
@@ -118,7 +121,9 @@ public final class CatchUp {
                     reported,
                     position ->
                         EventsAhead.read(local.reads(now, instance), position.offset())
-                            .thenCompose(ahead -> awaitEvents(local, now, instance, reported, position, ahead))));
+                            .thenCompose(
+                                ahead ->
+                                    awaitEvents(local, now, instance, reported, position, ahead))));
   }
 
   private CompletionStage<Optional<Duration>> withPosition(
@@ -134,7 +139,11 @@ public final class CatchUp {
         .handle(
             (position, failure) -> {
               if (failure != null) {
-                return notYet(pause, State.RETRYING, null, "its database fails: " + FailureText.of(Stages.unwrap(failure)));
+                return notYet(
+                    pause,
+                    State.RETRYING,
+                    null,
+                    "its database fails: " + FailureText.of(Stages.unwrap(failure)));
               }
               return position.isEmpty()
                   ? notYet(pause, State.STOPPED, null, "its number of instances is changing")
@@ -144,12 +153,21 @@ public final class CatchUp {
   }
 
   private CompletionStage<Optional<Duration>> awaitEvents(
-      LocalSubscription local, Subscription now, int instance, Optional<Progress> reported, Position from, EventsAhead ahead) {
+      LocalSubscription local,
+      Subscription now,
+      int instance,
+      Optional<Progress> reported,
+      Position from,
+      EventsAhead ahead) {
     State state = reported.map(new StatusReader(local)::state).orElse(State.UNKNOWN);
     if (ahead.lag().atLeast()) {
-      HandledAnswer.Behind behind = new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), ahead.lag());
+      HandledAnswer.Behind behind =
+          new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), ahead.lag());
       return notYet(
-          local.settings().heartbeatInterval(), state, ahead.lag(), "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
+          local.settings().heartbeatInterval(),
+          state,
+          ahead.lag(),
+          "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
     }
     List<AwaitedEvents> events = List.copyOf(ahead.events().values());
     int lanes = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / now.instances()));
@@ -157,15 +175,17 @@ public final class CatchUp {
             Math.min(lanes, events.size()),
             lane ->
                 InTurn.each(
-                    IntStream.iterate(lane, i -> i < events.size(), i -> i + lanes).mapToObj(events::get).toList(),
+                    IntStream.iterate(lane, i -> i < events.size(), i -> i + lanes)
+                        .mapToObj(events::get)
+                        .toList(),
                     awaited -> handled(awaited.in(now.generation()))))
-        .thenCompose(
-            handled -> awaitReplays(local, now, instance, state, from));
+        .thenCompose(handled -> awaitReplays(local, now, instance, state, from));
   }
 
   /**
- * A restore may have undone a replay. Such an event is before the offset, and neither handled nor parked.
- */
+   * A restore may have undone a replay. Such an event is before the offset, and neither handled nor
+   * parked.
+   */
   private CompletionStage<Optional<Duration>> awaitReplays(
       LocalSubscription local, Subscription now, int instance, State state, Position position) {
     return local
@@ -173,13 +193,21 @@ public final class CatchUp {
         .ofInstance(instance)
         .thenCompose(
             rows ->
-                WaitReason.dueQueues(now.paused() ? List.of() : rows.orElse(List.of()), local.build().keepsOrder(), local.selection(now))
-                    .thenApply(due -> due.isEmpty() && rows.map(position::isCoveredBy).orElse(true)))
+                WaitReason.dueQueues(
+                        now.paused() ? List.of() : rows.orElse(List.of()),
+                        local.build().keepsOrder(),
+                        local.selection(now))
+                    .thenApply(
+                        due -> due.isEmpty() && rows.map(position::isCoveredBy).orElse(true)))
         .thenCompose(
             isSettled ->
                 isSettled
                     ? completedFuture(Optional.empty())
-                    : notYet(local.settings().pollInterval(), state, null, "instance %s has parked events to replay".formatted(instance)));
+                    : notYet(
+                        local.settings().pollInterval(),
+                        state,
+                        null,
+                        "instance %s has parked events to replay".formatted(instance)));
   }
 
   private CompletionStage<Void> handled(AwaitedEvents events) {
@@ -187,12 +215,14 @@ public final class CatchUp {
         .await(events, clocks.remaining(timeout, began))
         .exceptionallyCompose(
             failure ->
-                Stages.unwrap(failure) instanceof NotHandledException known && known.reason() == Reason.PARKED
+                Stages.unwrap(failure) instanceof NotHandledException known
+                        && known.reason() == Reason.PARKED
                     ? completedFuture(null)
                     : failedFuture(failure));
   }
 
-  private CompletionStage<Optional<Duration>> notYet(Duration pause, State state, @Nullable Lag lag, String details) {
+  private CompletionStage<Optional<Duration>> notYet(
+      Duration pause, State state, @Nullable Lag lag, String details) {
     obstacle = late(state, lag, details);
     return completedFuture(Optional.of(pause));
   }
@@ -203,13 +233,23 @@ public final class CatchUp {
         0,
         state,
         lag,
-        String.format(Locale.ROOT, "subscription '%s' has not caught up within %,d ms: %s", subscription, timeout.toMillis(), details));
+        String.format(
+            Locale.ROOT,
+            "subscription '%s' has not caught up within %,d ms: %s",
+            subscription,
+            timeout.toMillis(),
+            details));
   }
 
   private void giveUp() {
     NotHandledException known = obstacle;
     result.completeExceptionally(
-        known != null ? known : late(State.UNKNOWN, null, "the subscription is not started yet, or a database does not answer"));
+        known != null
+            ? known
+            : late(
+                State.UNKNOWN,
+                null,
+                "the subscription is not started yet, or a database does not answer"));
   }
 
   private @Nullable Void fail(Throwable failure) {
@@ -221,7 +261,8 @@ public final class CatchUp {
                 Reason.UNAVAILABLE,
                 SubscriptionFailures.ALL_STREAMS,
                 0,
-                "cannot wait until subscription '%s' has caught up: %s".formatted(subscription, cause.getMessage()),
+                "cannot wait until subscription '%s' has caught up: %s"
+                    .formatted(subscription, cause.getMessage()),
                 SubscriptionFailures.of(subscription, cause, false)));
     return null;
   }

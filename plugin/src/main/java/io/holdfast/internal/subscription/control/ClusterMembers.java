@@ -140,7 +140,9 @@ final class ClusterMembers implements Members {
   /** Nodes of earlier releases run instances as a Sharded Daemon Process. */
   @Override
   public CompletionStage<Boolean> anyRuns(int instance) {
-    return ask(reachable(), List.of(keeperName() + "/" + instance, PluginActors.pathOfDaemon(process, instance)));
+    return ask(
+        reachable(),
+        List.of(keeperName() + "/" + instance, PluginActors.pathOfDaemon(process, instance)));
   }
 
   private Stream<Member> reachable() {
@@ -159,6 +161,8 @@ final class ClusterMembers implements Members {
             system.classicSystem().actorSelection(member.address() + "/system/" + path),
             new Identify(path),
             TIMEOUT)
-        .thenApplyAsync(answer -> ((ActorIdentity) answer).getActorRef().isPresent(), system.executionContext());
+        .thenApplyAsync(
+            answer -> ((ActorIdentity) answer).getActorRef().isPresent(),
+            system.executionContext());
   }
 }

@@ -57,7 +57,11 @@ final class HandledCalls {
    * @param caller completes when the subscription is started
    * @param ended completes when the actor system has ended
    */
-  HandledCalls(EventConsumer consumer, CompletionStage<Consumer<CallerActor.Begin>> caller, Clocks clocks, CompletableFuture<?> ended) {
+  HandledCalls(
+      EventConsumer consumer,
+      CompletionStage<Consumer<CallerActor.Begin>> caller,
+      Clocks clocks,
+      CompletableFuture<?> ended) {
     this.clocks = clocks;
     this.ended = ended;
     this.consumer = consumer;
@@ -65,7 +69,7 @@ final class HandledCalls {
     this.storedTypes = TypeSelection.of(consumer.store().typeChanges(), filter).stored(filter);
     this.caller = caller;
     // The actor ends a little earlier, and does not get the calls that come after that.
-    ended.thenRun(() -> waiting.forEach(Runnable::run));
+    var unused = ended.thenRun(() -> waiting.forEach(Runnable::run));
   }
 
   /** This node has reset the subscription. Later calls wait until events are handled again. */
@@ -152,14 +156,16 @@ final class HandledCalls {
               result.completeExceptionally(unavailable(events, Stages.unwrap(failure)));
               return null;
             });
-    
-    clocks.onTimeout(result, timeout.plus(GRACE), () -> result.completeExceptionally(noActor(events, timeout)));
+
+    clocks.onTimeout(
+        result, timeout.plus(GRACE), () -> result.completeExceptionally(noActor(events, timeout)));
     CompletableFuture<Void> answer = new CompletableFuture<>();
-    var unused = result.whenComplete(
-        (done, failure) -> {
-          waiting.remove(end);
-          Stages.complete(answer, null, failure);
-        });
+    var unused =
+        result.whenComplete(
+            (done, failure) -> {
+              waiting.remove(end);
+              Stages.complete(answer, null, failure);
+            });
     return answer;
   }
 

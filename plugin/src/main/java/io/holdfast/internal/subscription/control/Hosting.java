@@ -43,21 +43,30 @@ public final class Hosting {
   private final Members members;
   private final Succession succession;
   private final Instances instances;
-  
+
   /** A token for each reservation, because an answer may come when the next one has begun. */
   private final Map<Integer, Object> reserved = new TreeMap<>();
 
-  /** The instances that have begun lately. One that another cluster has taken is not taken back at once. */
+  /**
+   * The instances that have begun lately. One that another cluster has taken is not taken back at
+   * once.
+   */
   private final Set<Integer> begun = new HashSet<>();
 
   private Subscription definition;
   private Set<?> removed = Set.of();
 
-  /** When this node last learned of a removed member. It cannot tell how long ago that was removed. */
+  /**
+   * When this node last learned of a removed member. It cannot tell how long ago that was removed.
+   */
   private @Nullable Moment lastRemoval;
 
   public Hosting(
-      LocalSubscription local, EventLoop loop, Members members, Succession succession, Instances instances) {
+      LocalSubscription local,
+      EventLoop loop,
+      Members members,
+      Succession succession,
+      Instances instances) {
     this.local = local;
     this.loop = loop;
     this.members = members;
@@ -102,13 +111,15 @@ public final class Hosting {
     definition = read;
     local.meters().unattended(succession.unattended());
     place();
-    loop.whenComplete(completedStage(read).thenCompose(succession::follow), (isStored, failure) -> pollLater());
+    loop.whenComplete(
+        completedStage(read).thenCompose(succession::follow), (isStored, failure) -> pollLater());
   }
 
   /** Starts and stops instances. Should be called when the node's peers have changed. */
   public void place() {
     boolean wasCalm = isCalm();
-    Set<Integer> share = local.isClosed() ? Set.of() : succession.rule().share(local.name(), definition);
+    Set<Integer> share =
+        local.isClosed() ? Set.of() : succession.rule().share(local.name(), definition);
     begun.retainAll(share);
     for (int number : List.copyOf(reserved.keySet())) {
       if (!share.contains(number)) {
@@ -133,7 +144,8 @@ public final class Hosting {
           if (isUnclaimed && !(wasCalm && isCalm())) {
             loop.whenComplete(
                 local.report(number),
-                (report, unread) -> decided(number, token, report != null && HostingRule.isFree(report)));
+                (report, unread) ->
+                    decided(number, token, report != null && HostingRule.isFree(report)));
           } else {
             decided(number, token, isUnclaimed);
           }
@@ -160,7 +172,8 @@ public final class Hosting {
     }
     removed = view.removed();
     return view.isWhole()
-        && (lastRemoval == null || local.clocks().remaining(members.downRemovalMargin(), lastRemoval).isZero());
+        && (lastRemoval == null
+            || local.clocks().remaining(members.downRemovalMargin(), lastRemoval).isZero());
   }
 
   public void ended(int number) {

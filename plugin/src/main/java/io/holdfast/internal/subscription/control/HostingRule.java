@@ -76,10 +76,13 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
    */
   Decision atStart(Optional<Stored> row, boolean isRenewed, Evidence evidence) {
     if (row.isEmpty() || isOwn(row.get())) {
-      return isRenewed && row.isPresent() && row.get().phase() == phase() ? new Keep() : store(phase());
+      return isRenewed && row.isPresent() && row.get().phase() == phase()
+          ? new Keep()
+          : store(phase());
     }
     Stored other = row.get();
-    return objection(other, evidence).orElseGet(() -> other.outranks(own) ? new GiveWay() : store(phase()));
+    return objection(other, evidence)
+        .orElseGet(() -> other.outranks(own) ? new GiveWay() : store(phase()));
   }
 
   /** Services may share the name of their actor systems, and one service may change it. */
@@ -96,7 +99,8 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
       return Optional.empty();
     } else if (!members.isUp()) {
       return Optional.of(
-          new Postpone("its filter or service has changed, so this node must join its cluster first"));
+          new Postpone(
+              "its filter or service has changed, so this node must join its cluster first"));
     } else if (evidence.hasSubscription().isEmpty()) {
       return Optional.of(new FindOut(Fact.SUBSCRIPTION_IN_CLUSTER));
     } else if (evidence.hasSubscription().get()) {
@@ -132,7 +136,9 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
 
   /** The last node of a build says so when it stops, which spares other builds the wait. */
   Decision atStop(Stored row, Evidence evidence) {
-    return isOwn(row) && row.phase() == Build.Phase.UP ? storeIfGone(Build.Phase.STOPPED, evidence) : new Keep();
+    return isOwn(row) && row.phase() == Build.Phase.UP
+        ? storeIfGone(Build.Phase.STOPPED, evidence)
+        : new Keep();
   }
 
   private Decision storeIfGone(Build.Phase phase, Evidence evidence) {
@@ -162,7 +168,9 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
       Set<String> hosts = new HashSet<>(members.peers());
       hosts.add(members.self());
       List<String> placed = Placement.of(subscription, definition.instances(), hosts);
-      IntStream.range(0, placed.size()).filter(i -> placed.get(i).equals(members.self())).forEach(share::add);
+      IntStream.range(0, placed.size())
+          .filter(i -> placed.get(i).equals(members.self()))
+          .forEach(share::add);
     }
     return share;
   }
@@ -174,6 +182,9 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
    */
   static boolean isFree(Optional<Progress> report) {
     return report.stream()
-        .allMatch(last -> last.state().equals(State.STOPPED.name()) || last.state().equals(Progress.HANDED_OVER));
+        .allMatch(
+            last ->
+                last.state().equals(State.STOPPED.name())
+                    || last.state().equals(Progress.HANDED_OVER));
   }
 }

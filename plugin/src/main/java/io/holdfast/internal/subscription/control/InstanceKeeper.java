@@ -54,7 +54,10 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
     context
         .getSystem()
         .receptionist()
-        .tell(Receptionist.subscribe(keyOf(local, members), context.messageAdapter(Receptionist.Listing.class, Found::new)));
+        .tell(
+            Receptionist.subscribe(
+                keyOf(local, members),
+                context.messageAdapter(Receptionist.Listing.class, Found::new)));
   }
 
   /** The key under which the nodes of a build find each other. */
@@ -70,12 +73,15 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
       ClusterMembers members,
       Succession succession) {
     ActorRef<Message> caller =
-        system.systemActorOf(CallerActor.create(local, registry), members.callerName(), Props.empty());
+        system.systemActorOf(
+            CallerActor.create(local, registry), members.callerName(), Props.empty());
     system.systemActorOf(
         Behaviors.<Message>withTimers(
             timers ->
                 Behaviors.setup(
-                    context -> new InstanceKeeper(context, timers, local, registry, members, succession, caller))),
+                    context ->
+                        new InstanceKeeper(
+                            context, timers, local, registry, members, succession, caller))),
         members.keeperName(),
         Props.empty());
     return caller;
@@ -91,7 +97,10 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
                         Begin.BEGIN,
                         () ->
                             InstanceActor.create(
-                                local, number, registry.instanceKey(local.name(), number), new ParkedEvents(local)::replay))
+                                local,
+                                number,
+                                registry.instanceKey(local.name(), number),
+                                new ParkedEvents(local)::replay))
                     .onMessageEquals(InstanceActor.Stop.STOP, Behaviors::stopped)
                     .build(),
                 Integer.toString(number));
@@ -131,7 +140,9 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
   public Receive<Message> createReceive() {
     return receiveCallbacks()
         .onMessage(Found.class, found -> run(() -> found(found.listing())))
-        .onSignal(Terminated.class, child -> run(() -> ended(Integer.parseInt(child.getRef().path().name()))))
+        .onSignal(
+            Terminated.class,
+            child -> run(() -> ended(Integer.parseInt(child.getRef().path().name()))))
         .build();
   }
 }

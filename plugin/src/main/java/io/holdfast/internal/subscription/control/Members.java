@@ -18,7 +18,12 @@ public interface Members {
    * @param removed the members that the cluster has removed lately, also before this node joined
    */
   record View(
-      String self, boolean isUp, boolean isHost, Set<String> peers, boolean isWhole, Set<?> removed) {}
+      String self,
+      boolean isUp,
+      boolean isHost,
+      Set<String> peers,
+      boolean isWhole,
+      Set<?> removed) {}
 
   View view();
 

@@ -60,7 +60,9 @@ final class PassedEvents {
         .until(began, look, this::isSettled)
         .thenApply(
             found -> {
-              Set<ParkedEvent> ahead = found.orElseThrow(() -> new IllegalStateException("the number of instances is changing"));
+              Set<ParkedEvent> ahead =
+                  found.orElseThrow(
+                      () -> new IllegalStateException("the number of instances is changing"));
               return events.stream().filter(event -> !ahead.contains(event)).toList();
             });
   }
@@ -70,13 +72,18 @@ final class PassedEvents {
     Instant recently = clocks.wall().instant().minus(storing);
     return local.isClosed()
         || (ahead.isPresent()
-            && (local.definition().paused() || ahead.get().stream().noneMatch(event -> event.parkedAt().isAfter(recently))));
+            && (local.definition().paused()
+                || ahead.get().stream().noneMatch(event -> event.parkedAt().isAfter(recently))));
   }
 
   /** The events that are not passed; empty while the offsets are handed over. */
-  private CompletionStage<Optional<Set<ParkedEvent>>> ahead(Subscription definition, List<ParkedEvent> events) {
+  private CompletionStage<Optional<Set<ParkedEvent>>> ahead(
+      Subscription definition, List<ParkedEvent> events) {
     Map<Integer, List<ParkedEvent>> byInstance =
-        events.stream().collect(Collectors.groupingBy(event -> InstanceSlices.instanceOf(event.streamId(), definition.instances())));
+        events.stream()
+            .collect(
+                Collectors.groupingBy(
+                    event -> InstanceSlices.instanceOf(event.streamId(), definition.instances())));
     Set<ParkedEvent> ahead = ConcurrentHashMap.newKeySet();
     return InTurn.<Boolean>together(
             definition.instances(),
@@ -85,26 +92,38 @@ final class PassedEvents {
                     ? completedFuture(true)
                     : local
                         .report(instance)
-                        .thenCompose(reported -> local.progress().read(definition, instance, reported))
+                        .thenCompose(
+                            reported -> local.progress().read(definition, instance, reported))
                         .thenCompose(
                             position ->
                                 position.isEmpty()
                                     ? completedFuture(false)
-                                    : find(definition, position.get().offset(), byInstance.getOrDefault(instance, List.of()), ahead)
+                                    : find(
+                                            definition,
+                                            position.get().offset(),
+                                            byInstance.getOrDefault(instance, List.of()),
+                                            ahead)
                                         .thenApply(done -> true)))
         .thenApply(known -> known.contains(false) ? Optional.empty() : Optional.of(ahead));
   }
 
   /** Adds the events that come after an offset. If the offsets do not tell, the feed does. */
-  private CompletionStage<Void> find(Subscription definition, FeedOffset offset, List<ParkedEvent> events, Set<ParkedEvent> ahead) {
+  private CompletionStage<Void> find(
+      Subscription definition,
+      FeedOffset offset,
+      List<ParkedEvent> events,
+      Set<ParkedEvent> ahead) {
     Set<ParkedEvent> missing = new HashSet<>(events);
     missing.removeIf(event -> PassedOffsets.hasPassed(offset, event));
     if (missing.isEmpty()) {
       return completedFuture(null);
     }
-    Map<String, List<ParkedEvent>> doubtful = missing.stream().collect(Collectors.groupingBy(ParkedEvent::streamId));
-    IntSummaryStatistics slices = doubtful.keySet().stream().mapToInt(FeedFilter::sliceOf).summaryStatistics();
-    return new RangeReads(local, local.selection(definition), new SliceRange(slices.getMin(), slices.getMax()))
+    Map<String, List<ParkedEvent>> doubtful =
+        missing.stream().collect(Collectors.groupingBy(ParkedEvent::streamId));
+    IntSummaryStatistics slices =
+        doubtful.keySet().stream().mapToInt(FeedFilter::sliceOf).summaryStatistics();
+    return new RangeReads(
+            local, local.selection(definition), new SliceRange(slices.getMin(), slices.getMax()))
         .scan(
             offset,
             delivery -> {

@@ -152,7 +152,8 @@ final class Replay {
                         commit ->
                             commit instanceof ProgressStore.Commit.Refused refused
                                 ? stays(parked, found, refused.blame(), refused.error())
-                                : rows.removeRows(found).thenApply(done -> events.isEmpty() ? GONE : HANDLED)))
+                                : rows.removeRows(found)
+                                    .thenApply(done -> events.isEmpty() ? GONE : HANDLED)))
         .exceptionallyCompose(
             failure ->
                 Stages.unwrap(failure) instanceof RejectedException unreadable
@@ -178,16 +179,29 @@ final class Replay {
   }
 
   /** An event that has only waited so far gets a row with its own failure. */
-  private CompletionStage<ReplayedEvents> stays(ParkedEvent parked, List<ParkedEvent> found, Blame blame, String error) {
+  private CompletionStage<ReplayedEvents> stays(
+      ParkedEvent parked, List<ParkedEvent> found, Blame blame, String error) {
     LOG.warn(
         "Subscription '{}' failed again at event {} of stream '{}', which stays parked: {}",
-        local.name(), parked.version(), parked.streamId(), error);
-    if (found.stream().allMatch(row -> row.attempts() > 0) || local.isNodeStopping() || blame == Blame.OUTAGE) {
+        local.name(),
+        parked.version(),
+        parked.streamId(),
+        error);
+    if (found.stream().allMatch(row -> row.attempts() > 0)
+        || local.isNodeStopping()
+        || blame == Blame.OUTAGE) {
       return completedFuture(FAILED);
     }
     return rows.park(
             new ParkedEvent(
-                parked.instance(), parked.streamId(), parked.version(), parked.offset(), 1, error, parked.parkedAt(), local.node().ids().get()))
+                parked.instance(),
+                parked.streamId(),
+                parked.version(),
+                parked.offset(),
+                1,
+                error,
+                parked.parkedAt(),
+                local.node().ids().get()))
         .thenCompose(done -> rows.removeRows(found))
         .thenApply(done -> FAILED);
   }

@@ -67,7 +67,8 @@ final class ReplayLease {
 
   private CompletionStage<Boolean> take(@Nullable UUID holder) {
     Moment sent = clocks.now();
-    return local.store()
+    return local
+        .store()
         .lease(local.name(), holder, id, TIME)
         .thenApply(
             isHeld -> {
@@ -105,7 +106,8 @@ final class ReplayLease {
 
   private <T> CompletionStage<T> hold(Function<ReplayLease, CompletionStage<T>> replay) {
     // Never on the caller's thread.
-    CompletableFuture<T> result = clocks.pause(Duration.ZERO).thenCompose(passed -> replay.apply(this)).toCompletableFuture();
+    CompletableFuture<T> result =
+        clocks.pause(Duration.ZERO).thenCompose(passed -> replay.apply(this)).toCompletableFuture();
     renewUntil(result);
     return result
         .handle((value, failure) -> Done.getInstance())
@@ -120,8 +122,7 @@ final class ReplayLease {
         .pause(RENEWAL)
         .thenRun(
             () -> {
-              if (!replay.isDone()
-                  && !local.node().hasEnded().getAsBoolean()) {
+              if (!replay.isDone() && !local.node().hasEnded().getAsBoolean()) {
                 take(id).whenComplete((isHeld, failure) -> renewUntil(replay));
               }
             });

@@ -25,7 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
-/** Reads the status of a subscription's instances, and counts the events that they have not handled. */
+/**
+ * Reads the status of a subscription's instances, and counts the events that they have not handled.
+ */
 public record StatusReader(LocalSubscription local) {
   /** A pool may wait much longer for a database that is down. */
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(10);
@@ -56,23 +58,41 @@ public record StatusReader(LocalSubscription local) {
                         local.parked(subscription).count(instance),
                         (lag, parked) ->
                             new InstanceStatus(
-                                instance, reads.slices(), place.state(), place.offset(), place.attempts(), place.error(), parked, lag)));
+                                instance,
+                                reads.slices(),
+                                place.state(),
+                                place.offset(),
+                                place.attempts(),
+                                place.error(),
+                                parked,
+                                lag)));
   }
 
   /** The offset of the store counts, not the copy that the instance has reported. */
-  private CompletionStage<Place> place(int instance, Subscription subscription, Optional<Progress> reported) {
+  private CompletionStage<Place> place(
+      int instance, Subscription subscription, Optional<Progress> reported) {
     State state = reported.map(this::state).orElse(State.UNKNOWN);
     Optional<Progress> failing = reported.filter(any -> state == State.RETRYING);
     Place copy =
         new Place(
-            subscription.offsetOf(instance, reported), state, failing.map(Progress::attempts).orElse(0), failing.map(Progress::error));
+            subscription.offsetOf(instance, reported),
+            state,
+            failing.map(Progress::attempts).orElse(0),
+            failing.map(Progress::error));
     CompletableFuture<Optional<Position>> stored =
         Stages.unwrapped(local.progress().read(subscription, instance, reported));
-    local.clocks().onTimeout(stored, STORE_TIMEOUT, () -> stored.completeExceptionally(new TimeoutException()));
+    local
+        .clocks()
+        .onTimeout(
+            stored, STORE_TIMEOUT, () -> stored.completeExceptionally(new TimeoutException()));
     return stored.handle(
         (position, failure) ->
             failure == null
-                ? new Place(position.map(Position::offset).orElse(copy.offset()), state, copy.attempts(), copy.error())
+                ? new Place(
+                    position.map(Position::offset).orElse(copy.offset()),
+                    state,
+                    copy.attempts(),
+                    copy.error())
                 : new Place(
                     copy.offset(),
                     State.RETRYING,
@@ -89,7 +109,10 @@ public record StatusReader(LocalSubscription local) {
 
   /** The state that an instance has reported, if that is recent enough. */
   State state(Progress reported) {
-    State state = reported.state().equals(Progress.HANDED_OVER) ? State.STOPPED : State.valueOf(reported.state());
+    State state =
+        reported.state().equals(Progress.HANDED_OVER)
+            ? State.STOPPED
+            : State.valueOf(reported.state());
     Duration silence = Duration.between(reported.at(), local.clocks().wall().instant());
     boolean isRecent = silence.compareTo(local.settings().heartbeatInterval().multipliedBy(3)) < 0;
     return isRecent || state == State.STOPPED ? state : State.UNKNOWN;

@@ -65,10 +65,17 @@ public final class SubscriptionControl {
     this.name = consumer.name();
     this.executor = system.executionContext();
     this.consumer = consumer;
- this.clocks = Clocks.of(InstantSource.system(), executor);
+    this.clocks = Clocks.of(InstantSource.system(), executor);
     this.started = started;
-    this.calls = new HandledCalls(consumer, started.thenApply(all -> all.caller()::tell), clocks,
-      system.getWhenTerminated().handleAsync((done, failure) -> true, SharedThreads.workers()).toCompletableFuture());
+    this.calls =
+        new HandledCalls(
+            consumer,
+            started.thenApply(all -> all.caller()::tell),
+            clocks,
+            system
+                .getWhenTerminated()
+                .handleAsync((done, failure) -> true, SharedThreads.workers())
+                .toCompletableFuture());
   }
 
   /**
@@ -118,7 +125,8 @@ public final class SubscriptionControl {
       throw new IllegalArgumentException(obstacle.get());
     }
     Moment began = Clocks.system().now();
-    return local.store()
+    return local
+        .store()
         .requestInstances(name, instances)
         .thenCompose(stored -> awaitRescaled(local, instances, began));
   }
@@ -159,7 +167,8 @@ public final class SubscriptionControl {
 
   public CompletionStage<Void> reset(FeedOffset to) {
     return afterStart(
-        local -> local.progress().storesOffsets() ? failedFuture(isNotOurs()) : reset(local.store(), to),
+        local ->
+            local.progress().storesOffsets() ? failedFuture(isNotOurs()) : reset(local.store(), to),
         true);
   }
 
@@ -207,8 +216,7 @@ public final class SubscriptionControl {
 
   /** Carries out {@code awaitCaughtUp}. Stages fail with exceptions for that call only. */
   public CompletionStage<Void> awaitCaughtUp(Duration timeout) {
-    return CatchUp.await(
-        name, started.thenApply(Started::local), calls, timeout, clocks);
+    return CatchUp.await(name, started.thenApply(Started::local), calls, timeout, clocks);
   }
 
   private <T> CompletionStage<T> afterStart(

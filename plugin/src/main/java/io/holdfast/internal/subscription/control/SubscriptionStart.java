@@ -161,7 +161,11 @@ final class SubscriptionStart {
     requireSameInstances(stored);
     LocalSubscription local = registry.local(system, consumer, stored);
     ClusterMembers members =
-        new ClusterMembers(system, registry.processName(consumer.name()), consumer.store().config().isEmpty(), registry.settings().pollInterval());
+        new ClusterMembers(
+            system,
+            registry.processName(consumer.name()),
+            consumer.store().config().isEmpty(),
+            registry.settings().pollInterval());
     Succession succession = new Succession(local, members);
     Optional<ActorRef<LoopActor.Message>> marker =
         members.view().isHost()
@@ -174,9 +178,9 @@ final class SubscriptionStart {
     return retried(succession::start)
         .thenApply(
             done -> {
-              
               marker.ifPresent(actor -> offer(local, members, succession, actor));
-              return new Started(local, InstanceKeeper.start(system, local, registry, members, succession));
+              return new Started(
+                  local, InstanceKeeper.start(system, local, registry, members, succession));
             })
         .exceptionallyCompose(
             failure ->
@@ -188,7 +192,10 @@ final class SubscriptionStart {
 
   /** Offers this node for instances, until it stops. */
   private void offer(
-      LocalSubscription local, ClusterMembers members, Succession succession, ActorRef<LoopActor.Message> marker) {
+      LocalSubscription local,
+      ClusterMembers members,
+      Succession succession,
+      ActorRef<LoopActor.Message> marker) {
     Runnable leave =
         new Runnable() {
           @Override
@@ -202,7 +209,9 @@ final class SubscriptionStart {
           }
         };
     if (local.begin(leave)) {
-      system.receptionist().tell(Receptionist.register(InstanceKeeper.keyOf(local, members), marker));
+      system
+          .receptionist()
+          .tell(Receptionist.register(InstanceKeeper.keyOf(local, members), marker));
     }
   }
 

@@ -83,7 +83,8 @@ public final class Succession {
               Subscription before = Objects.requireNonNullElse(first, now);
               first = before;
               boolean isRenewed = !Objects.equals(now.build(), before.build());
-              return decide(now, evidence -> rule().atStart(row(now), isRenewed, evidence), Evidence.NONE);
+              return decide(
+                  now, evidence -> rule().atStart(row(now), isRenewed, evidence), Evidence.NONE);
             })
         .thenCompose(isDone -> isDone ? completedFuture(null) : start());
   }
@@ -109,7 +110,8 @@ public final class Succession {
         .thenCompose(
             now ->
                 row(now)
-                    .map(row -> decide(now, evidence -> rule().atStop(row, evidence), Evidence.NONE))
+                    .map(
+                        row -> decide(now, evidence -> rule().atStop(row, evidence), Evidence.NONE))
                     .orElse(completedFuture(true)));
   }
 
@@ -122,7 +124,8 @@ public final class Succession {
       Subscription now, Function<Evidence, Decision> rule, Evidence evidence) {
     Decision decision = rule.apply(evidence);
     if (decision instanceof HostingRule.FindOut missing) {
-      return findOut(missing.fact(), row(now).orElseThrow(), evidence).thenCompose(more -> decide(now, rule, more));
+      return findOut(missing.fact(), row(now).orElseThrow(), evidence)
+          .thenCompose(more -> decide(now, rule, more));
     } else if (decision instanceof HostingRule.Store store) {
       return store(now, store.phase());
     } else if (decision instanceof HostingRule.GiveWay) {
@@ -140,11 +143,21 @@ public final class Succession {
       case LIFE ->
           local
               .report(0)
-              .thenApply(report -> new Evidence(Optional.of(life(row, report)), known.hasBuild(), known.hasSubscription()));
+              .thenApply(
+                  report ->
+                      new Evidence(
+                          Optional.of(life(row, report)),
+                          known.hasBuild(),
+                          known.hasSubscription()));
       case BUILD_IN_CLUSTER ->
-          members.anyHas(row.build()).thenApply(has -> new Evidence(known.life(), Optional.of(has), known.hasSubscription()));
+          members
+              .anyHas(row.build())
+              .thenApply(
+                  has -> new Evidence(known.life(), Optional.of(has), known.hasSubscription()));
       case SUBSCRIPTION_IN_CLUSTER ->
-          members.anyHasSubscription().thenApply(has -> new Evidence(known.life(), known.hasBuild(), Optional.of(has)));
+          members
+              .anyHasSubscription()
+              .thenApply(has -> new Evidence(known.life(), known.hasBuild(), Optional.of(has)));
     };
   }
 
@@ -158,7 +171,9 @@ public final class Succession {
       reported = clocks.now();
     }
     if (last != null && last.token().equals(other.token()) && last.report().equals(report)) {
-      return clocks.remaining(heartbeat.multipliedBy(3), last.since()).isZero() ? Life.NONE : Life.UNCERTAIN;
+      return clocks.remaining(heartbeat.multipliedBy(3), last.since()).isZero()
+          ? Life.NONE
+          : Life.UNCERTAIN;
     }
     sign = new Sign(other.token(), report, clocks.now());
     return last == null || last.report().equals(report) ? Life.UNCERTAIN : Life.SEEN;
@@ -172,14 +187,17 @@ public final class Succession {
   /** How long the instances of another build have been overdue with their reports. */
   synchronized Duration unattended() {
     return Duration.ofNanos(
-        reported == null ? 0 : Math.max(0, clocks.nanosSince(reported) - heartbeat.multipliedBy(3).toNanos()));
+        reported == null
+            ? 0
+            : Math.max(0, clocks.nanosSince(reported) - heartbeat.multipliedBy(3).toNanos()));
   }
 
   private RejectedException refusal(Stored other) {
     return new RejectedException(
         SubscriptionFailures.ALL_STREAMS,
         "subscription '%s' belongs to %s, last started at %s. It cannot be started by %s, because each would miss events: give it another name. If both are the same service, set the store's subscription.service = \"%s\""
-            .formatted(local.name(), other.build(), other.node(), local.build(), other.build().service()));
+            .formatted(
+                local.name(), other.build(), other.node(), local.build(), other.build().service()));
   }
 
   private CompletionStage<Boolean> store(Subscription before, Build.Phase phase) {
@@ -191,7 +209,9 @@ public final class Succession {
             members.view().self(),
             phase,
             local.node().ids().get(),
-            row(before).map(last -> last.lineage().after(last.build(), own)).orElseGet(() -> Lineage.beginningWith(own)),
+            row(before)
+                .map(last -> last.lineage().after(last.build(), own))
+                .orElseGet(() -> Lineage.beginningWith(own)),
             local.progress().listsParked());
     return local
         .store()
@@ -199,7 +219,8 @@ public final class Succession {
         .thenCompose(
             isStored -> {
               if (isStored && !own.countsIn(before)) {
-                LOG.info("Subscription '{}' moves to the nodes of this build: {}", local.name(), own);
+                LOG.info(
+                    "Subscription '{}' moves to the nodes of this build: {}", local.name(), own);
               }
               return local.read().thenApply(now -> isStored);
             });

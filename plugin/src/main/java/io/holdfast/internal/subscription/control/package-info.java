@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The application's side of a durable subscription. {@code SubscriptionControl} starts it and
- * carries out its operations. {@code HostingRule} decides where it runs. {@code HandledCalls} and {@code WaitingCalls} carry out {@code
- * awaitHandled}.
+ * carries out its operations. {@code HostingRule} decides where it runs. {@code HandledCalls} and
+ * {@code WaitingCalls} carry out {@code awaitHandled}.
  */
 @NullMarked
 package io.holdfast.internal.subscription.control;

@@ -15,7 +15,11 @@ import java.util.Optional;
  * @param parking the first event, if it is to be parked
  */
 record Backlog(
-    List<Delivery> read, int from, int singlesUntil, int attempts, Optional<Input.MustPark> parking) {
+    List<Delivery> read,
+    int from,
+    int singlesUntil,
+    int attempts,
+    Optional<Input.MustPark> parking) {
   static final Backlog EMPTY = of(List.of());
 
   static Backlog of(List<Delivery> read) {

@@ -75,7 +75,8 @@ record Checkpoint(Mode mode, @Nullable InstanceProgress stored, Optional<UUID> p
         new Effect.Wake(
             Input.Signal.REPORT_DUE,
             next == Mode.EVENTS ? settings.checkpointInterval() : settings.heartbeatInterval()));
-    return new Checkpoint(next, stored, beats ? pulse : Optional.empty(), hasRung ? count + 1 : count);
+    return new Checkpoint(
+        next, stored, beats ? pulse : Optional.empty(), hasRung ? count + 1 : count);
   }
 
   Checkpoint write(InstanceProgress now, boolean isIdle, Consumer<Effect> effects) {

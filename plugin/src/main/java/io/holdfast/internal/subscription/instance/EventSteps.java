@@ -90,7 +90,8 @@ final class EventSteps {
                     .current(order.offset())
                     .thenCompose(
                         position ->
-                            position.isEmpty() || !listed.map(position.get()::isCoveredBy).orElse(true)
+                            position.isEmpty()
+                                    || !listed.map(position.get()::isCoveredBy).orElse(true)
                                 ? completedFuture(Input.Signal.DISPLACED)
                                 : replayDue(listed.orElse(List.of()), order)));
   }
@@ -107,7 +108,9 @@ final class EventSteps {
             due -> {
               List<ParkedEvent> events =
                   due.stream()
-                      .filter(queue -> standsStill || PassedOffsets.hasPassed(order.offset(), queue.get(0)))
+                      .filter(
+                          queue ->
+                              standsStill || PassedOffsets.hasPassed(order.offset(), queue.get(0)))
                       .flatMap(List::stream)
                       .toList();
               if (!events.isEmpty()) {
@@ -131,7 +134,9 @@ final class EventSteps {
   CompletionStage<Input> offer(Effect.Offer offer) {
     List<Delivery> all = offer.events();
     int plain = 0;
-    while (plain < all.size() && all.get(plain) instanceof Delivery.Given && !queues.concern(all.get(plain))) {
+    while (plain < all.size()
+        && all.get(plain) instanceof Delivery.Given
+        && !queues.concern(all.get(plain))) {
       plain++;
     }
     if (plain > 0) {
@@ -150,7 +155,8 @@ final class EventSteps {
    * a reset, a rebuild or a crash. Its row is then removed first: a crash in between loses nothing,
    * because the stored offset is still before the event.
    */
-  private CompletionStage<Input> admit(List<Delivery> event, List<ParkedEvent> own, Effect.Offer offer) {
+  private CompletionStage<Input> admit(
+      List<Delivery> event, List<ParkedEvent> own, Effect.Offer offer) {
     for (ParkedEvent row : own) {
       if (queues.hasAdded(row) || PassedOffsets.hasPassed(offer.from(), row)) {
         return completedFuture(new Input.MustPark(event, Optional.empty()));
@@ -179,7 +185,8 @@ final class EventSteps {
                     .thenCompose(
                         isOwner -> {
                           if (!isOwner) {
-                            throw new IllegalStateException("the instance was started elsewhere too");
+                            throw new IllegalStateException(
+                                "the instance was started elsewhere too");
                           }
                           return rows.removeRows(found);
                         }));
@@ -229,7 +236,9 @@ final class EventSteps {
                     ? session.handle(selection.forHandler(parts), Backlog.last(events).offset())
                     : completedFuture(unread(Stages.unwrap(failure))))
         .thenCompose(commit -> commit)
-        .handle((commit, failure) -> failure == null ? handled(commit, events, offer) : unknown(events, failure));
+        .handle(
+            (commit, failure) ->
+                failure == null ? handled(commit, events, offer) : unknown(events, failure));
   }
 
   private static Commit unread(Throwable failure) {
@@ -238,10 +247,13 @@ final class EventSteps {
   }
 
   private static Input unknown(List<Delivery> events, Throwable failure) {
-    return new Input.Failed(Backlog.describe(events) + ": " + FailureText.of(Stages.unwrap(failure)));
+    return new Input.Failed(
+        Backlog.describe(events) + ": " + FailureText.of(Stages.unwrap(failure)));
   }
 
-  /** An unreadable event is read again. So is one that keeps failing: it may be deleted or erased. */
+  /**
+   * An unreadable event is read again. So is one that keeps failing: it may be deleted or erased.
+   */
   private CompletionStage<List<FeedEvent>> read(List<Delivery> events, Effect.Offer offer) {
     Delivery last = Backlog.last(events);
     Supplier<CompletionStage<List<FeedEvent>>> again =
@@ -264,7 +276,9 @@ final class EventSteps {
 
   private Input handled(Commit commit, List<Delivery> events, Effect.Offer offer) {
     if (!(commit instanceof Commit.Refused refused)) {
-      return commit instanceof Commit.Committed ? new Input.Passed(events, false) : Input.Signal.DISPLACED;
+      return commit instanceof Commit.Committed
+          ? new Input.Passed(events, false)
+          : Input.Signal.DISPLACED;
     }
     // While the node stops, the handler may lack something that has stopped already.
     return Backlog.isSingle(events)
@@ -275,7 +289,9 @@ final class EventSteps {
         : new Input.Refused(events, refused.blame() != Blame.OUTAGE, refused.error());
   }
 
-  /** Stores the row, and then moves on. A node of a later build might be able to handle the event. */
+  /**
+   * Stores the row, and then moves on. A node of a later build might be able to handle the event.
+   */
   CompletionStage<Input> park(Effect.Park order) {
     List<Delivery> event = order.parking().event();
     return local
@@ -292,7 +308,12 @@ final class EventSteps {
                         .thenCompose(stored -> passParked(event)))
         .exceptionally(
             failure ->
-                refused(event, "%sit cannot be parked yet: %s".formatted(order.parking().row().map(row -> row.error() + "; ").orElse(""), FailureText.of(Stages.unwrap(failure)))));
+                refused(
+                    event,
+                    "%sit cannot be parked yet: %s"
+                        .formatted(
+                            order.parking().row().map(row -> row.error() + "; ").orElse(""),
+                            FailureText.of(Stages.unwrap(failure)))));
   }
 
   private CompletionStage<Input> passParked(List<Delivery> event) {
@@ -316,6 +337,9 @@ final class EventSteps {
     return session
         .handle(List.of(), later)
         .thenApply(
-            commit -> commit instanceof Commit.Committed ? new Input.MovedOn(later) : Input.Signal.DISPLACED);
+            commit ->
+                commit instanceof Commit.Committed
+                    ? new Input.MovedOn(later)
+                    : Input.Signal.DISPLACED);
   }
 }

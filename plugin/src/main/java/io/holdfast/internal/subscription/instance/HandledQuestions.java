@@ -100,7 +100,9 @@ final class HandledQuestions {
     this.ahead = ahead;
   }
 
-  /** The instance may have to handle events again. Nobody is told "handled" until {@link #begin}. */
+  /**
+   * The instance may have to handle events again. Nobody is told "handled" until {@link #begin}.
+   */
   void doubt() {
     doubts++;
     knowsPlace = false;
@@ -189,13 +191,17 @@ final class HandledQuestions {
         session.current(progress.get().offset()),
         (position, failure) -> {
           if (position == null) {
-            reply.accept(new HandledAnswer.Behind(State.RETRYING, FailureText.of(requireNonNull(failure)), null));
+            reply.accept(
+                new HandledAnswer.Behind(
+                    State.RETRYING, FailureText.of(requireNonNull(failure)), null));
           } else if (position.isEmpty() || before != doubts) {
             addWaiter(events, local.settings().heartbeatInterval(), reply);
             lookAfter(local.settings().pollInterval());
           } else {
             answerWhetherParked(
-                events, position.get().lists(events.streamId(), events.fromVersion(), events.toVersion()), reply);
+                events,
+                position.get().lists(events.streamId(), events.fromVersion(), events.toVersion()),
+                reply);
           }
         });
   }
@@ -205,7 +211,8 @@ final class HandledQuestions {
    *
    * @param isListed whether the store has one of the events as parked. Its row may be missing
    */
-  private void answerWhetherParked(AwaitedEvents events, boolean isListed, Consumer<HandledAnswer> reply) {
+  private void answerWhetherParked(
+      AwaitedEvents events, boolean isListed, Consumer<HandledAnswer> reply) {
     if (!isListed && passed.includeHandled(events)) {
       reply.accept(new HandledAnswer.Handled());
       return;
@@ -230,7 +237,7 @@ final class HandledQuestions {
   }
 
   private void lookAfter(Duration pause) {
-    if (!isLooking && !waiting.isEmpty() ) {
+    if (!isLooking && !waiting.isEmpty()) {
       isLooking = true;
       loop.after(pause, this::look);
     }
@@ -285,8 +292,9 @@ final class HandledQuestions {
   private void reportTo(Waiter waiter, @Nullable EventsAhead ahead) {
     InstanceProgress now = progress.get();
     if (now.state() != State.UNKNOWN) {
- waiter.reply.accept(new HandledAnswer.Behind(now.state(), now.error(), ahead == null ? null : ahead.lag()));
-}
+      waiter.reply.accept(
+          new HandledAnswer.Behind(now.state(), now.error(), ahead == null ? null : ahead.lag()));
+    }
   }
 
   /**

@@ -58,7 +58,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
                     : local
                         .progress()
                         .seal(old, instance, reported)
-                        .thenCompose(sealed -> sealed.isEmpty() ? over() : report(old, sealed.get())));
+                        .thenCompose(last -> last.isEmpty() ? over() : report(old, last.get())));
   }
 
   private CompletionStage<Optional<FeedOffset>> finalOffset(Subscription old, int of) {
@@ -71,9 +71,9 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
                     .map(Progress::offset));
   }
 
-  private CompletionStage<Input> report(Subscription old, FeedOffset sealed) {
+  private CompletionStage<Input> report(Subscription old, FeedOffset offset) {
     Progress last =
-        new Progress(old.generation(), sealed, Progress.HANDED_OVER, 0, null, local.clocks().wall().instant());
+        new Progress(old.generation(), offset, Progress.HANDED_OVER, 0, null, local.clocks().wall().instant());
     return local
         .store()
         .checkpoint(local.name(), instance, owner, last)
@@ -92,10 +92,10 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
                     : beginNext(old, all.stream().map(Optional::orElseThrow).toList()));
   }
 
-  private CompletionStage<Input> beginNext(Subscription old, List<FeedOffset> sealed) {
+  private CompletionStage<Input> beginNext(Subscription old, List<FeedOffset> finals) {
     return local
         .progress()
-        .assign(old, sealed)
+        .assign(old, finals)
         .thenCompose(
             beginning ->
                 beginning.isEmpty()

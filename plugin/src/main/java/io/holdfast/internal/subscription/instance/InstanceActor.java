@@ -52,7 +52,10 @@ public final class InstanceActor extends LoopActor {
         timers ->
             Behaviors.setup(
                 context -> {
-                  context.getSystem().receptionist().tell(Receptionist.register(key, context.getSelf()));
+                  context
+                      .getSystem()
+                      .receptionist()
+                      .tell(Receptionist.register(key, context.getSelf()));
                   return new InstanceActor(context, timers, local, number, replay);
                 }));
   }

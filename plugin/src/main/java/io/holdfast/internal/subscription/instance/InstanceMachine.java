@@ -45,7 +45,11 @@ import org.jspecify.annotations.Nullable;
  * @param storesOffsets see {@link ProgressStore#storesOffsets}
  */
 record InstanceMachine(
-    SubscriptionSettings settings, int number, int instances, int maxEvents, boolean storesOffsets) {
+    SubscriptionSettings settings,
+    int number,
+    int instances,
+    int maxEvents,
+    boolean storesOffsets) {
   /** The status names a step that takes more than this many heartbeat intervals. */
   private static final int OVERDUE_HEARTBEATS = 6;
 
@@ -107,7 +111,16 @@ record InstanceMachine(
 
     private InstanceState state() {
       return new InstanceState(
-          phase, reading, checkpoint, progress, wanted, followed, isStopping, isInspectionDue, maxEvents, movedAt);
+          phase,
+          reading,
+          checkpoint,
+          progress,
+          wanted,
+          followed,
+          isStopping,
+          isInspectionDue,
+          maxEvents,
+          movedAt);
     }
 
     Transition take(Input input) {
@@ -126,7 +139,8 @@ record InstanceMachine(
         checkpoint = isFinal(reported.report()) ? Checkpoint.OFF : Checkpoint.written(reported);
       } else if (input instanceof Input.NotReported failed) {
         effects.add(new Effect.Warn("store its offset", failed.error()));
-        checkpoint = isFinal(failed.report()) ? Checkpoint.OFF : checkpoint.failed(settings, effects::add);
+        checkpoint =
+            isFinal(failed.report()) ? Checkpoint.OFF : checkpoint.failed(settings, effects::add);
       } else {
         Effect.Step step = ((Busy) phase).step();
         phase = new Idle();
@@ -135,7 +149,8 @@ record InstanceMachine(
       proceed();
       if (!(phase instanceof Ended)) {
         checkpoint =
-            checkpoint.next(progress, state().isWaiting(), input == Signal.REPORT_DUE, settings, effects::add);
+            checkpoint.next(
+                progress, state().isWaiting(), input == Signal.REPORT_DUE, settings, effects::add);
       }
       return new Transition(state(), effects);
     }
@@ -148,9 +163,11 @@ record InstanceMachine(
       switch (signal) {
         case STOP -> isStopping = true;
         case POLLED -> polled();
-        case RESTED -> phase = phase instanceof Resting || phase instanceof HandingOver ? new Idle() : phase;
+        case RESTED ->
+            phase = phase instanceof Resting || phase instanceof HandingOver ? new Idle() : phase;
         case REPORT_DUE -> {}
-        case PULSE_ENDED -> checkpoint = checkpoint.mode() == Checkpoint.Mode.PULSE ? Checkpoint.FIRST : checkpoint;
+        case PULSE_ENDED ->
+            checkpoint = checkpoint.mode() == Checkpoint.Mode.PULSE ? Checkpoint.FIRST : checkpoint;
         case SUPERSEDED -> end(false);
         case INSPECTED -> {
           phase = new Idle();
@@ -182,7 +199,8 @@ record InstanceMachine(
             busy.step() instanceof Effect.Offer offer
                 ? "its handler has not completed " + Backlog.describe(offer.events())
                 : "the store of its progress does not answer";
-        String before = progress.attempts() == 0 ? "" : "; the last failure was: " + progress.error();
+        String before =
+            progress.attempts() == 0 ? "" : "; the last failure was: " + progress.error();
         progress = progress.retrying(progress.attempts(), delay + before);
       }
       // Otherwise a restart would read the logs from the last event on, whose rows must stay.
@@ -197,7 +215,10 @@ record InstanceMachine(
     }
 
     private void moveOn(Input.NothingBetween gap) {
-      if (followed != null && followed.areLike(gap.orders()) && mayMoveOn() && gap.from().equals(progress.offset())) {
+      if (followed != null
+          && followed.areLike(gap.orders())
+          && mayMoveOn()
+          && gap.from().equals(progress.offset())) {
         close();
         reading = new Skipping(gap.later());
       }
@@ -234,7 +255,8 @@ record InstanceMachine(
       followed = taken.orders();
       if (definition.instances() == machine.instances) {
         progress =
-            InstanceProgress.startingAt(definition.generation(), definition.offsetOf(machine.number, taken.last()))
+            InstanceProgress.startingAt(
+                    definition.generation(), definition.offsetOf(machine.number, taken.last()))
                 .in(usual());
         // A report would replace the final offset of a handover.
         checkpoint = definition.isRescaling() ? Checkpoint.OFF : Checkpoint.FIRST;
@@ -324,7 +346,8 @@ record InstanceMachine(
     }
 
     private void begin(Effect.Step step) {
-      phase = new Busy(step, now.plus(settings.heartbeatInterval().multipliedBy(OVERDUE_HEARTBEATS)));
+      phase =
+          new Busy(step, now.plus(settings.heartbeatInterval().multipliedBy(OVERDUE_HEARTBEATS)));
       effects.add(step);
     }
 
@@ -351,18 +374,22 @@ record InstanceMachine(
     }
 
     /** There is no way back from the last report. */
- private boolean isLeaving() {
- return progress.state() == State.STOPPED;
- }
-
- private boolean endsSlices(Orders orders) {
-      return orders.definition().isRescaling() || orders.definition().instances() != machine.instances;
+    private boolean isLeaving() {
+      return progress.state() == State.STOPPED;
     }
 
-    /** Stores a last report, which is not retried. Then the instance ends, or hands its slices over. */
+    private boolean endsSlices(Orders orders) {
+      return orders.definition().isRescaling()
+          || orders.definition().instances() != machine.instances;
+    }
+
+    /**
+     * Stores a last report, which is not retried. Then the instance ends, or hands its slices over.
+     */
     private void leave() {
       close();
-      if (!isLeaving()) { progress = progress.in(State.STOPPED);
+      if (!isLeaving()) {
+        progress = progress.in(State.STOPPED);
         phase = new Leaving();
       }
       if (checkpoint.mode() != Checkpoint.Mode.OFF) {
@@ -376,7 +403,9 @@ record InstanceMachine(
         end(!isStopping);
       } else if (phase instanceof Leaving || phase instanceof Idle) {
         boolean isReset = !old.generation().equals(progress.generation());
-        begin(new Effect.HandOver(old, isReset ? old.beginningOf(machine.number) : progress.offset()));
+        begin(
+            new Effect.HandOver(
+                old, isReset ? old.beginningOf(machine.number) : progress.offset()));
       }
     }
 
@@ -386,7 +415,8 @@ record InstanceMachine(
       phase = new Idle();
       progress = progress.in(usual());
       if (!orders.generation().equals(progress.generation())) {
-        progress = progress.at(orders.generation(), orders.definition().beginningOf(machine.number));
+        progress =
+            progress.at(orders.generation(), orders.definition().beginningOf(machine.number));
       }
     }
 
@@ -398,9 +428,9 @@ record InstanceMachine(
         close();
         broken.error().ifPresentOrElse(error -> fail("read the feed", error), this::reopen);
       } else if (reading instanceof Skipping skipping) {
- close();
- begin(new Effect.MoveOn(skipping.later()));
- } else if (reading instanceof Closed) {
+        close();
+        begin(new Effect.MoveOn(skipping.later()));
+      } else if (reading instanceof Closed) {
         effects.add(new Effect.Doubt());
         begin(new Effect.Open(progress.offset()));
       } else if (isInspectionDue) {
@@ -414,7 +444,11 @@ record InstanceMachine(
             backlog.parking().isPresent()
                 ? new Effect.Park(orders, backlog.parking().get())
                 : new Effect.Offer(
-                    orders, progress.offset(), backlog.next(maxEvents), backlog.attempts(), progress.attempts()));
+                    orders,
+                    progress.offset(),
+                    backlog.next(maxEvents),
+                    backlog.attempts(),
+                    progress.attempts()));
       }
     }
   }

@@ -50,7 +50,12 @@ record InstanceProgress(
       last--;
     }
     return new InstanceProgress(
-        generation, last < 0 ? offset : passed.get(last).offset(), events + (isAtRisk ? passed.size() : 0), state, attempts, error);
+        generation,
+        last < 0 ? offset : passed.get(last).offset(),
+        events + (isAtRisk ? passed.size() : 0),
+        state,
+        attempts,
+        error);
   }
 
   /** The same progress in a state without a failure. */
@@ -73,6 +78,12 @@ record InstanceProgress(
 
   Progress toStored(Instant now, boolean isIdle, Optional<UUID> pulse) {
     return new Progress(
-        generation, offset, state.name(), isIdle && state == State.RUNNING ? Progress.IDLE : attempts, error, now, pulse.orElse(null));
+        generation,
+        offset,
+        state.name(),
+        isIdle && state == State.RUNNING ? Progress.IDLE : attempts,
+        error,
+        now,
+        pulse.orElse(null));
   }
 }

@@ -79,14 +79,23 @@ public final class InstanceRunner {
     this.onEnd = onEnd;
     this.machine =
         new InstanceMachine(
-            local.settings(), number, definition.instances(), local.handling().maxEvents(), local.progress().storesOffsets());
+            local.settings(),
+            number,
+            definition.instances(),
+            local.handling().maxEvents(),
+            local.progress().storesOffsets());
     this.state = machine.initial(definition, loop.now());
     this.steps = new EventSteps(local, definition, number, owner, replay);
     this.handover = new Handover(local, number, owner);
     this.watch = new InstanceWatch(local, number, loop.now());
     this.questions =
         new HandledQuestions(
-            local, loop, steps.session(), local.parked(definition), () -> state.progress(), this::ahead);
+            local,
+            loop,
+            steps.session(),
+            local.parked(definition),
+            () -> state.progress(),
+            this::ahead);
     loop.execute(this::polled);
   }
 
@@ -161,9 +170,15 @@ public final class InstanceRunner {
       loop.whenComplete(
           completedFuture(step).thenCompose(this::begin),
           (result, failure) ->
-              accept(failure == null ? requireNonNull(result) : new Input.Failed(FailureText.of(failure))));
+              accept(
+                  failure == null
+                      ? requireNonNull(result)
+                      : new Input.Failed(FailureText.of(failure))));
     } else if (effect instanceof Effect.Announce announce) {
-      announce.passed().events().forEach(part -> questions.passed(part, announce.passed().isParked()));
+      announce
+          .passed()
+          .events()
+          .forEach(part -> questions.passed(part, announce.passed().isParked()));
     } else if (effect instanceof Effect.Demand) {
       requireNonNull(feed).demand.complete(null);
     } else if (effect instanceof Effect.Follow follow) {
@@ -171,7 +186,8 @@ public final class InstanceRunner {
     } else if (effect instanceof Effect.Unfollow) {
       unfollow();
     } else if (effect instanceof Effect.Wake wake) {
-      Optional.ofNullable(timers.put(wake.signal(), loop.after(wake.delay(), () -> accept(wake.signal()))))
+      Optional.ofNullable(
+              timers.put(wake.signal(), loop.after(wake.delay(), () -> accept(wake.signal()))))
           .ifPresent(EventLoop.Timer::cancel);
     } else if (effect instanceof Effect.Report report) {
       report(report);
@@ -209,14 +225,19 @@ public final class InstanceRunner {
     return local
         .store()
         .take(local.name(), number, owner)
-        .thenCompose(last -> local.read().thenApply(read -> new Input.Taken(Orders.of(local), last)));
+        .thenCompose(
+            last -> local.read().thenApply(read -> new Input.Taken(Orders.of(local), last)));
   }
 
   private void follow(Effect.Follow order) {
     FeedRun run = new FeedRun();
     feed = run;
     Consumer<Optional<Throwable>> onFeedEnd =
-        failure -> during(run, () -> accept(new Input.FeedEnded(failure.map(Stages::unwrap).map(FailureText::of))));
+        failure ->
+            during(
+                run,
+                () ->
+                    accept(new Input.FeedEnded(failure.map(Stages::unwrap).map(FailureText::of))));
     try {
       run.cancel =
           local
@@ -265,7 +286,11 @@ public final class InstanceRunner {
               id.ifPresent(present -> pulse = present);
               return local
                   .store()
-                  .checkpoint(local.name(), number, owner, report.progress().toStored(now, report.isIdle(), id))
+                  .checkpoint(
+                      local.name(),
+                      number,
+                      owner,
+                      report.progress().toStored(now, report.isIdle(), id))
                   .<Input>thenApply(
                       isOwner -> {
                         pulse = id.orElse(null);
@@ -276,7 +301,10 @@ public final class InstanceRunner {
           if (failure != null) {
             endPulse(); // The row may still say that the instance is idle.
           }
-          accept(failure == null ? requireNonNull(result) : new Input.NotReported(report, FailureText.of(failure)));
+          accept(
+              failure == null
+                  ? requireNonNull(result)
+                  : new Input.NotReported(report, FailureText.of(failure)));
         });
   }
 
@@ -288,7 +316,7 @@ public final class InstanceRunner {
           local.store().isOwner(local.name(), number, owner),
           (isOwner, failure) -> {
             if (Boolean.FALSE.equals(isOwner)) {
- pulse = null;
+              pulse = null;
               accept(Signal.SUPERSEDED);
             }
           });
@@ -304,7 +332,11 @@ public final class InstanceRunner {
             .thenCompose(
                 later ->
                     ahead(seek.from())
-                        .thenApply(found -> found.filter(events -> events.lag().events() == 0).map(none -> later))),
+                        .thenApply(
+                            found ->
+                                found
+                                    .filter(events -> events.lag().events() == 0)
+                                    .map(none -> later))),
         (later, failure) -> {
           if (later != null && later.isPresent()) {
             accept(new Input.NothingBetween(seek.orders(), seek.from(), later.get()));
@@ -315,9 +347,15 @@ public final class InstanceRunner {
   /** The events after an offset that are stored now; empty if another build has to say that. */
   private CompletionStage<Optional<EventsAhead>> ahead(FeedOffset offset) {
     RangeReads reads =
-        new RangeReads(local, local.selection(local.definition()), InstanceSlices.slicesOf(number, machine.instances()));
+        new RangeReads(
+            local,
+            local.selection(local.definition()),
+            InstanceSlices.slicesOf(number, machine.instances()));
     return EventsAhead.read(reads, offset)
         .thenCompose(
-            events -> local.confirm(reads.selection()).thenApply(counts -> Optional.of(events).filter(any -> counts)));
+            events ->
+                local
+                    .confirm(reads.selection())
+                    .thenApply(counts -> Optional.of(events).filter(any -> counts)));
   }
 }

@@ -32,11 +32,11 @@ record InstanceState(
   record Idle() implements Phase {}
 
   /**
- * A step is in flight.
- *
- * @param overdueAt when the status begins to name it
- */
- record Busy(Effect.Step step, Instant overdueAt) implements Phase {}
+   * A step is in flight.
+   *
+   * @param overdueAt when the status begins to name it
+   */
+  record Busy(Effect.Step step, Instant overdueAt) implements Phase {}
 
   /** The backoff after a failure. */
   record Resting() implements Phase {}

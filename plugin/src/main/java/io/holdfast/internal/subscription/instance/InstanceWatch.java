@@ -20,7 +20,9 @@ final class InstanceWatch {
   /** With the default backoff, three seconds. */
   private static final int REPORTED_FAILURES = 5;
 
-  /** By default, an event is handled or parked within a minute, unless its handler never completes. */
+  /**
+   * By default, an event is handled or parked within a minute, unless its handler never completes.
+   */
   private static final Duration MAX_STANDSTILL = Duration.ofMinutes(5);
 
   private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
@@ -63,7 +65,9 @@ final class InstanceWatch {
           .ifPresent(
               row -> {
                 local.meters().failed();
-                warn("parks %s after %s attempts: %s".formatted(Backlog.describe(parking.event()), row.attempts(), row.error()));
+                warn(
+                    "parks %s after %s attempts: %s"
+                        .formatted(Backlog.describe(parking.event()), row.attempts(), row.error()));
               });
     }
   }
@@ -77,7 +81,9 @@ final class InstanceWatch {
           "cannot %s yet, and tries again%s: %s"
               .formatted(
                   operation,
-                  unloggedFailures == 1 ? "" : " (failure %s since the last warning)".formatted(unloggedFailures),
+                  unloggedFailures == 1
+                      ? ""
+                      : " (failure %s since the last warning)".formatted(unloggedFailures),
                   error));
       unloggedFailures = 0;
       quietUntil = now.plus(WARNING_INTERVAL);
@@ -96,11 +102,15 @@ final class InstanceWatch {
         .set(
             number,
             new SubscriptionMeters.Instance(
-                state.wanted() == null ? "starting" : progress.state().name().toLowerCase(Locale.ROOT),
+                state.wanted() == null
+                    ? "starting"
+                    : progress.state().name().toLowerCase(Locale.ROOT),
                 reached.isAfter(now) ? Duration.ZERO : Duration.between(reached, now),
                 parked));
     if (progress.attempts() >= REPORTED_FAILURES) {
-      report(Problem.SUBSCRIPTION_FAILING, "has failed %s times in a row".formatted(progress.attempts()));
+      report(
+          Problem.SUBSCRIPTION_FAILING,
+          "has failed %s times in a row".formatted(progress.attempts()));
     }
     if (parked > 0) {
       report(Problem.SUBSCRIPTION_PARKED, "has parked events: " + parked);
@@ -118,7 +128,9 @@ final class InstanceWatch {
     if (time.compareTo(MAX_STANDSTILL) >= 0) {
       String problem =
           "has made no progress for %s minutes: %s"
-              .formatted(time.toMinutes(), error == null ? "its offset cannot be stored or handed over" : error);
+              .formatted(
+                  time.toMinutes(),
+                  error == null ? "its offset cannot be stored or handed over" : error);
       report(Problem.SUBSCRIPTION_STUCK, problem);
       if (!isStandstillLogged) {
         warn(problem);

@@ -85,7 +85,8 @@ final class ParkedQueues {
               queues.clear();
               List<ParkedEvent> all = found.orElse(List.of());
               all.forEach(this::remember);
-              added.retainAll(all.stream().map(ParkedEvent::generation).collect(Collectors.toSet()));
+              added.retainAll(
+                  all.stream().map(ParkedEvent::generation).collect(Collectors.toSet()));
               count = found.isEmpty() ? OptionalInt.empty() : OptionalInt.of(all.size());
               looksLeft =
                   found.isEmpty()

@@ -45,7 +45,8 @@ public sealed interface WaitReason {
         : selection
             .hasDeferred(row)
             .thenApply(
-                defers -> defers ? Optional.of(new NewerBuild(selection.reason())) : Optional.empty());
+                defers ->
+                    defers ? Optional.of(new NewerBuild(selection.reason())) : Optional.empty());
   }
 
   /** The queues among some rows whose first event is due. Without order, each row is a queue. */
@@ -53,12 +54,15 @@ public sealed interface WaitReason {
       List<ParkedEvent> rows, boolean keepsOrder, Selection selection) {
     Map<Object, List<ParkedEvent>> queues = new LinkedHashMap<>();
     for (ParkedEvent row : rows) {
-      queues.computeIfAbsent(keepsOrder ? row.streamId() : row, first -> new ArrayList<>()).add(row);
+      queues
+          .computeIfAbsent(keepsOrder ? row.streamId() : row, first -> new ArrayList<>())
+          .add(row);
     }
     List<List<ParkedEvent>> due = new ArrayList<>();
     return InTurn.each(
             queues.values(),
-            queue -> ofFirst(queue.get(0), selection).thenApply(why -> why.isEmpty() && due.add(queue)))
+            queue ->
+                ofFirst(queue.get(0), selection).thenApply(why -> why.isEmpty() && due.add(queue)))
         .thenApply(done -> due);
   }
 }

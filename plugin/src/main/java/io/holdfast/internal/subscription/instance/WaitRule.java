@@ -70,7 +70,8 @@ record WaitRule(FailurePolicy policy, int maxAttempts, OptionalInt parked) {
    * @param attempts the failures that count against the event, with this one
    */
   Decision afterFailure(Blame blame, int attempts, String error) {
-    boolean isGivenUp = blame == Blame.HOPELESS || (blame == Blame.EVENT && attempts >= maxAttempts);
+    boolean isGivenUp =
+        blame == Blame.HOPELESS || (blame == Blame.EVENT && attempts >= maxAttempts);
     return isGivenUp && hasRoomUnder(policy)
         ? new Park(new WaitReason.Failed(attempts, error))
         : new Hold(error);

@@ -172,7 +172,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
               UUID pulse = found.map(Progress::pulse).orElse(null);
               return pulse == null
                   ? completedFuture(found)
-                  : instances(table -> table.lastBeat(pulse)).thenApply(beat -> found.map(report -> report.withBeat(beat)));
+                  : instances(table -> table.lastBeat(pulse))
+                      .thenApply(beat -> found.map(report -> report.withBeat(beat)));
             });
   }
 
@@ -234,7 +235,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
                     progress.state(),
                     progress.attempts(),
                     progress.error(),
-                    progress.at(), progress.pulse())));
+                    progress.at(),
+                    progress.pulse())));
   }
 
   @Override
@@ -290,7 +292,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
                     stored.state(),
                     stored.attempts(),
                     stored.error(),
-                    stored.at(), stored.pulse()));
+                    stored.at(),
+                    stored.pulse()));
   }
 
   private static ParkedEvent parkedEvent(ParkedRow row) {

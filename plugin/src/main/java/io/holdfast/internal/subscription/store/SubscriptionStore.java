@@ -62,7 +62,9 @@ public interface SubscriptionStore {
       return nextInstances != 0;
     }
 
-    /** Whether the change of the number of instances that another definition asks for is still on. */
+    /**
+     * Whether the change of the number of instances that another definition asks for is still on.
+     */
     public boolean isHandoverOf(Subscription old) {
       return generation.equals(old.generation) && isRescaling();
     }
@@ -110,11 +112,18 @@ public interface SubscriptionStore {
    * @param state the state of the instance, as one word
    * @param attempts how often its present work has failed
    * @param error the last failure
-   * @param at the time of this report, or of its pulse's last beat, by the clock of the instance's node
+   * @param at the time of this report, or of its pulse's last beat, by the clock of the instance's
+   *     node
    * @param pulse the node's sign of life, if the instance is idle and reports no more by itself
    */
   record Progress(
-      UUID generation, FeedOffset offset, String state, int attempts, @Nullable String error, Instant at, @Nullable UUID pulse) {
+      UUID generation,
+      FeedOffset offset,
+      String state,
+      int attempts,
+      @Nullable String error,
+      Instant at,
+      @Nullable UUID pulse) {
     /** The state of an instance that has left its slices to those of the next generation. */
     public static final String HANDED_OVER = "HANDED_OVER";
 
@@ -125,13 +134,20 @@ public interface SubscriptionStore {
      */
     public static final int IDLE = -1;
 
-    public Progress(UUID generation, FeedOffset offset, String state, int attempts, @Nullable String error, Instant at) {
+    public Progress(
+        UUID generation,
+        FeedOffset offset,
+        String state,
+        int attempts,
+        @Nullable String error,
+        Instant at) {
       this(generation, offset, state, attempts, error, at, null);
     }
 
     /** The same report, renewed by the last beat of its pulse. */
     public Progress withBeat(Optional<Instant> beat) {
-      return new Progress(generation, offset, state, attempts, error, beat.filter(at::isBefore).orElse(at), pulse);
+      return new Progress(
+          generation, offset, state, attempts, error, beat.filter(at::isBefore).orElse(at), pulse);
     }
   }
 

@@ -38,7 +38,8 @@ class HandledCallsTest {
         new EventConsumer(
             "orders", 1, FeedFilter.all(), EventHandling.oneByOne(event -> null), store);
     HandledCalls calls =
-        new HandledCalls(consumer, CompletableFuture.completedFuture(lost -> {}), Clocks.system(), system);
+        new HandledCalls(
+            consumer, CompletableFuture.completedFuture(lost -> {}), Clocks.system(), system);
     CompletionStage<Void> call =
         calls.await(
             List.of(((Delivery.Given) MemoryFeed.event(1)).event().event()), Duration.ofDays(1));

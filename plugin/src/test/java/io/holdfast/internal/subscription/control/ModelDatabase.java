@@ -45,7 +45,11 @@ final class ModelDatabase {
    * @param positions the entries of the log that were committed with an offset
    */
   private record Tables(
-      Map<Integer, String> offsets, Set<Event> effects, Map<String, Long> versions, Map<String, NavigableSet<Long>> parked, Set<Long> positions) {
+      Map<Integer, String> offsets,
+      Set<Event> effects,
+      Map<String, Long> versions,
+      Map<String, NavigableSet<Long>> parked,
+      Set<Long> positions) {
     Tables() {
       this(new HashMap<>(), new HashSet<>(), new HashMap<>(), new HashMap<>(), new HashSet<>());
     }
@@ -53,7 +57,12 @@ final class ModelDatabase {
     Tables copy() {
       Map<String, NavigableSet<Long>> lists = new HashMap<>();
       parked.forEach((stream, list) -> lists.put(stream, new TreeSet<>(list)));
-      return new Tables(new HashMap<>(offsets), new HashSet<>(effects), new HashMap<>(versions), lists, new HashSet<>(positions));
+      return new Tables(
+          new HashMap<>(offsets),
+          new HashSet<>(effects),
+          new HashMap<>(versions),
+          lists,
+          new HashSet<>(positions));
     }
   }
 
@@ -78,7 +87,13 @@ final class ModelDatabase {
 
   boolean isDown;
 
-  ModelDatabase(World world, ModelLog log, PlantedBug bug, Kind kind, boolean keepsOrder, boolean hasTimeout) {
+  ModelDatabase(
+      World world,
+      ModelLog log,
+      PlantedBug bug,
+      Kind kind,
+      boolean keepsOrder,
+      boolean hasTimeout) {
     this.world = world;
     this.log = log;
     this.bug = bug;
@@ -130,7 +145,9 @@ final class ModelDatabase {
   }
 
   private RuntimeException outage(String reason) {
-    return kind == Kind.LEDGER ? new LedgerStore.OutageException(reason, null) : new IllegalStateException(reason);
+    return kind == Kind.LEDGER
+        ? new LedgerStore.OutageException(reason, null)
+        : new IllegalStateException(reason);
   }
 
   private void checkOrder(Event event, Tables draft) {
@@ -168,7 +185,9 @@ final class ModelDatabase {
     if (!(given.event().payload() instanceof ModelLog.Wanted)) {
       throw new IllegalStateException("no class for " + event);
     } else if (event.isPoison) {
-      throw event.version % 2 == 0 ? new ParkEventException("poison") : new IllegalStateException("poison");
+      throw event.version % 2 == 0
+          ? new ParkEventException("poison")
+          : new IllegalStateException("poison");
     }
     draft.effects().add(event);
   }
@@ -190,7 +209,8 @@ final class ModelDatabase {
   /** A call may hang. A transaction that exceeds the timeout is cancelled. */
   private CompletionStage<?> call(World.Machine machine, int events, Consumer<Tables> work) {
     long time = events * millisPerEvent;
-    return (events > 0 && world.isFault() && world.oneIn(3)) || (hasTimeout && time > TIMEOUT.toMillis())
+    return (events > 0 && world.isFault() && world.oneIn(3))
+            || (hasTimeout && time > TIMEOUT.toMillis())
         ? new CompletableFuture<>()
         : machine.request(time, () -> transaction(work));
   }
@@ -202,12 +222,18 @@ final class ModelDatabase {
     Map<String, Set<Long>> parked = new HashMap<>(tables.copy().parked());
     parked.values().removeIf(list -> list.isEmpty() || bug == PlantedBug.IGNORES_LEDGER);
     return new Contents(
-        Map.copyOf(bug == PlantedBug.TRUSTS_MEMORY && remembered != null ? remembered : tables.offsets()), parked);
+        Map.copyOf(
+            bug == PlantedBug.TRUSTS_MEMORY && remembered != null ? remembered : tables.offsets()),
+        parked);
   }
 
   EventHandling handling(World.Machine machine, Ledger ledger) {
     FeedBatchHandler plain =
-        events -> call(machine, events.size(), draft -> commit(draft, new FeedBatch(events, Optional.empty())));
+        events ->
+            call(
+                machine,
+                events.size(),
+                draft -> commit(draft, new FeedBatch(events, Optional.empty())));
     return switch (kind) {
       case ONE_BY_ONE -> EventHandling.oneByOne(event -> plain.handle(List.of(event)));
       case BATCHES -> EventHandling.inBatches(8, plain);
@@ -218,7 +244,8 @@ final class ModelDatabase {
               new TransactionalFeedHandler() {
                 @Override
                 public CompletionStage<Optional<String>> offset(int instance) {
-                  return machine.request(() -> Optional.ofNullable(contents().offsets().get(instance)));
+                  return machine.request(
+                      () -> Optional.ofNullable(contents().offsets().get(instance)));
                 }
 
                 @Override
@@ -303,7 +330,8 @@ final class ModelDatabase {
     }
 
     @Override
-    public CompletionStage<?> replaceOffsets(Map<Integer, String> before, Map<Integer, String> changed) {
+    public CompletionStage<?> replaceOffsets(
+        Map<Integer, String> before, Map<Integer, String> changed) {
       return change(
           0,
           draft -> {
@@ -329,7 +357,8 @@ final class ModelDatabase {
                 world.outside.later(3_000, release);
                 return subscription
                     .rebuilding(offsets.size(), contents().parked())
-                    .thenCompose(done -> machine.request(() -> lock.equals(rebuild) && beginAgain(offsets)));
+                    .thenCompose(
+                        done -> machine.request(() -> lock.equals(rebuild) && beginAgain(offsets)));
               })
           .whenComplete((done, failure) -> release.run());
     }

@@ -129,8 +129,10 @@ final class ModelLog {
 
   /** The timestamp is the position in the log. */
   private static StreamDomainEvent<?> decoded(Event event, long position, boolean isNewBuild) {
-    Object payload = event.type.equals(OLD) || (event.type.equals(NEW) && isNewBuild) ? new Wanted() : "other";
-    return new StreamDomainEvent<>("id", event.stream, event.type, event.version, position, payload, EventMetadata.empty());
+    Object payload =
+        event.type.equals(OLD) || (event.type.equals(NEW) && isNewBuild) ? new Wanted() : "other";
+    return new StreamDomainEvent<>(
+        "id", event.stream, event.type, event.version, position, payload, EventMetadata.empty());
   }
 
   static long position(FeedOffset offset) {
@@ -138,20 +140,25 @@ final class ModelLog {
   }
 
   /** The events that a reader gets from some entries of the log. */
-  private List<List<Delivery>> read(FeedFilter filter, FeedOffset from, int first, int end, boolean isNewBuild) {
+  private List<List<Delivery>> read(
+      FeedFilter filter, FeedOffset from, int first, int end, boolean isNewBuild) {
     List<List<Delivery>> found = new ArrayList<>();
     for (int i = first; i < end; i++) {
       Event event = entries.get(i);
       FeedPosition after = FeedPosition.inSingleLog(i + 2L);
       int slice = FeedFilter.sliceOf(event.stream);
       if (filter.includes(event.stream, event.type, Set.of())
-          && position(InstanceSlices.within(from, new SliceRange(slice, slice))) < position(after)) {
+          && position(InstanceSlices.within(from, new SliceRange(slice, slice)))
+              < position(after)) {
         FeedOffset offset =
             FeedPosition.of(from)
                 .merged()
                 .map(all -> all.map(place -> position(place) > position(after) ? place : after))
                 .orElse(after);
-        found.add(List.of(new Delivery.Given(new FeedEvent(decoded(event, i + 1L, isNewBuild), offset, true))));
+        found.add(
+            List.of(
+                new Delivery.Given(
+                    new FeedEvent(decoded(event, i + 1L, isNewBuild), offset, true))));
       }
     }
     return found;
@@ -161,21 +168,33 @@ final class ModelLog {
     return new FeedReader() {
       @Override
       public Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower) {
-        Reading reading = new Reading(machine, (first, end) -> read(filter, from, first, end, isNewBuild), maxEvents, follower);
+        Reading reading =
+            new Reading(
+                machine,
+                (first, end) -> read(filter, from, first, end, isNewBuild),
+                maxEvents,
+                follower);
         reading.next();
         return () -> reading.isClosed = true;
       }
 
       @Override
       public CompletionStage<Void> scan(
-          FeedFilter filter, FeedOffset from, Function<List<Delivery>, CompletionStage<Boolean>> reader) {
+          FeedFilter filter,
+          FeedOffset from,
+          Function<List<Delivery>, CompletionStage<Boolean>> reader) {
         int missed = bug == PlantedBug.SCANS_SHORT ? 1 : 0;
         AtomicBoolean goesOn = new AtomicBoolean(true);
         return machine
             .request(() -> read(filter, from, 0, entries.size() - missed, isNewBuild))
             .thenCompose(
                 found ->
-                    InTurn.each(found, event -> goesOn.get() ? reader.apply(event).thenAccept(goesOn::set) : completedFuture(null)));
+                    InTurn.each(
+                        found,
+                        event ->
+                            goesOn.get()
+                                ? reader.apply(event).thenAccept(goesOn::set)
+                                : completedFuture(null)));
       }
     };
   }
@@ -188,7 +207,11 @@ final class ModelLog {
     private int next;
     private boolean isClosed;
 
-    Reading(World.Machine machine, BiFunction<Integer, Integer, List<List<Delivery>>> read, int maxEvents, FeedReader.Follower follower) {
+    Reading(
+        World.Machine machine,
+        BiFunction<Integer, Integer, List<List<Delivery>>> read,
+        int maxEvents,
+        FeedReader.Follower follower) {
       this.machine = machine;
       this.read = read;
       this.maxEvents = maxEvents == EventHandling.ONE_BY_ONE ? Integer.MAX_VALUE : maxEvents;
@@ -204,9 +227,13 @@ final class ModelLog {
       }
       machine
           .request(() -> read.apply(next, next = entries.size()))
-          .thenCompose(found -> found.isEmpty() ? completedFuture(Optional.of(found)) : follower.sift(found))
           .thenCompose(
-              sifted -> sifted.isEmpty() ? completedFuture(false) : deliver(sifted.get()).thenApply(done -> true))
+              found -> found.isEmpty() ? completedFuture(Optional.of(found)) : follower.sift(found))
+          .thenCompose(
+              sifted ->
+                  sifted.isEmpty()
+                      ? completedFuture(false)
+                      : deliver(sifted.get()).thenApply(done -> true))
           .whenComplete(
               (goesOn, failure) -> {
                 if (failure == null && goesOn) {
@@ -236,23 +263,33 @@ final class ModelLog {
             new Class<?>[] {EventStore.class},
             (self, method, values) ->
                 switch (method.getName()) {
-                  case "knownTypes" -> isNewBuild ? Map.of(OLD, 1, OTHER, 1, NEW, 1) : Map.of(OLD, 1, OTHER, 1);
+                  case "knownTypes" ->
+                      isNewBuild ? Map.of(OLD, 1, OTHER, 1, NEW, 1) : Map.of(OLD, 1, OTHER, 1);
                   case "typeChanges" -> List.of();
-                  case "getStreamVersion" -> machine.request(() -> (long) stream((String) values[0]).size());
+                  case "getStreamVersion" ->
+                      machine.request(() -> (long) stream((String) values[0]).size());
                   case "findOffset" ->
                       completedFuture(
-                          values[0].equals(FeedOffset.now()) ? FeedPosition.inSingleLog(entries.size() + 1L) : values[0]);
+                          values[0].equals(FeedOffset.now())
+                              ? FeedPosition.inSingleLog(entries.size() + 1L)
+                              : values[0]);
                   case "readStream" ->
-                      machine.request(() -> readStream((String) values[0], (ReadStreamOptions) values[1], isNewBuild));
+                      machine.request(
+                          () ->
+                              readStream(
+                                  (String) values[0], (ReadStreamOptions) values[1], isNewBuild));
                   default -> throw new AssertionError(method);
                 });
   }
 
-  private ReadStreamResult readStream(String stream, ReadStreamOptions options, boolean isNewBuild) {
+  private ReadStreamResult readStream(
+      String stream, ReadStreamOptions options, boolean isNewBuild) {
     Event event = event(stream, options.fromVersion());
     Set<String> types = options.query().items().get(0).types();
     return new ReadStreamResult(
-        types.isEmpty() || types.contains(event.type) ? List.of(decoded(event, 0, isNewBuild)) : List.of(),
+        types.isEmpty() || types.contains(event.type)
+            ? List.of(decoded(event, 0, isNewBuild))
+            : List.of(),
         OptionalLong.empty(),
         new StreamInfo(stream, stream(stream).size(), 1, false, StreamMetadata.none()),
         event.version);

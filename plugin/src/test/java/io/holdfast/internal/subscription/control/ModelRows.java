@@ -69,7 +69,8 @@ final class ModelRows {
   }
 
   boolean hasRunSince(World.Machine machine, int instance, long millis) {
-    return machine.equals(owners.get(instance)) && runningSince.getOrDefault(instance, Long.MAX_VALUE) < millis;
+    return machine.equals(owners.get(instance))
+        && runningSince.getOrDefault(instance, Long.MAX_VALUE) < millis;
   }
 
   SubscriptionStore from(World.Machine machine) {
@@ -84,7 +85,8 @@ final class ModelRows {
                     : machine.request(() -> carryOut(machine, method, values, firstBuild)));
   }
 
-  private @Nullable Object carryOut(World.Machine machine, Method method, Object[] values, Map<String, String> ownBuild) {
+  private @Nullable Object carryOut(
+      World.Machine machine, Method method, Object[] values, Map<String, String> ownBuild) {
     String name = method.getName();
     if (name.equals("lease")) {
       lease = world.millis() < leasedUntil ? lease : null;
@@ -114,7 +116,8 @@ final class ModelRows {
   }
 
   private void note(World.Machine machine, String name, Object[] values, @Nullable Object result) {
-    if (!List.of("read", "readEach", "progress", "parked", "hasPulses", "beat", "isOwner").contains(name)) {
+    if (!List.of("read", "readEach", "progress", "parked", "hasPulses", "beat", "isOwner")
+        .contains(name)) {
       world.trace(() -> "%s %s -> %s".formatted(name, Arrays.toString(values), result));
     }
     if (name.equals("take")) {
@@ -122,22 +125,31 @@ final class ModelRows {
       runningSince.remove((Integer) values[1]);
     } else if (name.equals("checkpoint") && Boolean.TRUE.equals(result)) {
       boolean isFree = HostingRule.isFree(Optional.of((Progress) values[3]));
-      runningSince.merge((Integer) values[1], isFree ? Long.MAX_VALUE : world.millis(), isFree ? Math::max : Math::min);
+      runningSince.merge(
+          (Integer) values[1],
+          isFree ? Long.MAX_VALUE : world.millis(),
+          isFree ? Math::max : Math::min);
     } else if (name.equals("park") || name.equals("removeParked")) {
       ParkedEvent row = (ParkedEvent) values[1];
       parkedAt = world.millis();
       log.event(row.streamId(), row.version()).parkedUntil = parkedAt;
-    } else if (name.equals("setBuild") && Boolean.TRUE.equals(result) && machine.equals(world.outside)) {
+    } else if (name.equals("setBuild")
+        && Boolean.TRUE.equals(result)
+        && machine.equals(world.outside)) {
       log.acceptedAt = world.millis();
     }
   }
 
   private void plantInRequest(String name, Object[] values) {
-    if (bug == PlantedBug.HIDES_FAILURES && name.equals("checkpoint") && ((Progress) values[3]).error() != null) {
+    if (bug == PlantedBug.HIDES_FAILURES
+        && name.equals("checkpoint")
+        && ((Progress) values[3]).error() != null) {
       values[3] = withState((Progress) values[3], "RUNNING");
     } else if (bug == PlantedBug.MERGES_TO_LATEST && name.equals("rescale")) {
       values[2] =
-          Collections.max(InstanceSlices.offsets((FeedOffset) values[2]), Comparator.comparing(ModelLog::position));
+          Collections.max(
+              InstanceSlices.offsets((FeedOffset) values[2]),
+              Comparator.comparing(ModelLog::position));
     }
   }
 
@@ -145,14 +157,27 @@ final class ModelRows {
     return new Progress(report.generation(), report.offset(), state, 0, null, report.at());
   }
 
-  private @Nullable Object planted(String name, Object[] values, @Nullable Object result, @Nullable String ownBuild) {
+  private @Nullable Object planted(
+      String name, Object[] values, @Nullable Object result, @Nullable String ownBuild) {
     if (bug == PlantedBug.IGNORES_QUEUE && name.equals("parked") && values.length > 2) {
       return List.of();
-    } else if (bug == PlantedBug.HANDS_OVER_EARLY && name.equals("progress") && definition().isRescaling()) {
-      return ((Optional<?>) requireNonNull(result)).map(any -> withState((Progress) any, Progress.HANDED_OVER));
-    } else if (bug == PlantedBug.CONFIRMS_BLINDLY && ownBuild != null && result instanceof Subscription row) {
+    } else if (bug == PlantedBug.HANDS_OVER_EARLY
+        && name.equals("progress")
+        && definition().isRescaling()) {
+      return ((Optional<?>) requireNonNull(result))
+          .map(any -> withState((Progress) any, Progress.HANDED_OVER));
+    } else if (bug == PlantedBug.CONFIRMS_BLINDLY
+        && ownBuild != null
+        && result instanceof Subscription row) {
       return new Subscription(
-          row.instances(), row.generation(), row.beginning(), row.paused(), row.firstInstances(), row.nextInstances(), ownBuild, row.interruption());
+          row.instances(),
+          row.generation(),
+          row.beginning(),
+          row.paused(),
+          row.firstInstances(),
+          row.nextInstances(),
+          ownBuild,
+          row.interruption());
     }
     return result;
   }

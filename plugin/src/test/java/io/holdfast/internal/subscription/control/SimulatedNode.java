@@ -37,7 +37,14 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
 
   private static final SubscriptionSettings SETTINGS =
       new SubscriptionSettings(
-          4, Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(2), 2, Duration.ofMillis(200), Duration.ofSeconds(2), "shop");
+          4,
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(2),
+          2,
+          Duration.ofMillis(200),
+          Duration.ofSeconds(2),
+          "shop");
 
   /** The node as the other members see it. */
   enum Membership {
@@ -78,18 +85,32 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
     this.since = world.millis();
     this.ledger = history.database.new Ledger(machine);
     HandlerCalls threads =
-        new HandlerCalls(machine::execute, machine.clocks, Optional.of(ModelDatabase.TIMEOUT).filter(any -> history.hasTimeout));
+        new HandlerCalls(
+            machine::execute,
+            machine.clocks,
+            Optional.of(ModelDatabase.TIMEOUT).filter(any -> history.hasTimeout));
     EventConsumer consumer =
         new EventConsumer(
             ModelRows.NAME,
             1,
             history.filter(isNewBuild),
-            history.database.handling(machine, ledger).with(history.policy, threads).of(ModelLog.Wanted.class),
+            history
+                .database
+                .handling(machine, ledger)
+                .with(history.policy, threads)
+                .of(ModelLog.Wanted.class),
             history.log.store(machine, isNewBuild));
     this.local =
         new LocalSubscription(
             new SubscriptionNode(
-                "shop", SETTINGS, history.rows.from(machine), machine.clocks, world::newId, () -> isStopping, machine::isDead, (problem, text) -> {}),
+                "shop",
+                SETTINGS,
+                history.rows.from(machine),
+                machine.clocks,
+                world::newId,
+                () -> isStopping,
+                machine::isDead,
+                (problem, text) -> {}),
             consumer,
             history.log.reader(machine, isNewBuild),
             new SubscriptionMeters("store", ModelRows.NAME),
@@ -98,11 +119,15 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
     this.succession = new Succession(local, this);
     this.waiting = new WaitingCalls(ModelRows.NAME, machine, this);
     this.calls =
-        new HandledCalls(consumer, completedFuture(call -> machine.execute(() -> begin(call))), machine.clocks, new CompletableFuture<>());
+        new HandledCalls(
+            consumer,
+            completedFuture(call -> machine.execute(() -> begin(call))),
+            machine.clocks,
+            new CompletableFuture<>());
   }
 
   void start() {
-    new Retrying(machine.clocks, Backoff.ofMillis(200, 2_000))
+    var unused = new Retrying(machine.clocks, Backoff.ofMillis(200, 2_000))
         .run(succession::start, (failures, failure) -> true)
         .thenRun(() -> hosting = new Hosting(local, machine, this, succession, this));
   }
@@ -124,7 +149,11 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
           machine.kill();
           remove();
         };
-    var unused = local.close().thenCombine(succession.leave(), (closed, left) -> true).whenComplete((done, failure) -> end.run());
+    var unused =
+        local
+            .close()
+            .thenCombine(succession.leave(), (closed, left) -> true)
+            .whenComplete((done, failure) -> end.run());
     world.outside.later(5_000, end);
   }
 
@@ -167,7 +196,8 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
   }
 
   private Stream<SimulatedNode> others() {
-    return history.nodes.stream().filter(node -> !node.equals(this) && node.membership != Membership.REMOVED);
+    return history.nodes.stream()
+        .filter(node -> !node.equals(this) && node.membership != Membership.REMOVED);
   }
 
   private boolean reaches(SimulatedNode other) {
@@ -181,7 +211,9 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
   @Override
   public View view() {
     Set<String> peers = new HashSet<>();
-    others().filter(node -> node.hosting != null && node.shows(local.build())).forEach(node -> peers.add(node.address));
+    others()
+        .filter(node -> node.hosting != null && node.shows(local.build()))
+        .forEach(node -> peers.add(node.address));
     Set<SimulatedNode> removed = new HashSet<>();
     for (SimulatedNode node : history.nodes) {
       if (node.membership == Membership.REMOVED
@@ -189,7 +221,13 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
         removed.add(node);
       }
     }
-    return new View(address, true, true, peers, membership == Membership.REACHABLE && others().allMatch(this::reaches), removed);
+    return new View(
+        address,
+        true,
+        true,
+        peers,
+        membership == Membership.REACHABLE && others().allMatch(this::reaches),
+        removed);
   }
 
   @Override
@@ -220,7 +258,8 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
 
   @Override
   public CompletionStage<Boolean> anyRuns(int instance) {
-    return machine.request(() -> others().anyMatch(node -> reaches(node) && node.reserved.containsKey(instance)));
+    return machine.request(
+        () -> others().anyMatch(node -> reaches(node) && node.reserved.containsKey(instance)));
   }
 
   @Override
@@ -236,12 +275,16 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
       world.require(
           lost.equals(this)
               || lost.lostAt >= asked
-              || (lost.membership == Membership.REMOVED && world.millis() - lost.removedAt >= MARGIN.toMillis())
+              || (lost.membership == Membership.REMOVED
+                  && world.millis() - lost.removedAt >= MARGIN.toMillis())
               || !history.rows.hasRunSince(lost.machine, number, asked),
           Rule.WAITS_FOR_LOST_NODES,
           () -> "%s begins instance %s, which %s may still run".formatted(this, number, lost));
     }
-    running.put(number, new RunningInstance(local, machine, number, new ParkedEvents(local)::replay, () -> ended(number)));
+    running.put(
+        number,
+        new RunningInstance(
+            local, machine, number, new ParkedEvents(local)::replay, () -> ended(number)));
   }
 
   @Override
@@ -268,7 +311,11 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
 
   private void begin(CallerActor.Begin call) {
     waiting.add(
-        new WaitingCalls.Call(InstanceSlices.instanceOf(call.events().streamId(), instances), call.events(), call.timeout(), call.result()));
+        new WaitingCalls.Call(
+            InstanceSlices.instanceOf(call.events().streamId(), instances),
+            call.events(),
+            call.timeout(),
+            call.result()));
   }
 
   @Override
@@ -280,7 +327,11 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
             world.latency(),
             () -> {
               if (asked.equals(node.running.get(instance))) {
-                asked.ask(events, waitTime, answer -> machine.later(world.latency(), () -> waiting.answered(number, answer)));
+                asked.ask(
+                    events,
+                    waitTime,
+                    answer ->
+                        machine.later(world.latency(), () -> waiting.answered(number, answer)));
               }
             });
       }

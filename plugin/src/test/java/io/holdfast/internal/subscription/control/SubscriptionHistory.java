@@ -77,11 +77,17 @@ final class SubscriptionHistory {
   SubscriptionHistory(long seed, PlantedBug bug) {
     this.world = new World(seed);
     this.bug = bug;
-    Kind kind = world.any(List.of(Kind.ONE_BY_ONE, Kind.BATCHES, Kind.TRANSACTIONS, Kind.LEDGER, Kind.LEDGER));
+    Kind kind =
+        world.any(
+            List.of(Kind.ONE_BY_ONE, Kind.BATCHES, Kind.TRANSACTIONS, Kind.LEDGER, Kind.LEDGER));
     this.policy =
         kind != Kind.LEDGER && world.oneIn(3)
             ? FailurePolicy.parkEvent()
-            : world.any(List.of(FailurePolicy.retryForever(), FailurePolicy.parkStream(3), FailurePolicy.parkStream()));
+            : world.any(
+                List.of(
+                    FailurePolicy.retryForever(),
+                    FailurePolicy.parkStream(3),
+                    FailurePolicy.parkStream()));
     this.hasTimeout = !world.oneIn(3);
     this.hasFilters = world.oneIn(2);
     this.log = new ModelLog(world, bug);
@@ -89,11 +95,14 @@ final class SubscriptionHistory {
     this.database = new ModelDatabase(world, log, bug, kind, policy.keepsOrder(), hasTimeout);
     this.tool = rows.from(world.outside);
     this.backedUpIn = rows.definition().generation();
-    world.trace(() -> "%s, %s, timeout %s, filters %s".formatted(kind, policy, hasTimeout, hasFilters));
+    world.trace(
+        () -> "%s, %s, timeout %s, filters %s".formatted(kind, policy, hasTimeout, hasFilters));
   }
 
   FeedFilter filter(boolean isNewBuild) {
-    return hasFilters ? FeedFilter.all().eventType(ModelLog.OLD, isNewBuild ? ModelLog.NEW : ModelLog.OLD) : FeedFilter.all();
+    return hasFilters
+        ? FeedFilter.all().eventType(ModelLog.OLD, isNewBuild ? ModelLog.NEW : ModelLog.OLD)
+        : FeedFilter.all();
   }
 
   Optional<World.Violation> run() {
@@ -113,7 +122,8 @@ final class SubscriptionHistory {
   }
 
   private void start(int address, boolean isNewBuild) {
-    SimulatedNode node = new SimulatedNode(this, "node-%s-%s".formatted(address, nodes.size()), isNewBuild);
+    SimulatedNode node =
+        new SimulatedNode(this, "node-%s-%s".formatted(address, nodes.size()), isNewBuild);
     world.trace(() -> "starts " + node);
     latest[address] = node;
     nodes.add(node);
@@ -146,7 +156,10 @@ final class SubscriptionHistory {
 
   private void append(SimulatedNode node) {
     for (int i = world.random.nextInt(world.oneIn(4) ? 8 : 2); i >= 0; i--) {
-      String type = node.isNewBuild && world.oneIn(2) ? ModelLog.NEW : world.oneIn(6) ? ModelLog.OTHER : ModelLog.OLD;
+      String type =
+          node.isNewBuild && world.oneIn(2)
+              ? ModelLog.NEW
+              : world.oneIn(6) ? ModelLog.OTHER : ModelLog.OLD;
       log.append(world.any(STREAMS), type, node.since).isPoison = world.oneIn(10);
     }
     if (world.oneIn(5)) {
@@ -188,7 +201,8 @@ final class SubscriptionHistory {
 
   /** A backup from the middle of a handover does not say whose final offsets it has. */
   private void backUp() {
-    if (!rows.definition().isRescaling() && (database.kind == Kind.LEDGER || rows.parked().isEmpty())) {
+    if (!rows.definition().isRescaling()
+        && (database.kind == Kind.LEDGER || rows.parked().isEmpty())) {
       database.backUp();
       backedUpAt = world.millis();
       backedUpIn = rows.definition().generation();
@@ -199,7 +213,10 @@ final class SubscriptionHistory {
   private void restore() {
     Subscription now = rows.definition();
     if (database.kind == Kind.LEDGER
-        || (database.kind == Kind.TRANSACTIONS && rows.parkedAt < backedUpAt && !now.isRescaling() && now.generation().equals(backedUpIn))) {
+        || (database.kind == Kind.TRANSACTIONS
+            && rows.parkedAt < backedUpAt
+            && !now.isRescaling()
+            && now.generation().equals(backedUpIn))) {
       world.trace(() -> "restores");
       database.restore();
       Arrays.stream(latest).filter(SimulatedNode::isStarted).limit(1).forEach(this::ask);
@@ -240,7 +257,9 @@ final class SubscriptionHistory {
 
   /** The events that a node's waits are about. */
   private List<Event> selectedBy(SimulatedNode node) {
-    return log.events().stream().filter(event -> node.isNewBuild || !event.type.equals(ModelLog.NEW)).toList();
+    return log.events().stream()
+        .filter(event -> node.isNewBuild || !event.type.equals(ModelLog.NEW))
+        .toList();
   }
 
   private void ask(SimulatedNode node) {
@@ -252,7 +271,8 @@ final class SubscriptionHistory {
       awaitCaughtUp(node);
       return;
     }
-    Event event = selected.get(selected.size() - 1 - world.random.nextInt(Math.min(4, selected.size())));
+    Event event =
+        selected.get(selected.size() - 1 - world.random.nextInt(Math.min(4, selected.size())));
     world.trace(() -> "%s awaits %s".formatted(node, event));
     node.calls
         .await(event.stream, event.version, WAIT)
@@ -264,22 +284,27 @@ final class SubscriptionHistory {
                     () -> "%s is not handled, as asked at %s".formatted(event, asked)));
   }
 
-  private CompletableFuture<Void> awaitCaughtUp(SimulatedNode node) {
+  private CompletionStage<Void> awaitCaughtUp(SimulatedNode node) {
     List<Event> selected = selectedBy(node);
     long asked = world.millis();
     world.trace(() -> node + " awaits all");
-    return CatchUp.await(ModelRows.NAME, completedFuture(node.local), node.calls, WAIT, node.machine.clocks)
+    return CatchUp.await(
+            ModelRows.NAME, completedFuture(node.local), node.calls, WAIT, node.machine.clocks)
         .thenRun(
             () -> {
-              rows.parked().forEach(row -> log.event(row.streamId(), row.version()).parkedUntil = world.millis());
+              rows.parked()
+                  .forEach(
+                      row -> log.event(row.streamId(), row.version()).parkedUntil = world.millis());
               for (Event event : selected) {
                 world.require(
-                    !log.isRequired(event) || database.hadSince(event, asked) || event.parkedUntil >= asked,
+                    !log.isRequired(event)
+                        || database.hadSince(event, asked)
+                        || event.parkedUntil >= asked,
                     Rule.AWAITS_CAUGHT_UP,
-                    () -> "%s is neither handled nor parked, as asked at %s".formatted(event, asked));
+                    () ->
+                        "%s is neither handled nor parked, as asked at %s".formatted(event, asked));
               }
-            })
-        .toCompletableFuture();
+            });
   }
 
   private <T> Optional<T> result(CompletionStage<T> stage) {
@@ -309,19 +334,28 @@ final class SubscriptionHistory {
     do {
       world.run(3_000);
       status = result(new StatusReader(observer.local).read());
-    } while (world.violation().isEmpty() && status.filter(this::explainsItself).isEmpty() && world.millis() < end);
+    } while (world.violation().isEmpty()
+        && status.filter(this::explainsItself).isEmpty()
+        && world.millis() < end);
     Optional<SubscriptionStatus> last = status;
-    world.require(last.filter(this::explainsItself).isPresent(), Rule.CATCHES_UP_OR_SAYS_WHY, last::toString);
-    world.require(observer.ledger.changes == 0, Rule.QUESTIONS_CHANGE_NOTHING, () -> "status() has begun a transaction");
+    world.require(
+        last.filter(this::explainsItself).isPresent(), Rule.CATCHES_UP_OR_SAYS_WHY, last::toString);
+    world.require(
+        observer.ledger.changes == 0,
+        Rule.QUESTIONS_CHANGE_NOTHING,
+        () -> "status() has begun a transaction");
   }
 
   /** A handover waits for an instance whose call hangs. */
   private boolean explainsItself(SubscriptionStatus status) {
     Predicate<InstanceStatus> namesEvent =
-        instance -> instance.state() == State.RETRYING && instance.error().orElse("").contains(" of stream '");
+        instance ->
+            instance.state() == State.RETRYING
+                && instance.error().orElse("").contains(" of stream '");
     return rows.definition().isRescaling()
         ? status.instances().stream().anyMatch(namesEvent)
-        : status.instances().stream().allMatch(namesEvent.or(instance -> instance.lag().events() == 0));
+        : status.instances().stream()
+            .allMatch(namesEvent.or(instance -> instance.lag().events() == 0));
   }
 
   /** The operator corrects the handler, deploys the new build, and replays. */
@@ -339,7 +373,10 @@ final class SubscriptionHistory {
       }
       world.run(1_000);
       result(new ParkedEvents(node.local).replay());
-      isDone = result(awaitCaughtUp(node).thenApply(done -> true)).isPresent() && rows.parked().isEmpty() && missing().isEmpty();
+      isDone =
+          result(awaitCaughtUp(node).thenApply(done -> true)).isPresent()
+              && rows.parked().isEmpty()
+              && missing().isEmpty();
     }
     world.require(
         isDone,
@@ -350,6 +387,8 @@ final class SubscriptionHistory {
   }
 
   private List<Event> missing() {
-    return log.events().stream().filter(event -> log.isRequired(event) && !database.has(event)).toList();
+    return log.events().stream()
+        .filter(event -> log.isRequired(event) && !database.has(event))
+        .toList();
   }
 }

@@ -13,14 +13,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs the production classes of durable subscriptions on one thread, with a virtual clock. Three
- * nodes of two builds crash, freeze, lose the cluster and are replaced. Requests are delayed or lose
- * their answers, the feed repeats events, handlers fail and hang, and their database is restored.
- * Meanwhile an operator calls every operation. {@link World.Rule} lists what must hold.
+ * nodes of two builds crash, freeze, lose the cluster and are replaced. Requests are delayed or
+ * lose their answers, the feed repeats events, handlers fail and hang, and their database is
+ * restored. Meanwhile an operator calls every operation. {@link World.Rule} lists what must hold.
  *
  * <p>Actors, Pekko streams and CQL are not part of it; live tests cover them.
  *
- * <p>More seeds: {@code -Dholdfast.test.seeds}. To see one history, set {@code -Dholdfast.test.seed},
- * {@code -Dholdfast.test.seeds=1} and {@code -Dholdfast.test.trace}.
+ * <p>More seeds: {@code -Dholdfast.test.seeds}. To see one history, set {@code
+ * -Dholdfast.test.seed}, {@code -Dholdfast.test.seeds=1} and {@code -Dholdfast.test.trace}.
  */
 class SubscriptionSimulationTest {
   private static final long FIRST = Long.getLong("holdfast.test.seed", 1);
@@ -40,7 +40,11 @@ class SubscriptionSimulationTest {
     assertThat(
             LongStream.range(FIRST, FIRST + SEEDS)
                 .boxed()
-                .flatMap(seed -> run(seed, PlantedBug.NONE).map(broken -> "-Dholdfast.test.seed=%s: %s".formatted(seed, broken)).stream())
+                .flatMap(
+                    seed ->
+                        run(seed, PlantedBug.NONE)
+                            .map(broken -> "-Dholdfast.test.seed=%s: %s".formatted(seed, broken))
+                            .stream())
                 .limit(10)
                 .toList())
         .isEmpty();
@@ -52,7 +56,9 @@ class SubscriptionSimulationTest {
   void findsPlantedBug(PlantedBug bug) {
     assertThat(
             LongStream.range(1, 3_000)
-                .filter(seed -> run(seed, bug).filter(broken -> broken.rule() == bug.breaks).isPresent())
+                .filter(
+                    seed ->
+                        run(seed, bug).filter(broken -> broken.rule() == bug.breaks).isPresent())
                 .findFirst())
         .isPresent();
   }

@@ -35,7 +35,8 @@ final class World {
 
   record Violation(Rule rule, String details) {}
 
-  private record Task(long at, long number, Machine machine, Runnable action) implements Comparable<Task> {
+  private record Task(long at, long number, Machine machine, Runnable action)
+      implements Comparable<Task> {
     @Override
     public int compareTo(Task other) {
       return at == other.at ? Long.compare(number, other.number) : Long.compare(at, other.at);
@@ -104,7 +105,9 @@ final class World {
       return passed;
     }
 
-    /** A request. It takes effect later, even if this process has died, and its answer may be lost. */
+    /**
+     * A request. It takes effect later, even if this process has died, and its answer may be lost.
+     */
     <T> CompletionStage<T> request(Supplier<T> effect) {
       return request(0, effect);
     }
@@ -205,7 +208,9 @@ final class World {
     return Optional.ofNullable(violation);
   }
 
-  /** Lets time pass, until the goal is reached or a rule is broken. Returns whether it is reached. */
+  /**
+   * Lets time pass, until the goal is reached or a rule is broken. Returns whether it is reached.
+   */
   boolean run(long maxMillis, BooleanSupplier goal) {
     long end = millis + maxMillis;
     while (violation == null && !goal.getAsBoolean()) {

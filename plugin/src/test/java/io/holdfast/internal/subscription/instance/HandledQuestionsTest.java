@@ -108,8 +108,7 @@ class HandledQuestionsTest {
     feed.append(4);
     List<HandledAnswer> answers = instance.ask(3);
     instance.pass(SECOND);
-    assertThat(answers)
-        .containsExactly(new Behind(State.PAUSED, null, new Lag(4, false, SECOND)));
+    assertThat(answers).containsExactly(new Behind(State.PAUSED, null, new Lag(4, false, SECOND)));
     store.setPaused(false);
     instance.pass(SECOND);
     assertThat(answers).last().isEqualTo(HANDLED);

@@ -90,9 +90,13 @@ public final class MemoryFeed implements FeedReader {
   }
 
   @Override
-  public CompletionStage<Void> scan(FeedFilter filter, FeedOffset from, Function<List<Delivery>, CompletionStage<Boolean>> reader) {
+  public CompletionStage<Void> scan(
+      FeedFilter filter,
+      FeedOffset from,
+      Function<List<Delivery>, CompletionStage<Boolean>> reader) {
     looks++;
-    List<Delivery> ahead = events.stream().skip(positionOf(from)).filter(event -> !deleted.contains(event)).toList();
+    List<Delivery> ahead =
+        events.stream().skip(positionOf(from)).filter(event -> !deleted.contains(event)).toList();
     return look.thenCompose(permitted -> InTurn.each(ahead, event -> reader.apply(List.of(event))));
   }
 
@@ -107,7 +111,8 @@ public final class MemoryFeed implements FeedReader {
                   case "findOffset" -> CompletableFuture.completedFuture(after(events.size()));
                   case "readStream" ->
                       CompletableFuture.failedFuture(
-                          events.get((int) ((ReadStreamOptions) values[1]).fromVersion() - 1) instanceof Delivery.Unreadable event
+                          events.get((int) ((ReadStreamOptions) values[1]).fromVersion() - 1)
+                                  instanceof Delivery.Unreadable event
                               ? event.failure()
                               : new IllegalStateException("no quorum"));
                   default -> InvocationHandler.invokeDefault(self, method, values);
@@ -152,7 +157,7 @@ public final class MemoryFeed implements FeedReader {
 
   @Override
   public Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower) {
-if (reading != null) {
+    if (reading != null) {
       throw new AssertionError("the feed is open already");
     }
     openings++;
@@ -183,11 +188,12 @@ if (reading != null) {
       List<Delivery> batch = nextBatch();
       if (!batch.isEmpty()) {
         isBusy = true;
-        follower.deliver(batch)
+        follower
+            .deliver(batch)
             .thenRun(
                 () -> {
                   isBusy = false;
-                  
+
                   deliver();
                 });
       }
@@ -195,11 +201,10 @@ if (reading != null) {
 
     private List<Delivery> nextBatch() {
       List<Delivery> batch = new ArrayList<>();
-      while ( next < events.size() && batch.size() < maxBatch) {
+      while (next < events.size() && batch.size() < maxBatch) {
         Delivery event = events.get(next++);
         if (!deleted.contains(event)) {
           batch.add(event);
-          
         }
       }
       return batch;

@@ -42,11 +42,11 @@ final class MemoryStore {
   private Subscription subscription =
       new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, false, 0, 0);
   private @Nullable Object owner;
- private int beats;
- private int readsOfReports;
+  private int beats;
+  private int readsOfReports;
 
- /** Whether all nodes know pulses. */
- boolean hasPulses;
+  /** Whether all nodes know pulses. */
+  boolean hasPulses;
 
   /** Delays the next such operation until the future completes. A failure has no effect. */
   CompletableFuture<Void> delay(Operation operation) {
@@ -85,7 +85,8 @@ final class MemoryStore {
 
   /** Asks for another number of instances; 0 withdraws it. */
   void setNextInstances(int next) {
-    subscription = new Subscription(1, subscription.generation(), subscription.beginning(), false, 0, next);
+    subscription =
+        new Subscription(1, subscription.generation(), subscription.beginning(), false, 0, next);
   }
 
   /** How often a report was read. That always fails. */
@@ -149,30 +150,36 @@ final class MemoryStore {
   }
 
   SubscriptionStore proxy() {
-    return (SubscriptionStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {SubscriptionStore.class},
-                (proxy, method, arguments) ->
-                    switch (method.getName()) {
-                      case "take" -> answer(Operation.TAKE, () -> take(arguments[2]));
-                      case "read" -> answer(Operation.READ, () -> subscription);
-                      case "checkpoint" ->
-                          answer(
-                              Operation.CHECKPOINT,
-                              () ->
-                                  arguments[2].equals(owner)
-                                      && written.add((Progress) arguments[3]));
-                      case "park" -> answer(Operation.PARK, () -> park((ParkedEvent) arguments[1]));
-                      case "parked" ->
-   CompletableFuture.completedFuture(arguments.length == 2 ? List.copyOf(parked) : parked((long) arguments[3], (long) arguments[4]));
- case "removeParked" -> CompletableFuture.completedFuture(parked.remove(arguments[1]));
- case "readEach" -> CompletableFuture.completedFuture(Map.of("test", subscription));
- case "isOwner" -> CompletableFuture.completedFuture(arguments[2].equals(owner));
- case "progress" -> CompletableFuture.failedFuture(new TimeoutException("read " + ++readsOfReports));
- case "hasPulses" -> CompletableFuture.completedFuture(hasPulses);
- case "beat" -> CompletableFuture.completedFuture(++beats);
- default -> throw new AssertionError("there is one instance: " + method);
- });
+    return (SubscriptionStore)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {SubscriptionStore.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "take" -> answer(Operation.TAKE, () -> take(arguments[2]));
+                  case "read" -> answer(Operation.READ, () -> subscription);
+                  case "checkpoint" ->
+                      answer(
+                          Operation.CHECKPOINT,
+                          () -> arguments[2].equals(owner) && written.add((Progress) arguments[3]));
+                  case "park" -> answer(Operation.PARK, () -> park((ParkedEvent) arguments[1]));
+                  case "parked" ->
+                      CompletableFuture.completedFuture(
+                          arguments.length == 2
+                              ? List.copyOf(parked)
+                              : parked((long) arguments[3], (long) arguments[4]));
+                  case "removeParked" ->
+                      CompletableFuture.completedFuture(parked.remove(arguments[1]));
+                  case "readEach" ->
+                      CompletableFuture.completedFuture(Map.of("test", subscription));
+                  case "isOwner" -> CompletableFuture.completedFuture(arguments[2].equals(owner));
+                  case "progress" ->
+                      CompletableFuture.failedFuture(
+                          new TimeoutException("read " + ++readsOfReports));
+                  case "hasPulses" -> CompletableFuture.completedFuture(hasPulses);
+                  case "beat" -> CompletableFuture.completedFuture(++beats);
+                  default -> throw new AssertionError("there is one instance: " + method);
+                });
   }
 
   private Optional<Progress> take(Object next) {

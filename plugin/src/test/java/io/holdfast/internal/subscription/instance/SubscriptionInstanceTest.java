@@ -102,7 +102,8 @@ class SubscriptionInstanceTest {
     feed.append(1);
     instance.pass(SECOND.multipliedBy(31));
     assertThat(store.last().state()).isEqualTo("RETRYING");
-    assertThat(store.last().error()).isEqualTo("its handler has not completed event 1 of stream 's'");
+    assertThat(store.last().error())
+        .isEqualTo("its handler has not completed event 1 of stream 's'");
     instance.release();
     assertThat(store.last().state()).isEqualTo("RUNNING");
   }
@@ -226,9 +227,12 @@ class SubscriptionInstanceTest {
   void parksAnUnreadableEventAndReadsOnAfterIt() {
     feed.append(1);
     feed.appendUnreadable();
-    feed.append(1); TestInstance instance = start(); instance.pass(SECOND); assertThat(instance.calls()).containsExactly(1L, 3L);
- assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(2L);
- instance.pass(SECOND);
+    feed.append(1);
+    TestInstance instance = start();
+    instance.pass(SECOND);
+    assertThat(instance.calls()).containsExactly(1L, 3L);
+    assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(2L);
+    instance.pass(SECOND);
     assertThat(store.offset()).isEqualTo(after(3));
   }
 
@@ -400,7 +404,10 @@ class SubscriptionInstanceTest {
     instance.run();
     feed.fail();
     instance.pass(SECOND);
-    assertThat(feed.isOpen()).as("during a call of the handler").isFalse(); instance.release(); instance.pass(Duration.ofMillis(100)); assertThat(instance.calls()).containsExactly(1L, 2L);
+    assertThat(feed.isOpen()).as("during a call of the handler").isFalse();
+    instance.release();
+    instance.pass(Duration.ofMillis(100));
+    assertThat(instance.calls()).containsExactly(1L, 2L);
     assertThat(store.last().state()).isEqualTo("RUNNING");
   }
 
@@ -491,7 +498,9 @@ class SubscriptionInstanceTest {
             List.of(3L),
             List.of(3L),
             List.of(3L),
-            List.of(4L), List.of(6L)); assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(3L, 5L);
+            List.of(4L),
+            List.of(6L));
+    assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(3L, 5L);
     instance.pass(SECOND);
     assertThat(store.offset()).isEqualTo(after(6));
   }

@@ -64,7 +64,13 @@ final class TestInstance {
   private InstanceRunner create(MemoryStore store, MemoryFeed feed, EventHandling handling) {
     SubscriptionNode node =
         new SubscriptionNode(
-            "test", SETTINGS, store.proxy(), loop.clocks(), UUID::randomUUID, () -> false, loop::hasEnded,
+            "test",
+            SETTINGS,
+            store.proxy(),
+            loop.clocks(),
+            UUID::randomUUID,
+            () -> false,
+            loop::hasEnded,
             (problem, text) -> {
               if (problem == Problem.SUBSCRIPTION_STUCK) {
                 stuck.add(text);

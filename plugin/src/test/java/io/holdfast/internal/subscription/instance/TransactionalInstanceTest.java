@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 /** Handlers that store the offset with their data. */
 class TransactionalInstanceTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
-  
 
   /** The database of a handler. Transactions are carried out when the test says so. */
   private static final class Database implements TransactionalFeedHandler {
@@ -31,7 +30,6 @@ class TransactionalInstanceTest {
     private final Set<Long> refused = new TreeSet<>();
     private Optional<String> offset = Optional.empty();
     private boolean isAway;
-    
 
     @Override
     public CompletionStage<Optional<String>> offset(int instance) {
@@ -67,7 +65,6 @@ class TransactionalInstanceTest {
       }
       offset = Optional.of(change.after());
       effects.addAll(versions);
-      
     }
 
     /** Carries out a transaction that was begun, perhaps by an instance that has crashed since. */
@@ -151,5 +148,4 @@ class TransactionalInstanceTest {
     assertThat(database.offset).contains(MemoryFeed.after(2).toString());
     assertThat(store.offset()).isEqualTo(MemoryFeed.after(2));
   }
-
-  }
+}
