@@ -24,6 +24,8 @@ import io.holdfast.testkit.CassandraExtension;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -87,11 +89,17 @@ class FrozenNodeTest {
     try (Postgres postgres = new Postgres();
         MariaDb mariaDb = new MariaDb();
         HikariDataSource first = EffectLog.pool(postgres.url());
-        HikariDataSource second = EffectLog.pool(mariaDb.url("seats"))) {
+        HikariDataSource second = EffectLog.pool(mariaDb.url("seats"));
+        Connection operator = DriverManager.getConnection(postgres.url())) {
       List<HikariDataSource> pools = List.of(first, second);
       pools.forEach(pool -> pool.setMaximumPoolSize(4));
       pools.forEach(pool -> pool.setConnectionTimeout(Patience.LIMIT.toMillis()));
       List<EffectLog> logs = pools.stream().map(pool -> new EffectLog(pool).create()).toList();
+      // This session is silent for longer, and holds an offset that no instance uses.
+      logs.get(0).execute(JdbcReadModel.schema());
+      logs.get(0).execute("INSERT INTO holdfast_offsets VALUES ('in-postgres', 9, '10/')");
+      operator.setAutoCommit(false);
+      EffectLog.execute(operator, "SELECT * FROM holdfast_offsets FOR UPDATE");
       EventStore store = join(system, system.address());
       get(store.streams("Booking", Booking.class).append("1", new Booked(1), new Booked(2)));
 
@@ -120,6 +128,7 @@ class FrozenNodeTest {
       }
       models.forEach(ReadModelContract::catchUp);
       logs.forEach(log -> log.assertEqualTo(store, List.of("Booking|1")));
+      assertThat(operator.isValid(0)).as("the session that is not Holdfast's").isTrue();
     } finally {
       frozen.kill();
       Stages.end(system);

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract on MariaDB, with the events in memory. */
 @Tag("slow")
@@ -58,9 +60,10 @@ class MariaDbReadModelTest extends ReadModelContract {
     server.close();
   }
 
-  @Test
-  void aTimeoutEndsAStatementThatHangs() {
-    assertATimeoutEnds("SELECT SLEEP(3600)");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTimeoutEndsAStatementThatHangs(boolean isOfFramework) {
+    assertATimeoutEnds("SELECT SLEEP(3600)", isOfFramework);
   }
 
   /** MariaDB rolls back the whole of the smaller transaction, and then begins another one. */
@@ -108,12 +111,15 @@ class MariaDbReadModelTest extends ReadModelContract {
   }
 
   @Test
-  void hasRoomForTheVersionsOfManyLongIds() {
-    for (int i = 0; i < 400; i++) {
-      append(i + "x".repeat(200), new Booked(1));
-    }
+  void createsTablesWithRoomForLongOffsetsAndLargeBatches() {
+    append("a", new Booked(1));
     assertComplete(start());
-    assertThat(log.count("holdfast_batches WHERE LENGTH(versions) > 65535")).isPositive();
+    log.execute(
+        """
+        INSERT INTO holdfast_offsets VALUES ('other', 0, REPEAT('x', 3000000));
+        INSERT INTO holdfast_batches VALUES ('other', 0, 0, 1, REPEAT('x', 3000000))""");
+    assertThat(log.count("holdfast_offsets WHERE LENGTH(feed_offset) = 3000000")).isEqualTo(1);
+    assertThat(log.count("holdfast_batches WHERE LENGTH(versions) = 3000000")).isEqualTo(1);
   }
 
   @Test

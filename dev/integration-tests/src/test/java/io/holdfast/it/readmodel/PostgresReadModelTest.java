@@ -69,9 +69,24 @@ class PostgresReadModelTest extends ReadModelContract {
     postgres.close();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTimeoutEndsAStatementThatHangs(boolean isOfFramework) {
+    assertATimeoutEnds("SELECT pg_sleep(3600)", isOfFramework);
+  }
+
   @Test
-  void aTimeoutEndsAStatementThatHangs() {
-    assertATimeoutEnds("SELECT pg_sleep(3600)");
+  void limitsTheWaitForAnswersInItsOwnTransactionsOnly() throws SQLException {
+    CompletableFuture<Integer> limit = new CompletableFuture<>();
+    then = (connection, event) -> limit.complete(connection.getNetworkTimeout());
+    pool.setMaximumPoolSize(1);
+    append("a", new Booked(1));
+    assertComplete(start());
+    assertThat(Duration.ofMillis(get(limit))).hasMinutes(5);
+    try (Connection connection = pool.getConnection()) {
+      assertThat(connection.getNetworkTimeout()).isZero();
+    }
+    assertThat(log.count("pg_settings WHERE name = 'lock_timeout' AND setting = '0'")).isEqualTo(1);
   }
 
   @ParameterizedTest

@@ -303,11 +303,12 @@ abstract class ReadModelContract {
                     && (methods.contains("storeOffset") || methods.contains("lockOffsets")));
   }
 
-  void assertATimeoutEnds(String endlessStatement) {
+  /** A framework creates its statements past the connection that the handler gets. */
+  void assertATimeoutEnds(String endlessStatement, boolean isOfFramework) {
     then =
         (connection, event) -> {
           if (calls.get() == 1) {
-            EffectLog.execute(connection, endlessStatement);
+            EffectLog.execute(isOfFramework ? connection.unwrap(Connection.class) : connection, endlessStatement);
           }
         };
     builder.handlerTimeout(Duration.ofSeconds(2));
