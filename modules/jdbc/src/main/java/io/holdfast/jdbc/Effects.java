@@ -19,12 +19,16 @@ import java.util.Set;
  */
 record Effects(
     Transaction transaction,
-    Ledger ledger,
     Versions versions,
+    boolean mayHaveParked,
     JdbcHandler<List<StreamDomainEvent<?>>> handler) {
+  private Ledger ledger() {
+    return transaction.ledger();
+  }
+
   /** Applies the new ones of some events. */
   void apply(List<FeedEvent> events) throws Exception {
-    Set<String> parked = ledger.parkedStreams();
+    Set<String> parked = mayHaveParked ? ledger().parkedStreams() : Set.of();
     for (FeedEvent given : events) {
       if (parked.contains(given.event().streamId())) {
         unparkIfFirst(given.event().streamId(), given.event().version());
@@ -34,9 +38,9 @@ record Effects(
   }
 
   private void unparkIfFirst(String stream, long version) throws SQLException {
-    List<Long> parked = ledger.parked(stream, version);
+    List<Long> parked = ledger().parked(stream, version);
     if (parked.equals(List.of(version))) {
-      ledger.unpark(stream, version);
+      ledger().unpark(stream, version);
     } else if (!parked.isEmpty()) {
       throw new UnsettledException(stream, parked.get(0));
     }
@@ -48,21 +52,21 @@ record Effects(
    */
   void replay(String stream, long version, List<FeedEvent> parts) throws Exception {
     if (parts.isEmpty()) {
-      ledger.unpark(stream, version);
-    } else if (ledger.parked(stream, version).contains(version)) {
+      ledger().unpark(stream, version);
+    } else if (ledger().parked(stream, version).contains(version)) {
       apply(parts);
     }
   }
 
   void park(String stream, long version) throws SQLException {
     if (isNew(stream, version)) {
-      ledger.park(stream, version);
+      ledger().park(stream, version);
     }
   }
 
   private void applyNew(List<FeedEvent> events) throws Exception {
     Map<String, Long> before =
-        versions.read(ledger, events.stream().map(given -> given.event().streamId()).toList());
+        versions.read(ledger(), events.stream().map(given -> given.event().streamId()).toList());
     Map<String, Long> after = new HashMap<>();
     List<StreamDomainEvent<?>> fresh = new ArrayList<>();
     for (FeedEvent given : events) {
@@ -77,11 +81,11 @@ record Effects(
     }
     if (!fresh.isEmpty()) {
       transaction.call(connection -> handler.handle(connection, fresh));
-      versions.store(ledger, after);
+      versions.store(ledger(), after);
     }
   }
 
   private boolean isNew(String stream, long version) throws SQLException {
-    return version > versions.read(ledger, Set.of(stream)).getOrDefault(stream, 0L);
+    return version > versions.read(ledger(), Set.of(stream)).getOrDefault(stream, 0L);
   }
 }

@@ -38,6 +38,8 @@ record Ledger(Dialect dialect, String name) {
       "SELECT feed_offset FROM holdfast_offsets WHERE read_model = ? AND instance_nr = ? FOR UPDATE";
   private static final String UPDATE_OFFSET =
       "UPDATE holdfast_offsets SET feed_offset = ? WHERE read_model = ? AND instance_nr = ?";
+  private static final String IS_RESTORED =
+      " AND NOT EXISTS (" + PostgresDialect.MISSING_KEYS + ")";
   private static final String VERSIONS =
       "SELECT stream_key, version FROM holdfast_streams WHERE read_model = ? AND stream_key ";
   private static final String INSERT_VERSIONS =
@@ -51,6 +53,14 @@ record Ledger(Dialect dialect, String name) {
   record Share(int instance, int instances) {
     static final Share ALL = new Share(0, 1);
   }
+
+  /**
+   * The facts that each batch needs, in one round trip.
+   *
+   * @param batches the number of rows in {@code holdfast_batches} that may be of a share
+   * @param lastId their highest id
+   */
+  record Summary(int batches, long lastId, boolean hasParked) {}
 
   private interface RowReader {
     void read(ResultSet row) throws SQLException;
@@ -111,19 +121,32 @@ record Ledger(Dialect dialect, String name) {
           change.after());
       return true;
     }
-    if (!isPostgres()) {
-      // Other databases may compare long strings without their case, or not at all.
-      boolean isExpected = lockOffset(change.instance()).equals(change.before());
-      if (isExpected) {
-        execute(UPDATE_OFFSET, List.of(List.of(change.after(), name, change.instance())));
-      }
-      return isExpected;
+    if (isPostgres()) {
+      return replaceIf(change, "");
     }
+    // Other databases may compare long strings without their case, or not at all.
+    boolean isExpected = lockOffset(change.instance()).equals(change.before());
+    if (isExpected) {
+      execute(UPDATE_OFFSET, List.of(List.of(change.after(), name, change.instance())));
+    }
+    return isExpected;
+  }
+
+  /** Like {@link #storeOffset}, but fails while a restore fills the tables. */
+  boolean storeOffsetUnlessRestoring(OffsetChange change) throws SQLException {
+    if (isPostgres() && change.before().isPresent() && replaceIf(change, IS_RESTORED)) {
+      return true; // The usual case takes one round trip.
+    }
+    boolean isStored = storeOffset(change);
+    LedgerSchema.requireRestored(this);
+    return isStored;
+  }
+
+  private boolean replaceIf(OffsetChange change, String condition) throws SQLException {
+    String before = change.before().orElseThrow();
     try (PreparedStatement statement =
-        connection()
-            .prepareStatement(
-                UPDATE_OFFSET + " AND feed_offset = ?")) {
-      bind(statement, List.of(change.after(), name, change.instance(), change.before().get()));
+        connection().prepareStatement(UPDATE_OFFSET + " AND feed_offset = ?" + condition)) {
+      bind(statement, List.of(change.after(), name, change.instance(), before));
       return statement.executeUpdate() == 1;
     }
   }
@@ -148,11 +171,13 @@ record Ledger(Dialect dialect, String name) {
     storeOffset(new OffsetChange(instance, before, offset));
   }
 
-  boolean hasBatches(Share share, int count, long lastId) throws SQLException {
-    List<Boolean> found = new ArrayList<>();
+  Summary summary(Share share) throws SQLException {
+    List<Summary> found = new ArrayList<>();
     query(
-        "SELECT COUNT(*), MAX(id)" + BATCHES,
-        row -> found.add(row.getInt(1) == count && row.getLong(2) == lastId),
+        "SELECT COUNT(*), MAX(id), (SELECT COUNT(*) FROM holdfast_parked WHERE read_model = ?)"
+            + BATCHES,
+        row -> found.add(new Summary(row.getInt(1), row.getLong(2), row.getLong(3) > 0)),
+        name,
         share.instance(),
         share.instances());
     return found.get(0);

@@ -97,9 +97,10 @@ final class LedgerTransactions implements LedgerStore {
         share.instances(),
         transaction -> {
           Ledger ledger = transaction.ledger();
-          Versions versions = Versions.of(ledger, share, remembered.remove(share.instance()));
+          Ledger.Summary stored = ledger.summary(share);
+          Versions versions = Versions.of(ledger, share, stored, remembered.remove(share.instance()));
           try {
-            step.run(new Effects(transaction, ledger, versions, definition.handler()));
+            step.run(new Effects(transaction, versions, stored.hasParked(), definition.handler()));
           } finally {
             remembered.put(share.instance(), versions);
           }
@@ -113,8 +114,8 @@ final class LedgerTransactions implements LedgerStore {
     database.exclusively(
         transaction -> {
           Ledger ledger = transaction.ledger();
-          Versions versions = Versions.of(ledger, Ledger.Share.ALL, null);
-          new Effects(transaction, ledger, versions, definition.handler())
+          Versions versions = Versions.unpacked(ledger, Ledger.Share.ALL);
+          new Effects(transaction, versions, true, definition.handler())
               .replay(stream, version, parts);
         });
     return DONE;

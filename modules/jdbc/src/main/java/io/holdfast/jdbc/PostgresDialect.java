@@ -27,7 +27,7 @@ final class PostgresDialect extends Dialect {
           .formatted(IDENTITY.formatted("pg_backend_pid()", "now()"));
 
   /** {@code pg_restore} drops all keys first, and adds them when it has filled all tables. */
-  private static final String MISSING_KEYS =
+  static final String MISSING_KEYS =
       """
       SELECT 'ALTER TABLE ' || name || ' ADD PRIMARY KEY (' || key_columns || ')' FROM (%s) tables
       WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass(name) AND indisunique)"""

@@ -43,14 +43,20 @@ final class Versions {
   }
 
   /** The versions for a transaction that has locked the offsets of a share. */
-  static Versions of(Ledger ledger, Ledger.Share share, @Nullable Versions remembered)
+  static Versions of(Ledger ledger, Ledger.Share share, Ledger.Summary stored, @Nullable Versions remembered)
       throws SQLException {
     if (remembered != null
         && remembered.share.equals(share)
-        && ledger.hasBatches(share, remembered.rows, remembered.lastId)) {
+        && remembered.rows == stored.batches()
+        && remembered.lastId == stored.lastId()) {
       remembered.unpackIfFull(ledger);
       return remembered;
     }
+    return unpacked(ledger, share);
+  }
+
+  /** The same without memory. */
+  static Versions unpacked(Ledger ledger, Ledger.Share share) throws SQLException {
     Map<String, Long> moved = new HashMap<>();
     for (String batch : ledger.takeBatches(share)) {
       batch
