@@ -56,7 +56,11 @@ final class Database {
     return failure.isEmpty();
   }
 
-  /** Makes sure that the tables exist and can work. */
+  /**
+   * Makes sure that the tables exist and can work.
+   *
+   * @param mayBegin whether missing tables mean a new database
+   */
   void prepare(boolean mayBegin) throws Exception {
     if (mayBegin && definition.createsTables() && !hasTables()) {
       Optional<Failure> refusal =

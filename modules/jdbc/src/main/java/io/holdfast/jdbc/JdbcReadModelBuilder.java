@@ -85,7 +85,8 @@ public final class JdbcReadModelBuilder {
 
   /**
    * Sets how long a transaction may take; by default there is no limit. A longer one is cancelled
-   * and tried again, and parks nothing.
+   * and tried again with fewer events, and parks nothing. Locks are awaited for half of this time,
+   * and at most for 5 seconds.
    */
   public JdbcReadModelBuilder handlerTimeout(Duration timeout) {
     subscription().handlerTimeout(timeout);
@@ -94,8 +95,8 @@ public final class JdbcReadModelBuilder {
   }
 
   /**
-   * Sets whether the tables of {@link JdbcReadModel#schema} are created if they are missing; by
-   * default they are. Otherwise the read model waits for them.
+   * Sets whether the tables of {@link JdbcReadModel#schema} are created if a start or a rebuild
+   * finds them missing; by default they are. Otherwise the read model waits for them.
    */
   public JdbcReadModelBuilder createTables(boolean create) {
     this.createsTables = create;
