@@ -9,8 +9,8 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.LedgerStore.UnsettledException;
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import io.holdfast.jdbc.Transaction.Culprit;
 import io.holdfast.jdbc.Transaction.Failure;
 import io.holdfast.jdbc.Transaction.Work;
@@ -56,7 +56,11 @@ final class Database {
     return failure.isEmpty();
   }
 
-  /** Makes sure that the tables exist and can work. */
+  /**
+   * Makes sure that the tables exist and can work.
+   *
+   * @param mayBegin whether missing tables mean a new database
+   */
   void prepare(boolean mayBegin) throws Exception {
     if (mayBegin && definition.createsTables() && !hasTables()) {
       Optional<Failure> refusal =
