@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -162,8 +161,8 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
   }
 
   /** The instances that this node should run. */
-  SortedSet<Integer> share(String subscription, Subscription definition) {
-    SortedSet<Integer> share = new TreeSet<>();
+  Set<Integer> share(String subscription, Subscription definition) {
+    Set<Integer> share = new TreeSet<>();
     if (members.isHost() && members.isUp() && own.countsIn(definition)) {
       Set<String> hosts = new HashSet<>(members.peers());
       hosts.add(members.self());

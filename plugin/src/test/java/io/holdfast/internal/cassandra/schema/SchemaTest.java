@@ -37,7 +37,7 @@ class SchemaTest {
           entry("snapshot_chunks", 3),
           entry("stream_snapshots", 8),
           entry("subscriptions", 5),
-          entry("subscription_instances", 10),
+          entry("subscription_instances", 9),
           entry("parked_events", 9),
           entry("durable_states", 9),
           entry("event_copies", 4),

@@ -226,7 +226,11 @@ final class ModelLog {
         return;
       }
       machine
-          .request(() -> read.apply(next, next = entries.size()))
+          .request(() -> {
+ int first = next;
+ next = entries.size();
+ return read.apply(first, next);
+ })
           .thenCompose(
               found -> found.isEmpty() ? completedFuture(Optional.of(found)) : follower.sift(found))
           .thenCompose(

@@ -111,7 +111,7 @@ final class ModelRows {
     try {
       return now((CompletionStage<?>) method.invoke(rows, values));
     } catch (IllegalAccessException | InvocationTargetException e) {
-      throw new AssertionError(e);
+      throw new LinkageError(method.getName(), e);
     }
   }
 

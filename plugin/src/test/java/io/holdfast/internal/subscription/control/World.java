@@ -183,7 +183,7 @@ final class World {
   }
 
   long latency() {
-    return 1 + random.nextInt(isFault() ? 4_000 : 10);
+    return 1L + random.nextInt(isFault() ? 4_000 : 10);
   }
 
   private void mayLose() {
