@@ -1,202 +1,242 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import static io.holdfast.internal.subscription.SubscriptionFailures.ALL_STREAMS;
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.subscription.HandlerCalls;
-import io.holdfast.internal.subscription.LedgerHandler.DatabaseException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
-import java.util.regex.Pattern;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.internal.subscription.LedgerStore.Contents;
+import io.holdfast.internal.subscription.LedgerStore.UnsettledException;
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import io.holdfast.jdbc.Transaction.Culprit;
+import io.holdfast.jdbc.Transaction.Failure;
+import io.holdfast.jdbc.Transaction.Work;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Runs transactions, and decides whose fault a failure is. Only the application's code and the
- * commit can fail because of an event. Every other failure is a {@link DatabaseException}.
- * Thread-safe.
+ * Runs the transactions of a read model on one node, and decides whose fault a failure is.
+ *
+ * <p>A failure is that of the events if it comes from the application's part of a transaction in
+ * which Holdfast's own statements have worked, unless the connection is lost or the database names
+ * another cause. Every other failure is an {@link OutageException}. Thread-safe.
  */
 final class Database {
-  /**
-   * The classes of SQLSTATE that an event can cause: no data, cardinality, bad data, a constraint,
-   * a trigger, a check option, a value above a limit, and errors that procedures raise. A missing
-   * table or right would fail all events alike.
-   */
-  private static final Pattern ABOUT_DATA = Pattern.compile("(02|21|22|23|27|44|45|54|P0)...");
+  private final Definition definition;
+  private final TransactionRunner runner;
+  private final Transaction.Binding binding;
+  private final OffsetMemory memory;
+  private final Turns turns = new Turns();
 
-  private static final int VALIDATION_SECONDS = 5;
-
-  interface Transaction<T> {
-    T run(Ledger ledger) throws Exception;
+  Database(
+      Definition definition,
+      TransactionRunner runner,
+      Transaction.Binding binding,
+      OffsetMemory memory) {
+    this.definition = definition;
+    this.runner = runner;
+    this.binding = binding;
+    this.memory = memory;
   }
 
-  /** Carries a failure that counts against the events out of its transaction. */
-  private static final class BlamedException extends Exception {
-    private static final long serialVersionUID = 1L;
-    private final Exception failure;
+  /** Whether the tables can be read. This needs no right to create tables. */
+  private boolean hasTables() throws Exception {
+    Optional<Failure> failure =
+        attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.read(t.ledger()));
+    if (failure.isPresent()
+        && (!failure.get().hasConnection() || SqlFailures.isConflict(failure.get().cause()))) {
+      throw verdict(failure.get(), bookkeeping());
+    }
+    return failure.isEmpty();
+  }
 
-    BlamedException(Exception failure) {
-      super(null, failure);
-      this.failure = failure;
+  /**
+   * Makes sure that the tables exist and can work.
+   *
+   * @param mayBegin whether missing tables mean a new database
+   */
+  void prepare(boolean mayBegin) throws Exception {
+    if (mayBegin && definition.createsTables() && !hasTables()) {
+      Optional<Failure> refusal =
+          attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.create(t.ledger()));
+      // Another instance may have created them at the same time.
+      if (refusal.isPresent() && !hasTables()) {
+        throw LedgerSchema.unreadable(refusal.get().cause());
+      }
+    }
+    Optional<Failure> failure =
+        attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.requireFit(t.ledger()));
+    if (failure.isPresent()) {
+      throw mayBegin && SqlFailures.isMissingTable(failure.get().cause())
+          ? LedgerSchema.unreadable(failure.get().cause())
+          : verdict(failure.get(), bookkeeping());
     }
   }
 
-  private final Definition definition;
-  private final ConnectionBinding binding;
-
-  /** False again after a failure, because the database may have been replaced. */
-  private volatile boolean hasTables;
-
-  Database(Definition definition, ConnectionBinding binding) {
-    this.definition = definition;
-    this.binding = binding;
+  /** Answers a question. Before the first start has created the tables, they count as empty. */
+  Contents read() throws Exception {
+    AtomicReference<Contents> found = new AtomicReference<>(new Contents(Map.of(), Map.of()));
+    Work query = transaction -> found.set(memory.check(transaction.ledger()::contents));
+    boolean willCreateTables = !memory.hasHadOffset() && definition.createsTables();
+    Failure failure = attempt(PlainTransactions::run, bookkeeping(), query).orElse(null);
+    if (failure != null && !(willCreateTables && SqlFailures.isMissingTable(failure.cause()))) {
+      throw verdict(failure, bookkeeping());
+    }
+    return requireNonNull(found.get());
   }
 
-  /** Runs a transaction with the isolation level of the data source. */
-  <T> T transaction(Transaction<T> work) throws Exception {
-    return connected(ledger -> commit(ledger, work));
+  /** Runs a transaction without the application's code. */
+  void write(Work work) throws Exception {
+    run(PlainTransactions::run, bookkeeping(), work);
   }
 
-  /**
-   * Runs a transaction while no instance has one. It sees all that they committed while it waited.
-   */
-  <T> T exclusively(Transaction<T> work) throws Exception {
-    return connected(
-        ledger -> {
-          Connection connection = ledger.connection();
-          int isolation = connection.getTransactionIsolation();
-          connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-          try {
-            return commit(
-                ledger,
-                same -> {
-                  ledger.lockOffsets();
-                  return work.run(ledger);
-                });
-          } finally {
-            tidy(connection, used -> used.setTransactionIsolation(isolation));
-          }
+  /** Replaces an offset, and nothing else. */
+  void move(OffsetChange change) throws Exception {
+    write(advancing(change, transaction -> {}));
+    memory.remember();
+  }
+
+  /** Runs a transaction that replaces the offset of one of some instances. */
+  void batch(OffsetChange change, int instances, Work work) throws Exception {
+    Limits limits = Limits.ofBatch(definition.handlerTimeout());
+    if (instances == 1) {
+      run(runner, limits, advancing(change, work));
+    } else if (turns.areTaken() || conflicts(limits, change, work)) {
+      Work inTurn =
+          transaction -> {
+            transaction.ledger().lockOffset(0); // This row is the turn among the nodes.
+            advancing(change, work).run(transaction);
+          };
+      turns.take(exclusive().lock(), () -> run(runner, limits, inTurn));
+    }
+    memory.remember();
+  }
+
+  /** Runs a batch beside those of other instances, and tells whether they were in its way. */
+  private boolean conflicts(Limits limits, OffsetChange change, Work work) throws Exception {
+    Work impatient =
+        transaction -> {
+          transaction.ledger().dialect().noticeDeadlocksEarly();
+          work.run(transaction);
+        };
+    Optional<Failure> failure = attempt(runner, limits, advancing(change, impatient));
+    if (failure.isEmpty()) {
+      return false;
+    } else if (!failure.get().hasOffset() || !SqlFailures.isConflict(failure.get().cause())) {
+      throw verdict(failure.get(), limits);
+    }
+    turns.conflicted();
+    return true;
+  }
+
+  private Work advancing(OffsetChange change, Work work) {
+    return transaction -> {
+      if (change.before().isEmpty()) {
+        memory.check(transaction.ledger()::contents);
+      }
+      transaction.advance(change);
+      work.run(transaction);
+    };
+  }
+
+  /** Runs a transaction while no instance has one. */
+  void exclusively(Work work) throws Exception {
+    run(
+        runner,
+        exclusive(),
+        transaction -> {
+          Ledger ledger = transaction.ledger();
+          // The lock misses rows that a restore has replaced while it waited.
+          memory.check(() -> new Contents(ledger.lockOffsets(), Map.of()));
+          LedgerSchema.requireRestored(ledger);
+          work.run(transaction);
         });
   }
 
-  private <T> T connected(Transaction<T> work) throws Exception {
-    try (Connection connection = definition.dataSource().getConnection()) {
-      return work.run(new Ledger(connection, LedgerSchema.key(definition.name())));
-    } catch (BlamedException e) {
-      throw e.failure;
-    } catch (DatabaseException e) {
-      throw e;
+  /** Runs a transaction with the failures of {@link JdbcReadModel#rebuild}. */
+  void rebuild(Work work) {
+    try {
+      prepare(true);
     } catch (Exception e) {
-      hasTables = false;
-      throw new DatabaseException(e.toString(), e);
+      throw new UnavailableException(ALL_STREAMS, unchanged(e), e);
+    }
+    Limits limits = Limits.ofRebuild(definition.handlerTimeout());
+    Failure failure = attempt(runner, limits, work).orElse(null);
+    if (failure == null) {
+      memory.remember();
+      return;
+    }
+    Exception cause = failure.cause();
+    if (failure.isCommitting()) {
+      throw new UnknownOutcomeException(
+          ALL_STREAMS,
+          "read model '%s' may have begun its rebuild; call rebuild again: %s"
+              .formatted(definition.name(), cause),
+          cause);
+    } else if (failure.culprit() == Culprit.APPLICATION) {
+      throw new RejectedException(ALL_STREAMS, unchanged(cause), cause);
+    } else if (cause instanceof RejectedException rejected) {
+      throw rejected;
+    }
+    throw new UnavailableException(ALL_STREAMS, unchanged(verdict(failure, limits)), cause);
+  }
+
+  private String unchanged(Exception failure) {
+    return "read model '%s' is unchanged, because its rebuild has failed: %s"
+        .formatted(definition.name(), failure);
+  }
+
+  private void run(TransactionRunner through, Limits limits, Work work) throws Exception {
+    Optional<Failure> failure = attempt(through, limits, work);
+    if (failure.isPresent()) {
+      throw verdict(failure.get(), limits);
     }
   }
 
-  private <T> T commit(Ledger ledger, Transaction<T> work) throws Exception {
-    Connection connection = ledger.connection();
-    boolean autoCommit = connection.getAutoCommit();
-    connection.setAutoCommit(false);
-    try {
-      if (!hasTables) {
-        LedgerSchema.require(connection, definition.createsTables());
-        hasTables = true;
-      }
-      T result = work.run(ledger);
-      blaming(connection, Connection::commit); // It checks deferred constraints.
-      return result;
-    } finally {
-      tidy(
-          connection,
-          used -> {
-            used.rollback();
-            used.setAutoCommit(autoCommit);
-          });
+  private Optional<Failure> attempt(TransactionRunner through, Limits limits, Work work) {
+    return new Transaction(definition, binding, limits, work).runWith(through);
+  }
+
+  private Exception verdict(Failure failure, Limits limits) {
+    Exception cause = failure.cause();
+    if (cause instanceof OutageException || cause instanceof UnsettledException) {
+      return cause;
+    } else if (failure.culprit() == Culprit.APPLICATION && !SqlFailures.isOutage(cause)) {
+      return SqlFailures.violatesForeignKey(cause) ? new ForeignKeyException(cause) : cause;
+    } else if (!failure.hasOffset() && SqlFailures.isConflict(cause)) {
+      return new OutageException(
+          "waits for a lock on holdfast_offsets, held by %s: %s"
+              .formatted(holders(limits), cause.getMessage()),
+          null);
+    } else if (!failure.hasOffset() && SqlFailures.isMissingTable(cause)) {
+      return memory.hasHadOffset() ? OffsetMemory.missing() : LedgerSchema.unreadable(cause);
     }
+    return new OutageException(cause.toString(), cause);
   }
 
-  private static void tidy(Connection connection, JdbcWork work) throws SQLException {
-    try {
-      work.run(connection);
-    } catch (Exception broken) {
-      connection.close(); // The first failure says more than this one.
-    }
+  private String holders(Limits limits) {
+    List<String> found = new ArrayList<>();
+    Optional<Failure> unknown =
+        attempt(
+            PlainTransactions::run,
+            bookkeeping(),
+            transaction -> found.addAll(transaction.ledger().confrontHolders(limits)));
+    return unknown.isPresent() || found.isEmpty()
+        ? "another transaction"
+        : String.join(" and ", found);
   }
 
-  /** Runs the application's code within a transaction. */
-  void run(Connection connection, JdbcWork work) throws Exception {
-    try (Cancellation cancellation = new Cancellation(connection)) {
-      HandlerCalls.whenGivenUp(cancellation::cancel);
-      binding.run(definition.dataSource(), guarded(connection, cancellation), work);
-    }
+  private Limits bookkeeping() {
+    return Limits.ofBookkeeping(definition.handlerTimeout());
   }
 
-  /** Like {@link #run}, for code that may fail because of an event. */
-  void call(Ledger ledger, JdbcWork work) throws Exception {
-    blaming(ledger.connection(), connection -> run(connection, work));
-  }
-
-  private static void blaming(Connection connection, JdbcWork work) throws Exception {
-    try {
-      work.run(connection);
-    } catch (Exception e) {
-      throw mayBeAboutData(e) && isAlive(connection) ? new BlamedException(e) : e;
-    }
-  }
-
-  /** Frameworks wrap the exceptions of the driver. */
-  private static boolean mayBeAboutData(Exception failure) {
-    Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    boolean isSql = false;
-    for (Throwable next = failure; next != null && seen.add(next); next = next.getCause()) {
-      if (next instanceof SQLException sql) {
-        isSql = true;
-        if (sql.getSQLState() != null) {
-          return ABOUT_DATA.matcher(sql.getSQLState()).matches();
-        }
-      }
-    }
-    return !isSql;
-  }
-
-  static boolean isAlive(Connection connection) throws SQLException {
-    return connection.isValid(VALIDATION_SECONDS);
-  }
-
-  /** A handler that ended the transaction would separate its effects from the offset. */
-  private static Connection guarded(Connection connection, Cancellation cancellation) {
-    return (Connection)
-        Proxy.newProxyInstance(
-            Database.class.getClassLoader(),
-            new Class<?>[] {Connection.class},
-            (proxy, method, arguments) -> {
-              String called = method.getName();
-              if (called.equals("commit")
-                  || (called.equals("rollback") && arguments == null)
-                  || (called.equals("setAutoCommit") && arguments[0].equals(true))) {
-                throw new SQLException(
-                    "%s is not allowed: the read model ends the transaction. Return to commit, or throw to roll back"
-                        .formatted(called),
-                    "2D000");
-              }
-              try {
-                return switch (called) {
-                  case "close" -> null;
-                  case "equals" -> proxy == arguments[0];
-                  default -> {
-                    Object result = method.invoke(connection, arguments);
-                    if (result instanceof Statement statement) {
-                      cancellation.add(statement);
-                    }
-                    yield result;
-                  }
-                };
-              } catch (InvocationTargetException e) {
-                throw requireNonNull(e.getCause());
-              }
-            });
+  private Limits exclusive() {
+    return Limits.ofExclusive(definition.handlerTimeout());
   }
 }

@@ -14,6 +14,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class JdbcReadModelBuilder {
   private @Nullable DurableSubscriptionBuilder subscription;
   private FeedFilter filter = FeedFilter.all();
   private int batchSize = 1_000;
+  private Optional<Duration> handlerTimeout = Optional.empty();
   private boolean createsTables = true;
 
   JdbcReadModelBuilder(DataSource dataSource, String name) {
@@ -83,16 +85,18 @@ public final class JdbcReadModelBuilder {
 
   /**
    * Sets how long a transaction may take; by default there is no limit. A longer one is cancelled
-   * and tried again, and parks nothing.
+   * and tried again with fewer events, and parks nothing. Locks are awaited for half of this time,
+   * and at most for 5 seconds.
    */
   public JdbcReadModelBuilder handlerTimeout(Duration timeout) {
     subscription().handlerTimeout(timeout);
+    handlerTimeout = Optional.of(timeout);
     return this;
   }
 
   /**
-   * Sets whether the tables of {@link JdbcReadModel#schema} are created if they are missing; by
-   * default they are. Otherwise the read model waits for them.
+   * Sets whether the tables of {@link JdbcReadModel#schema} are created if a start or a rebuild
+   * finds them missing; by default they are. Otherwise the read model waits for them.
    */
   public JdbcReadModelBuilder createTables(boolean create) {
     this.createsTables = create;
@@ -124,8 +128,9 @@ public final class JdbcReadModelBuilder {
       TypedStreams<E> streams, JdbcHandler<List<StreamDomainEvent<E>>> handler) {
     requireNonNull(handler, "handler");
     return filter(filter.entityType(streams.entityType()))
-        .buildInBatches(
+        .define(
             streams.store(),
+            streams.eventType(),
             (connection, events) -> {
               List<StreamDomainEvent<E>> typed =
                   events.stream()
@@ -144,14 +149,21 @@ public final class JdbcReadModelBuilder {
    */
   public JdbcReadModel buildInBatches(
       EventStore store, JdbcHandler<List<StreamDomainEvent<?>>> handler) {
+    return define(store, Object.class, handler);
+  }
+
+  private JdbcReadModel define(
+      EventStore store, Class<?> payloadType, JdbcHandler<List<StreamDomainEvent<?>>> handler) {
     Definition definition =
         new Definition(
             dataSource,
             name,
             createsTables,
             batchSize,
+            handlerTimeout,
             subscription().filter(filter),
             requireNonNull(store, "store"),
+            payloadType,
             requireNonNull(handler, "handler"));
     subscription = null;
     return new JdbcReadModel(definition);

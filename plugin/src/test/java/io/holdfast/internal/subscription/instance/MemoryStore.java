@@ -4,8 +4,6 @@ package io.holdfast.internal.subscription.instance;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.FeedPosition;
-import io.holdfast.internal.subscription.EventHandling;
-import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
@@ -44,6 +42,11 @@ final class MemoryStore {
   private Subscription subscription =
       new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, false, 0, 0);
   private @Nullable Object owner;
+  private int beats;
+  private int readsOfReports;
+
+  /** Whether all nodes know pulses. */
+  boolean hasPulses;
 
   /** Delays the next such operation until the future completes. A failure has no effect. */
   CompletableFuture<Void> delay(Operation operation) {
@@ -78,6 +81,17 @@ final class MemoryStore {
   void reset() {
     subscription =
         new Subscription(1, UUID.randomUUID(), FeedPosition.BEGINNING, subscription.paused(), 0, 0);
+  }
+
+  /** Asks for another number of instances; 0 withdraws it. */
+  void setNextInstances(int next) {
+    subscription =
+        new Subscription(1, subscription.generation(), subscription.beginning(), false, 0, next);
+  }
+
+  /** How often a report was read. That always fails. */
+  int readsOfReports() {
+    return readsOfReports;
   }
 
   UUID generation() {
@@ -126,34 +140,46 @@ final class MemoryStore {
         : permissions.remove().thenApply(permitted -> effect.get());
   }
 
-  /** The store as a new owner sees it. */
-  InstanceStore forOwner() {
-    SubscriptionStore store =
-        (SubscriptionStore)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {SubscriptionStore.class},
-                (proxy, method, arguments) ->
-                    switch (method.getName()) {
-                      case "take" -> answer(Operation.TAKE, () -> take(arguments[2]));
-                      case "read" -> answer(Operation.READ, () -> subscription);
-                      case "checkpoint" ->
-                          answer(
-                              Operation.CHECKPOINT,
-                              () ->
-                                  arguments[2].equals(owner)
-                                      && written.add((Progress) arguments[3]));
-                      case "park" -> answer(Operation.PARK, () -> park((ParkedEvent) arguments[1]));
-                      case "parked" ->
-                          CompletableFuture.completedFuture(
-                              parked((long) arguments[3], (long) arguments[4]));
-                      default -> throw new AssertionError("there is one instance: " + method);
-                    });
-    return new InstanceStore(
-        new ParkedRows(store, "test", subscription),
-        EventHandling.oneByOne(CompletableFuture::completedFuture),
-        0,
-        UUID.randomUUID());
+  Subscription definition() {
+    return subscription;
+  }
+
+  /** How often a pulse has beaten. */
+  int beats() {
+    return beats;
+  }
+
+  SubscriptionStore proxy() {
+    return (SubscriptionStore)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {SubscriptionStore.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "take" -> answer(Operation.TAKE, () -> take(arguments[2]));
+                  case "read" -> answer(Operation.READ, () -> subscription);
+                  case "checkpoint" ->
+                      answer(
+                          Operation.CHECKPOINT,
+                          () -> arguments[2].equals(owner) && written.add((Progress) arguments[3]));
+                  case "park" -> answer(Operation.PARK, () -> park((ParkedEvent) arguments[1]));
+                  case "parked" ->
+                      CompletableFuture.completedFuture(
+                          arguments.length == 2
+                              ? List.copyOf(parked)
+                              : parked((long) arguments[3], (long) arguments[4]));
+                  case "removeParked" ->
+                      CompletableFuture.completedFuture(parked.remove(arguments[1]));
+                  case "readEach" ->
+                      CompletableFuture.completedFuture(Map.of("test", subscription));
+                  case "isOwner" -> CompletableFuture.completedFuture(arguments[2].equals(owner));
+                  case "progress" ->
+                      CompletableFuture.failedFuture(
+                          new TimeoutException("read " + ++readsOfReports));
+                  case "hasPulses" -> CompletableFuture.completedFuture(hasPulses);
+                  case "beat" -> CompletableFuture.completedFuture(++beats);
+                  default -> throw new AssertionError("there is one instance: " + method);
+                });
   }
 
   private Optional<Progress> take(Object next) {

@@ -11,7 +11,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.HandlerException;
 import io.holdfast.internal.subscription.instance.MemoryStore.Operation;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
@@ -72,6 +71,44 @@ class SubscriptionInstanceTest {
   }
 
   @Test
+  void leavesItsReportsToThePulseWhileItIsIdle() {
+    store.hasPulses = true;
+    TestInstance instance = start();
+    instance.pass(SECOND.multipliedBy(61));
+    assertThat(store.written()).hasSize(2);
+    assertThat(store.last().pulse()).isNotNull();
+    assertThat(store.beats()).isEqualTo(11);
+
+    instance.holdCalls();
+    feed.append(1);
+    instance.pass(SECOND.multipliedBy(6));
+    assertThat(store.last().pulse()).isNull();
+  }
+
+  @Test
+  void noticesItsSuccessorWhileItIsIdle() {
+    store.hasPulses = true;
+    TestInstance old = start();
+    old.pass(SECOND.multipliedBy(6));
+    assertThat(new TestInstance(store, new MemoryFeed()).hasEnded()).isFalse();
+    old.pass(SECOND.multipliedBy(15));
+    assertThat(old.hasEnded()).isTrue();
+  }
+
+  @Test
+  void doesNotReportThatItRunsWhileItsHandlerHangs() {
+    TestInstance instance = start();
+    instance.holdCalls();
+    feed.append(1);
+    instance.pass(SECOND.multipliedBy(31));
+    assertThat(store.last().state()).isEqualTo("RETRYING");
+    assertThat(store.last().error())
+        .isEqualTo("its handler has not completed event 1 of stream 's'");
+    instance.release();
+    assertThat(store.last().state()).isEqualTo("RUNNING");
+  }
+
+  @Test
   void handlesNoMoreEventsThanItsSettingWhileNoOffsetCanBeStored() {
     TestInstance instance = start();
     store.fail(Operation.CHECKPOINT, 6);
@@ -95,14 +132,14 @@ class SubscriptionInstanceTest {
     instance.refuse(2);
     store.fail(Operation.PARK, 3);
     feed.append(3);
-    // Two pauses of the handler, 100 and 200 ms, and then two of parking.
+    // The handler has two backoffs, of 100 and 200 ms. Those of parking go on from 400 ms.
     instance.pass(Duration.ofMillis(600));
     assertThat(instance.calls()).containsExactly(1L, 2L, 2L, 2L);
     assertThat(store.last().state()).isEqualTo("RETRYING");
     assertThat(store.last().error()).contains("refused 2");
     assertThat(store.parked()).isEmpty();
 
-    instance.pass(Duration.ofMillis(400));
+    instance.pass(Duration.ofMillis(2_600));
     assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(2L);
     assertThat(store.parked()).extracting(ParkedEvent::attempts).containsExactly(3);
     assertThat(instance.calls()).containsExactly(1L, 2L, 2L, 2L, 3L);
@@ -192,9 +229,10 @@ class SubscriptionInstanceTest {
     feed.appendUnreadable();
     feed.append(1);
     TestInstance instance = start();
-    instance.refuse(2);
     instance.pass(SECOND);
-    assertThat(instance.calls()).startsWith(1L, 2L).endsWith(3L);
+    assertThat(instance.calls()).containsExactly(1L, 3L);
+    assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(2L);
+    instance.pass(SECOND);
     assertThat(store.offset()).isEqualTo(after(3));
   }
 
@@ -291,7 +329,7 @@ class SubscriptionInstanceTest {
   }
 
   private static List<String> warnings(Runnable action) {
-    Logger logger = (Logger) LoggerFactory.getLogger(SubscriptionInstance.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(InstanceWatch.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
@@ -368,6 +406,7 @@ class SubscriptionInstanceTest {
     instance.pass(SECOND);
     assertThat(feed.isOpen()).as("during a call of the handler").isFalse();
     instance.release();
+    instance.pass(Duration.ofMillis(100));
     assertThat(instance.calls()).containsExactly(1L, 2L);
     assertThat(store.last().state()).isEqualTo("RUNNING");
   }
@@ -391,6 +430,19 @@ class SubscriptionInstanceTest {
   }
 
   @Test
+  void retriesAHandoverAtIntervalsAndEndsWhenItIsWithdrawn() {
+    TestInstance instance = start();
+    store.setNextInstances(2);
+    instance.pass(SECOND.multipliedBy(5));
+    assertThat(store.readsOfReports()).isEqualTo(5);
+    assertThat(store.last().state()).isEqualTo("STOPPED");
+
+    store.setNextInstances(0);
+    instance.pass(SECOND.multipliedBy(2));
+    assertThat(instance.hasEnded()).isTrue();
+  }
+
+  @Test
   void doesNotCountACallFromBeforeAReset() {
     feed.append(3);
     TestInstance instance = start();
@@ -408,21 +460,6 @@ class SubscriptionInstanceTest {
         .extracting(Progress::offset)
         .last()
         .isEqualTo(after(4));
-  }
-
-  /** Two reads of the definition are under way, and the earlier one is answered last. */
-  @Test
-  void doesNotUndoAResetThatItHasFollowed() {
-    feed.append(2);
-    TestInstance instance = start();
-    CompletableFuture<Void> earlier = store.delayAnswer(Operation.READ);
-    instance.pass(SECOND);
-    store.reset();
-    assertThat(instance.ask(new AwaitedEvents("s", 2, 2, 0, store.generation()))).isNotEmpty();
-    assertThat(instance.calls()).containsExactly(1L, 2L, 1L, 2L);
-    earlier.complete(null);
-    instance.pass(SECOND);
-    assertThat(instance.calls()).containsExactly(1L, 2L, 1L, 2L);
   }
 
   @Test
@@ -462,9 +499,8 @@ class SubscriptionInstanceTest {
             List.of(3L),
             List.of(3L),
             List.of(4L),
-            List.of(5L),
             List.of(6L));
-    assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(3L);
+    assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(3L, 5L);
     instance.pass(SECOND);
     assertThat(store.offset()).isEqualTo(after(6));
   }
