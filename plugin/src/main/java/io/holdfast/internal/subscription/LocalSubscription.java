@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
 /**
@@ -30,7 +31,7 @@ public final class LocalSubscription {
   private final SubscriptionNode node;
   private final EventConsumer consumer;
   private final FeedReader feed;
-  private final SubscriptionMeters meters;
+  private final Supplier<SubscriptionMeters> meters;
   private final Build build;
   private final KnownDefinition definition;
   private final ProgressStore progress;
@@ -47,7 +48,7 @@ public final class LocalSubscription {
       SubscriptionNode node,
       EventConsumer consumer,
       FeedReader feed,
-      SubscriptionMeters meters,
+      Supplier<SubscriptionMeters> meters,
       Subscription first) {
     this.node = node;
     this.consumer = consumer;
@@ -105,8 +106,9 @@ public final class LocalSubscription {
     return build;
   }
 
+  /** The first call registers them. */
   public SubscriptionMeters meters() {
-    return meters;
+    return meters.get();
   }
 
   /** The result of the latest {@link #read}. It never goes back to an earlier one. */

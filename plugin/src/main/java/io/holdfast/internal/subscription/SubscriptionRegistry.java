@@ -97,7 +97,7 @@ public final class SubscriptionRegistry {
             node,
             consumer,
             new StreamedFeed(system, consumer.store()),
-            Measurements.get(system).subscription(scope, consumer.name()),
+            () -> Measurements.get(system).subscription(scope, consumer.name()),
             stored);
     CoordinatedShutdown.get(system)
         .addTask(

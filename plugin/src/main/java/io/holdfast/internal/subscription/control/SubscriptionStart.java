@@ -178,6 +178,7 @@ final class SubscriptionStart {
     return retried(succession::start)
         .thenApply(
             done -> {
+              local.meters(); // They show zeros on a node without instances.
               marker.ifPresent(actor -> offer(local, members, succession, actor));
               return new Started(
                   local, InstanceKeeper.start(system, local, registry, members, succession));

@@ -53,6 +53,9 @@ record InstanceMachine(
   /** The status names a step that takes more than this many heartbeat intervals. */
   private static final int OVERDUE_HEARTBEATS = 6;
 
+  /** A feed that has been open for this many heartbeat intervals can certainly be read. */
+  private static final int STEADY_HEARTBEATS = 2;
+
   record Transition(InstanceState state, List<Effect> effects) {}
 
   /** The state before the first input, which should be {@link Signal#POLLED}. */
@@ -129,7 +132,7 @@ record InstanceMachine(
       } else if (input instanceof Input.Defined defined) {
         defined(defined.orders());
       } else if (input instanceof Input.Delivered delivered) {
-        reading = new Following(Backlog.of(delivered.deliveries()));
+        changeBacklog(empty -> Backlog.of(delivered.deliveries()));
       } else if (input instanceof Input.FeedEnded ended) {
         close();
         reading = new Broken(ended.error());
@@ -138,7 +141,9 @@ record InstanceMachine(
       } else if (input instanceof Input.Reported reported) {
         checkpoint = isFinal(reported.report()) ? Checkpoint.OFF : Checkpoint.written(reported);
       } else if (input instanceof Input.NotReported failed) {
-        effects.add(new Effect.Warn("store its offset", failed.error()));
+        if (!isFinal(failed.report())) {
+          effects.add(new Effect.Warn("store its offset", failed.error()));
+        }
         checkpoint =
             isFinal(failed.report()) ? Checkpoint.OFF : checkpoint.failed(settings, effects::add);
       } else {
@@ -169,16 +174,23 @@ record InstanceMachine(
         case PULSE_ENDED ->
             checkpoint = checkpoint.mode() == Checkpoint.Mode.PULSE ? Checkpoint.FIRST : checkpoint;
         case SUPERSEDED -> end(false);
-        case INSPECTED -> {
-          phase = new Idle();
-          progress = state().isWaiting() ? progress.in(usual()) : progress;
-        }
+        case INSPECTED -> inspected();
         case DISPLACED -> reopen();
         case STILL_HANDING_OVER -> {
           phase = new HandingOver();
           effects.add(new Effect.Wake(Signal.RESTED, settings.pollInterval()));
         }
         case HANDED_OVER -> end(!isStopping);
+      }
+    }
+
+    private void inspected() {
+      phase = new Idle();
+      isInspectionDue = false; // Otherwise slow inspections would leave no turn to events.
+      boolean isSteady =
+          !(reading instanceof Following following) || !now.isBefore(following.steadyAt());
+      if (isSteady && state().isWaiting()) {
+        progress = progress.in(usual());
       }
     }
 
@@ -273,7 +285,8 @@ record InstanceMachine(
       if (orders.definition().paused()) {
         reading = new Placed();
       } else {
-        reading = new Following(Backlog.EMPTY);
+        Instant steadyAt = now.plus(settings.heartbeatInterval().multipliedBy(STEADY_HEARTBEATS));
+        reading = new Following(Backlog.EMPTY, steadyAt);
         effects.add(new Effect.Follow(orders, offset));
       }
     }
@@ -311,11 +324,11 @@ record InstanceMachine(
 
     private void changeBacklog(UnaryOperator<Backlog> change) {
       if (reading instanceof Following following) {
-        reading = new Following(change.apply(following.backlog()));
+        reading = new Following(change.apply(following.backlog()), following.steadyAt());
       }
     }
 
-    /** The status shows the failure until events pass, or an inspection finds nothing to do. */
+    /** The status shows the failure until events pass, or a steady feed has none. */
     private void fail(String operation, String error) {
       progress = progress.retrying(progress.attempts() + 1, error);
       effects.add(new Effect.Warn(operation, error));

@@ -158,8 +158,8 @@ public final class InstanceRunner {
   private void accept(Input input) {
     if (!isClosed) {
       InstanceMachine.Transition next = machine.on(state, input, loop.now());
+      watch.saw(input, state, loop.now());
       state = next.state();
-      watch.saw(input);
       next.effects().forEach(this::carryOut);
     }
   }

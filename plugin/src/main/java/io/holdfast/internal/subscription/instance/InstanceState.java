@@ -58,7 +58,12 @@ record InstanceState(
   /** The place is known, and the instance is paused. */
   record Placed() implements Reading {}
 
-  record Following(Backlog backlog) implements Reading {}
+  /**
+   * The feed is open.
+   *
+   * @param steadyAt from then on, its silence shows that earlier failures are over
+   */
+  record Following(Backlog backlog, Instant steadyAt) implements Reading {}
 
   /** The feed has no event before a later offset, to which the instance moves next. */
   record Skipping(FeedOffset later) implements Reading {}

@@ -33,6 +33,7 @@ final class InstanceWatch {
   /** The time of the event at hand or of the last one, or when there was last nothing to do. */
   private Instant reached;
 
+  private boolean hasOpened;
   private boolean hasNewEvents;
   private boolean hasPassedEvents;
   private Instant lastMove;
@@ -54,10 +55,21 @@ final class InstanceWatch {
     }
   }
 
-  void saw(Input input) {
+  void saw(Input input, InstanceState before, Instant now) {
     hasPassedEvents |= input instanceof Input.Passed;
     if (input == Input.Signal.SUPERSEDED) {
       warn("was started elsewhere too, and stops here");
+    } else if (input instanceof Input.NotReported failed
+        && failed.report().progress().state() == State.STOPPED) {
+      warn("ends, and cannot store its offset: " + failed.error());
+    } else if (input instanceof Input.Opened opened) {
+      if (hasOpened
+          && !opened.offset().equals(before.progress().offset())
+          && !now.isBefore(quietUntil)) {
+        warn("continues at another offset, which somebody has stored");
+        quietUntil = now.plus(WARNING_INTERVAL);
+      }
+      hasOpened = true;
     } else if (input instanceof Input.MustPark parking) {
       parking
           .row()

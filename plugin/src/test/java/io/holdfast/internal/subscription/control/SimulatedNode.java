@@ -113,7 +113,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
                 (problem, text) -> {}),
             consumer,
             history.log.reader(machine, isNewBuild),
-            new SubscriptionMeters("store", ModelRows.NAME),
+            () -> new SubscriptionMeters("store", ModelRows.NAME),
             history.rows.definition());
     this.instances = local.definition().instances();
     this.succession = new Succession(local, this);

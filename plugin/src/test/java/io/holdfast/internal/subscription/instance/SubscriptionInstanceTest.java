@@ -208,6 +208,18 @@ class SubscriptionInstanceTest {
   }
 
   @Test
+  void countsTheFailuresOfAFeedThatFailsSomeTimeAfterEachOpening() {
+    TestInstance instance = start();
+    for (int i = 0; i < 4; i++) {
+      feed.fail();
+      instance.pass(SECOND.multipliedBy(4));
+    }
+    assertThat(store.last().attempts()).isEqualTo(4);
+    instance.pass(SECOND.multipliedBy(10));
+    assertThat(store.last().state()).isEqualTo("RUNNING");
+  }
+
+  @Test
   void storesTheTextOfAFailureAsUnicodeOfLimitedLength() {
     TestInstance instance = start();
     instance.refuse(1, new IllegalStateException("half \uD83D of a pair"));

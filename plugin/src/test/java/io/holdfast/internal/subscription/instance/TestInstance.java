@@ -81,7 +81,7 @@ final class TestInstance {
             node,
             new EventConsumer("test", 1, FeedFilter.all(), handling, feed.store()),
             feed,
-            new SubscriptionMeters("store", "test"),
+            () -> new SubscriptionMeters("store", "test"),
             store.definition()),
         loop,
         0,

@@ -31,26 +31,29 @@ class TransactionalInstanceTest {
     private Optional<String> offset = Optional.empty();
     private boolean isAway;
 
+    /** Reads of the offset wait for this. */
+    private CompletableFuture<Void> answer = completedFuture(null);
+
     @Override
     public CompletionStage<Optional<String>> offset(int instance) {
       return isAway
           ? CompletableFuture.failedFuture(new IllegalStateException("no connection"))
-          : completedFuture(offset);
+          : answer.thenApply(permitted -> offset);
     }
 
     @Override
     public CompletionStage<?> handle(FeedBatch batch) {
-      CompletableFuture<String> answer = new CompletableFuture<>();
+      CompletableFuture<String> result = new CompletableFuture<>();
       inFlight.add(
           () -> {
             try {
               commit(batch);
-              answer.complete("committed");
+              result.complete("committed");
             } catch (IllegalStateException e) {
-              answer.completeExceptionally(e);
+              result.completeExceptionally(e);
             }
           });
-      return answer;
+      return result;
     }
 
     private void commit(FeedBatch batch) {
@@ -107,6 +110,22 @@ class TransactionalInstanceTest {
     store.setPaused(false);
     carryOutAll(instance, SECOND.multipliedBy(2));
     assertThat(database.effects).containsExactly(1L, 2L, 3L, 4L, 5L);
+  }
+
+  @Test
+  void handlesEventsThoughEachReadOfTheOffsetTakesLongerThanAPoll() {
+    MemoryFeed feed = new MemoryFeed(2);
+    TestInstance instance = start(feed);
+    CompletableFuture<Void> slow = new CompletableFuture<>();
+    database.answer = slow;
+    instance.pass(SECOND.multipliedBy(3));
+    feed.append(1);
+    instance.run();
+
+    database.answer = new CompletableFuture<>();
+    slow.complete(null);
+    instance.run();
+    assertThat(database.inFlight).hasSize(1);
   }
 
   @Test
