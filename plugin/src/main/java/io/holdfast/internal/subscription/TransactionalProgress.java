@@ -37,7 +37,10 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
   }
 
   private CompletionStage<?> transaction(List<FeedEvent> events, Optional<OffsetChange> change) {
-    return local.handling().calls().<Object>call(() -> handler.handle(new FeedBatch(events, change)));
+    return local
+        .handling()
+        .calls()
+        .<Object>call(() -> handler.handle(new FeedBatch(events, change)));
   }
 
   @Override
@@ -70,7 +73,8 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
         OffsetChain.Link before = chain.last();
         return reads
             .get()
-            .thenApply(text -> Optional.of(new Position(reported)).filter(any -> before.leadsTo(text)));
+            .thenApply(
+                text -> Optional.of(new Position(reported)).filter(any -> before.leadsTo(text)));
       }
 
       @Override
@@ -158,7 +162,8 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
   /** A handler whose offsets are deleted rebuilds its data, so the beginning stays. */
   @Override
   public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
-    List<OffsetText> firsts = OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
+    List<OffsetText> firsts =
+        OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     CompletionStage<Boolean> isOn = completedFuture(true);
     for (int i = 0; i < firsts.size(); i++) {
       int instance = i;
@@ -166,7 +171,8 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
           isOn.thenCompose(
               soFar ->
                   soFar
-                      ? replace(old, instance, any -> firsts.get(instance)).thenApply(Optional::isPresent)
+                      ? replace(old, instance, any -> firsts.get(instance))
+                          .thenApply(Optional::isPresent)
                       : completedFuture(false));
     }
     return isOn.thenApply(all -> all ? Optional.of(old.beginning()) : Optional.empty());

@@ -308,7 +308,8 @@ abstract class ReadModelContract {
     then =
         (connection, event) -> {
           if (calls.get() == 1) {
-            EffectLog.execute(isOfFramework ? connection.unwrap(Connection.class) : connection, endlessStatement);
+            EffectLog.execute(
+                isOfFramework ? connection.unwrap(Connection.class) : connection, endlessStatement);
           }
         };
     builder.handlerTimeout(Duration.ofSeconds(2));

@@ -25,18 +25,16 @@ import org.slf4j.LoggerFactory;
  *   <li>Instance 0 begins the next generation, with the new number.
  * </ol>
  *
- * <p>Once the handler allows the change, it cannot be undone, and each part can be retried. So after
- * a crash the next owner of the instance continues it. No new instance begins before all old ones
- * have ended.
+ * <p>Once the handler allows the change, it cannot be undone, and each part can be retried. So
+ * after a crash the next owner of the instance continues it. No new instance begins before all old
+ * ones have ended.
  */
 record Handover(LocalSubscription local, int instance, UUID owner) {
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
 
   /** Goes as far as it can without waiting. */
   CompletionStage<Input> next(Subscription old, FeedOffset reported) {
-    return local
-        .read()
-        .thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : over());
+    return local.read().thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : over());
   }
 
   private CompletionStage<Input> over() {
@@ -47,7 +45,11 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
     // The tool knows no handlers, so it may ask for any number.
     Optional<String> obstacle = local.progress().obstacle(old.instances(), old.nextInstances());
     if (obstacle.isPresent()) {
-      LOG.warn("Subscription '{}' keeps its {} instances: {}", local.name(), old.instances(), obstacle.get());
+      LOG.warn(
+          "Subscription '{}' keeps its {} instances: {}",
+          local.name(),
+          old.instances(),
+          obstacle.get());
       return local.store().setNextInstances(local.name(), old, 0).thenCompose(done -> over());
     }
     return finalOffset(old, instance)
@@ -67,13 +69,22 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
         .thenApply(
             found ->
                 found
-                    .filter(last -> last.generation().equals(old.generation()) && last.state().equals(Progress.HANDED_OVER))
+                    .filter(
+                        last ->
+                            last.generation().equals(old.generation())
+                                && last.state().equals(Progress.HANDED_OVER))
                     .map(Progress::offset));
   }
 
   private CompletionStage<Input> report(Subscription old, FeedOffset offset) {
     Progress last =
-        new Progress(old.generation(), offset, Progress.HANDED_OVER, 0, null, local.clocks().wall().instant());
+        new Progress(
+            old.generation(),
+            offset,
+            Progress.HANDED_OVER,
+            0,
+            null,
+            local.clocks().wall().instant());
     return local
         .store()
         .checkpoint(local.name(), instance, owner, last)

@@ -127,9 +127,10 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
   }
 
   void start() {
-    var unused = new Retrying(machine.clocks, Backoff.ofMillis(200, 2_000))
-        .run(succession::start, (failures, failure) -> true)
-        .thenRun(() -> hosting = new Hosting(local, machine, this, succession, this));
+    var unused =
+        new Retrying(machine.clocks, Backoff.ofMillis(200, 2_000))
+            .run(succession::start, (failures, failure) -> true)
+            .thenRun(() -> hosting = new Hosting(local, machine, this, succession, this));
   }
 
   /** Whether the application can use the subscription on this node. */
