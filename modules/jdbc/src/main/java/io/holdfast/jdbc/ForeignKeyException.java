@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-/** An event has violated a foreign key. The name of this class shows where messages are withheld. */
+/**
+ * An event has violated a foreign key. The name of this class shows where messages are withheld.
+ */
 final class ForeignKeyException extends Exception {
   private static final long serialVersionUID = 1L;
 

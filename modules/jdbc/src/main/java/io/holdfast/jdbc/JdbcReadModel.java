@@ -71,7 +71,10 @@ public final class JdbcReadModel {
     return new JdbcReadModelBuilder(requireNonNull(dataSource, "dataSource"), name);
   }
 
-  /** The SQL script that creates the tables which all read models share, for PostgreSQL, MariaDB and H2. Keep its comments, because MariaDB reads them. */
+  /**
+   * The SQL script that creates the tables which all read models share, for PostgreSQL, MariaDB and
+   * H2. Keep its comments, because MariaDB reads them.
+   */
   public static String schema() {
     return String.join(";\n", LedgerSchema.STATEMENTS) + ";\n";
   }

@@ -98,7 +98,8 @@ final class LedgerTransactions implements LedgerStore {
         transaction -> {
           Ledger ledger = transaction.ledger();
           Ledger.Summary stored = ledger.summary(share);
-          Versions versions = Versions.of(ledger, share, stored, remembered.remove(share.instance()));
+          Versions versions =
+              Versions.of(ledger, share, stored, remembered.remove(share.instance()));
           try {
             step.run(new Effects(transaction, versions, stored.hasParked(), definition.handler()));
           } finally {

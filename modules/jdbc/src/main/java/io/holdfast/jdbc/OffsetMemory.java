@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

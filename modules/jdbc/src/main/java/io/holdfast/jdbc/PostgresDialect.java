@@ -87,7 +87,12 @@ final class PostgresDialect extends Dialect {
   @Override
   List<String> confrontHolders(String name, Limits limits) throws SQLException {
     return run(
-        connection, HOLDERS, name.hashCode(), Limits.millis(limits.silence()), name, Limits.millis(limits.lock()));
+        connection,
+        HOLDERS,
+        name.hashCode(),
+        Limits.millis(limits.silence()),
+        name,
+        Limits.millis(limits.lock()));
   }
 
   /** The server does not notice a closed connection while it runs a statement. */

@@ -104,7 +104,8 @@ final class Transaction implements TransactionRunner.Participant {
     // The mark is a valid offset, because a statement such as CREATE TABLE may commit it.
     String mark =
         change.before().map(Transaction::marked).orElseGet(() -> beginningLike(change.after()));
-    if (!ledger().storeOffsetUnlessRestoring(new OffsetChange(change.instance(), change.before(), mark))) {
+    if (!ledger()
+        .storeOffsetUnlessRestoring(new OffsetChange(change.instance(), change.before(), mark))) {
       throw new OutageException(
           "the offset of instance %s has changed".formatted(change.instance()), null);
     }

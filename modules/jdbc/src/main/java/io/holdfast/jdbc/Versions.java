@@ -43,7 +43,8 @@ final class Versions {
   }
 
   /** The versions for a transaction that has locked the offsets of a share. */
-  static Versions of(Ledger ledger, Ledger.Share share, Ledger.Summary stored, @Nullable Versions remembered)
+  static Versions of(
+      Ledger ledger, Ledger.Share share, Ledger.Summary stored, @Nullable Versions remembered)
       throws SQLException {
     if (remembered != null
         && remembered.share.equals(share)

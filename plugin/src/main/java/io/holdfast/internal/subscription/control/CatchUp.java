@@ -64,9 +64,9 @@ public final class CatchUp {
   }
 
   /**
- * Begins a call.
- *
- * @param started completes when the subscription is started
+   * Begins a call.
+   *
+   * @param started completes when the subscription is started
    */
   public static CompletionStage<Void> await(
       String subscription,

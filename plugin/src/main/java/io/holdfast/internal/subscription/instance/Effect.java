@@ -73,9 +73,9 @@ sealed interface Effect {
   record Warn(String operation, String error) implements Effect {}
 
   /**
- * Ends the instance.
- *
- * @param isReplaced whether an instance for the next definition follows on this node
+   * Ends the instance.
+   *
+   * @param isReplaced whether an instance for the next definition follows on this node
    */
   record End(boolean isReplaced) implements Effect {}
 }

@@ -39,9 +39,9 @@ sealed interface Input {
   record Defined(Orders orders) implements Input {}
 
   /**
- * The instance owns its row.
- *
- * @param last the last report of the earlier owners
+   * The instance owns its row.
+   *
+   * @param last the last report of the earlier owners
    */
   record Taken(Orders orders, Optional<Progress> last) implements Input {}
 
@@ -50,9 +50,9 @@ sealed interface Input {
   record Delivered(List<Delivery> deliveries) implements Input {}
 
   /**
- * The reading has ended by itself.
- *
- * @param error empty if the build or the selection has changed
+   * The reading has ended by itself.
+   *
+   * @param error empty if the build or the selection has changed
    */
   record FeedEnded(Optional<String> error) implements Input {}
 
@@ -60,9 +60,9 @@ sealed interface Input {
   record Passed(List<Delivery> events, boolean isParked) implements Input {}
 
   /**
- * The first event of the backlog is to be parked.
- *
- * @param row empty if the event has one already
+   * The first event of the backlog is to be parked.
+   *
+   * @param row empty if the event has one already
    */
   record MustPark(List<Delivery> event, Optional<ParkedEvent> row) implements Input {}
 

@@ -41,9 +41,9 @@ public final class InstanceActor extends LoopActor {
   }
 
   /**
- * Starts an instance.
- *
- * @param key under which the nodes of the cluster find the instance
+   * Starts an instance.
+   *
+   * @param key under which the nodes of the cluster find the instance
    */
   public static Behavior<Message> create(
       LocalSubscription local,

@@ -295,12 +295,12 @@ record InstanceMachine(
       progress = progress.after(passed.events(), !machine.storesOffsets).in(usual());
       movedAt = now;
       maxEvents = Math.min(machine.maxEvents, maxEvents + 1 + maxEvents / 16);
-      
+
       changeBacklog(backlog -> backlog.after(passed.events()));
       if (reading instanceof Following following && following.backlog().isEmpty()) {
         effects.add(new Effect.Demand());
- }
- effects.add(new Effect.Announce(passed));
+      }
+      effects.add(new Effect.Announce(passed));
     }
 
     private void refused(Input.Refused refused) {

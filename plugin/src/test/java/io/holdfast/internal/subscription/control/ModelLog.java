@@ -226,11 +226,12 @@ final class ModelLog {
         return;
       }
       machine
-          .request(() -> {
- int first = next;
- next = entries.size();
- return read.apply(first, next);
- })
+          .request(
+              () -> {
+                int first = next;
+                next = entries.size();
+                return read.apply(first, next);
+              })
           .thenCompose(
               found -> found.isEmpty() ? completedFuture(Optional.of(found)) : follower.sift(found))
           .thenCompose(
