@@ -15,7 +15,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.protocol.AppendAll.Part;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.entity.StreamLimits;
-import io.holdfast.internal.eventstore.Retries.Try;
+import io.holdfast.internal.eventstore.RepeatedAppends.Try;
 import io.holdfast.serialization.EventData;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -81,7 +81,7 @@ record SeveralAppends(StreamAppends appends) {
                 .mapToLong(EventData::sizeInBytes)
                 .sum(),
             (call, repeated) ->
-                new Retries(appends.attempts().streams(), appends.codec(), call)
+                new RepeatedAppends(appends.attempts().streams(), appends.codec(), call)
                     .appendAll(parts, ownIds && !repeated)
                     .thenApply(
                         tried -> {

@@ -101,7 +101,7 @@ record StreamAppends(
             streamId,
             data.stream().mapToLong(EventData::sizeInBytes).sum(),
             (call, repeated) ->
-                new Retries(attempts.streams(), codec, call)
+                new RepeatedAppends(attempts.streams(), codec, call)
                     .append(streamId, data, expectedVersion, ownIds && !repeated),
             unknown -> unknown,
             unsent -> unsent,

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * compares the {@linkplain PayloadMeaning meanings}, and sends the append again with the stored
  * bytes of the payloads that are the same. The stream still decides whether the append was stored.
  */
-record Retries(Streams streams, EventCodec codec, Call call) {
+record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
   /** A larger append is compared in several rounds. Each replaces a payload, so they end. */
   private static final int PAGE_BYTES = 1 << 20;
 
@@ -63,7 +63,7 @@ record Retries(Streams streams, EventCodec codec, Call call) {
                 ? then(
                     withStoredBytes(streamId, events, reply),
                     again -> again.equals(events) ? sent : append(streamId, again, expected, false),
-                    Retries::notCompared)
+                    RepeatedAppends::notCompared)
                 : sent);
   }
 
