@@ -16,6 +16,7 @@ import io.holdfast.testkit.InMemoryEventStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -73,10 +74,13 @@ class JpaReadModelTest {
 
   @Test
   void theManualShowsTheExample() throws IOException {
-    String source =
-        Files.readString(Path.of("src/test/java/io/holdfast/spring/jpa/JpaReadModels.java"));
-    assertThat(Files.readString(Path.of("../../docs/read-models.md")))
-        .contains(source.substring(source.indexOf("import ")));
+    String page = Files.readString(Path.of("../../docs/read-models.md"));
+    for (Class<?> type : List.of(JpaReadModels.class, Receipts.class, Receipt.class)) {
+      String file = "src/test/java/" + type.getName().replace('.', '/') + ".java";
+      String source = Files.readString(Path.of(file));
+      int afterImports = source.indexOf('\n', source.lastIndexOf("import "));
+      assertThat(page).contains(source.substring(afterImports));
+    }
   }
 
   @Test
