@@ -200,7 +200,17 @@ final class Database {
   }
 
   private Optional<Failure> attempt(TransactionRunner through, Limits limits, Work work) {
-    return new Transaction(definition, binding, limits, work).runWith(through);
+    Transaction transaction = new Transaction(definition, binding, limits, work);
+    Optional<Failure> failure = transaction.runWith(through);
+    if (failure.isPresent() && failure.get().culprit() == Culprit.APPLICATION) {
+      // A mark that stays would look like a restore, and the failure would never count.
+      transaction
+          .removalOfMark()
+          .ifPresent(
+              removal ->
+                  attempt(PlainTransactions::run, bookkeeping(), t -> t.ledger().storeOffset(removal)));
+    }
+    return failure;
   }
 
   private Exception verdict(Failure failure, Limits limits) {

@@ -30,7 +30,7 @@ final class SqlFailures {
    */
   private static final Pattern ENVIRONMENT =
       Pattern.compile(
-          "(08|28|53|57|58|70|XX)...|25006|2D000|40003|42703|42S22|42501|42883|42704|42P10|900(22|79|96|97)");
+          "(08|28|53|57|58|70)...|XX00[12]|25006|2D000|40003|42703|42S22|42501|42883|42704|42P10|900(22|79|96|97)");
 
   /** Full disks and tables, lack of memory, a read-only server, and missing rights or routines. */
   private static final Set<Integer> ENVIRONMENT_CODES =

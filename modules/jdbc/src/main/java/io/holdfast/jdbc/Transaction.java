@@ -67,6 +67,7 @@ final class Transaction implements TransactionRunner.Participant {
   private @Nullable Connection connection;
   private @Nullable Ledger ledger;
   private @Nullable OffsetChange fromMark;
+  private String unmarked = "";
   private boolean hasCalled;
   private boolean isCommitting;
   private Culprit culprit = Culprit.DATABASE;
@@ -110,6 +111,13 @@ final class Transaction implements TransactionRunner.Participant {
           "the offset of instance %s has changed".formatted(change.instance()), null);
     }
     fromMark = new OffsetChange(change.instance(), Optional.of(mark), change.after());
+    unmarked = change.before().orElse(mark);
+  }
+
+  /** The change that restores the offset, if the application's code has committed the mark. */
+  Optional<OffsetChange> removalOfMark() {
+    return Optional.ofNullable(fromMark)
+        .map(change -> new OffsetChange(change.instance(), change.before(), unmarked));
   }
 
   private static String marked(String offset) {

@@ -33,4 +33,14 @@ public interface TransactionRunner {
    * @throws Exception if the commit fails; or if the participant fails, after a rollback
    */
   void run(DataSource dataSource, Participant participant) throws Exception;
+
+  /**
+   * Runs a piece of the application's code, within {@link Participant#work}.
+   *
+   * @param connection the transaction's connection, which refuses to end it. The application's code
+   *     should get no other one from the framework
+   */
+  default void call(DataSource dataSource, Connection connection, JdbcWork code) throws Exception {
+    code.run(connection);
+  }
 }

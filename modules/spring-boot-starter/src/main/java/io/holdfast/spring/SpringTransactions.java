@@ -3,8 +3,11 @@ package io.holdfast.spring;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.jdbc.JdbcWork;
 import io.holdfast.jdbc.TransactionRunner;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,6 +15,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -59,17 +64,54 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
   }
 
   @Override
-  public void run(DataSource given, Participant participant) {
-    // It knows the data source behind a TransactionAwareDataSourceProxy.
-    DataSourceTransactionManager fallback = new DataSourceTransactionManager(given);
-    DataSource dataSource = requireNonNull(fallback.getDataSource());
+  public void run(DataSource given, Participant participant) throws SQLException {
+    DataSource dataSource = targetOf(given);
     PlatformTransactionManager manager =
         managers.stream()
             .filter(candidate -> dataSource.equals(dataSourceOf(candidate)))
             .findFirst()
-            .orElse(fallback);
-    new TransactionTemplate(manager)
-        .executeWithoutResult(status -> take(connectionOf(manager, dataSource), participant));
+            .orElseGet(() -> new DataSourceTransactionManager(dataSource));
+    try {
+      new TransactionTemplate(manager)
+          .executeWithoutResult(status -> take(connectionOf(manager, dataSource), participant));
+    } catch (OptimisticLockingFailureException lostRace) {
+      throw asConflict(lostRace);
+    }
+  }
+
+  /**
+   * JPA's manager does not mark its connection as being in a transaction, so a manager for JDBC
+   * would commit it. With this holder, every manager joins the transaction, and nobody can end it.
+   */
+  @Override
+  public void call(DataSource given, Connection connection, JdbcWork code) throws Exception {
+    DataSource dataSource = targetOf(given);
+    ConnectionHolder holder = new ConnectionHolder(connection, true);
+    holder.requested(); // Otherwise it lets go of the connection after each statement.
+    Object ofManager = TransactionSynchronizationManager.unbindResource(dataSource);
+    TransactionSynchronizationManager.bindResource(dataSource, holder);
+    try {
+      code.run(connection);
+    } catch (OptimisticLockingFailureException lostRace) {
+      throw asConflict(lostRace);
+    } finally {
+      TransactionSynchronizationManager.unbindResourceIfPossible(dataSource);
+      TransactionSynchronizationManager.bindResource(dataSource, ofManager);
+    }
+    if (holder.isRollbackOnly()) {
+      throw new IllegalStateException(
+          "a transactional method in the handler has marked the transaction as rollback-only");
+    }
+  }
+
+  /** Another transaction has changed a versioned row, which is not the fault of an event. */
+  private static SQLException asConflict(OptimisticLockingFailureException lostRace) {
+    return new SQLTransactionRollbackException(lostRace.getMessage(), "40001", lostRace);
+  }
+
+  /** Spring's manager knows the data source behind a {@code TransactionAwareDataSourceProxy}. */
+  private static DataSource targetOf(DataSource given) {
+    return requireNonNull(new DataSourceTransactionManager(given).getDataSource());
   }
 
   private static @Nullable DataSource dataSourceOf(PlatformTransactionManager manager) {

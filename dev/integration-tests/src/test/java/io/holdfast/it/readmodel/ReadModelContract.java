@@ -730,6 +730,22 @@ abstract class ReadModelContract {
         "no such customer");
   }
 
+  /** On MariaDB and H2, the statement commits the transaction. */
+  @Test
+  @Tag("slow")
+  void parksAnEventThatFailsAfterAChangeOfTheSchema() {
+    failAtOneEvent(
+        connection -> {
+          EffectLog.execute(connection, "CREATE TABLE IF NOT EXISTS archive (nr INT)");
+          throw new SQLException("no such customer");
+        });
+    JdbcReadModel model = start();
+    catchUp(model);
+    assertThat(get(model.subscription().parked()))
+        .singleElement()
+        .satisfies(parked -> assertThat(parked.error()).contains("no such customer"));
+  }
+
   @Test
   @Tag("slow")
   void parksAnEventWhoseStatementIsMalformed() {

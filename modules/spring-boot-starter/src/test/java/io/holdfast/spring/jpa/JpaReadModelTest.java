@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,8 +28,11 @@ import org.springframework.boot.autoconfigure.data.jpa.JpaRepositoriesAutoConfig
 import org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs the example for JPA in {@code docs/read-models.md}. */
 @Tag("slow")
@@ -36,8 +40,11 @@ class JpaReadModelTest {
   @AutoConfigurationPackage
   static class Application {}
 
-  /** Writes with JPA and with a {@code JdbcTemplate}. */
+  /** Writes with JPA, and with a {@code JdbcTemplate} under a manager of its own. */
   static class Mixed {
+    /** More than {@code max-attempts}. */
+    private final AtomicInteger racesToLose = new AtomicInteger(6);
+
     @Bean
     JdbcReadModel mixed(DataSource database, EventStore store, Receipts receipts) {
       return JdbcReadModel.builder(database, "mixed")
@@ -45,7 +52,12 @@ class JpaReadModelTest {
           .build(
               store.streams("Order", OrderPaid.class),
               (connection, event) -> {
-                new JdbcTemplate(database).update("INSERT INTO calls VALUES (1)");
+                new TransactionTemplate(new DataSourceTransactionManager(database))
+                    .executeWithoutResult(
+                        status -> new JdbcTemplate(database).update("INSERT INTO calls VALUES (1)"));
+                if (racesToLose.getAndDecrement() > 0) {
+                  throw new OptimisticLockingFailureException("another instance was first");
+                }
                 receipts.save(new Receipt(event.payload().customer(), event.payload().cents()));
               });
     }
