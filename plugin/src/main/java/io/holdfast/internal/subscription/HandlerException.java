@@ -97,8 +97,7 @@ public final class HandlerException extends RuntimeException {
    */
   ProgressStore.Commit refusal(Blame ifGivenUp) {
     return new ProgressStore.Commit.Refused(
-        getCause() instanceof HandlerCalls.GivenUpException ? ifGivenUp : blame,
-        FailureText.of(this));
+        getCause() instanceof HandlerCalls.GivenUpException ? ifGivenUp : blame, this);
   }
 
   Optional<LedgerStore.UnsettledException> unsettled() {

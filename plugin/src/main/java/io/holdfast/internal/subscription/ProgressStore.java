@@ -63,7 +63,11 @@ public interface ProgressStore {
     record Displaced() implements Commit {}
 
     /** The events are not passed. */
-    record Refused(Blame blame, String error) implements Commit {}
+    record Refused(Blame blame, Throwable cause) implements Commit {
+      public String error() {
+        return FailureText.of(cause);
+      }
+    }
   }
 
   /**

@@ -151,13 +151,13 @@ final class Replay {
                     .thenCompose(
                         commit ->
                             commit instanceof ProgressStore.Commit.Refused refused
-                                ? stays(parked, found, refused.blame(), refused.error())
+                                ? stays(parked, found, refused.blame(), refused.cause())
                                 : rows.removeRows(found)
                                     .thenApply(done -> events.isEmpty() ? GONE : HANDLED)))
         .exceptionallyCompose(
             failure ->
                 Stages.unwrap(failure) instanceof RejectedException unreadable
-                    ? stays(parked, found, Blame.EVENT, FailureText.of(unreadable))
+                    ? stays(parked, found, Blame.EVENT, unreadable)
                     : failedFuture(failure));
   }
 
@@ -180,13 +180,13 @@ final class Replay {
 
   /** An event that has only waited so far gets a row with its own failure. */
   private CompletionStage<ReplayedEvents> stays(
-      ParkedEvent parked, List<ParkedEvent> found, Blame blame, String error) {
+      ParkedEvent parked, List<ParkedEvent> found, Blame blame, Throwable failure) {
     LOG.warn(
-        "Subscription '{}' failed again at event {} of stream '{}', which stays parked: {}",
+        "Subscription '{}' failed again at event {} of stream '{}', which stays parked",
         local.name(),
         parked.version(),
         parked.streamId(),
-        error);
+        failure);
     if (found.stream().allMatch(row -> row.attempts() > 0)
         || local.isNodeStopping()
         || blame == Blame.OUTAGE) {
@@ -199,7 +199,7 @@ final class Replay {
                 parked.version(),
                 parked.offset(),
                 1,
-                error,
+                FailureText.of(failure),
                 parked.parkedAt(),
                 local.node().ids().get()))
         .thenCompose(done -> rows.removeRows(found))

@@ -243,7 +243,7 @@ final class EventSteps {
 
   private static Commit unread(Throwable failure) {
     return new Commit.Refused(
-        failure instanceof RejectedException ? Blame.EVENT : Blame.OUTAGE, FailureText.of(failure));
+        failure instanceof RejectedException ? Blame.EVENT : Blame.OUTAGE, failure);
   }
 
   private static Input unknown(List<Delivery> events, Throwable failure) {
