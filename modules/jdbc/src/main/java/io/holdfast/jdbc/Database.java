@@ -208,7 +208,8 @@ final class Database {
           .removalOfMark()
           .ifPresent(
               removal ->
-                  attempt(PlainTransactions::run, bookkeeping(), t -> t.ledger().storeOffset(removal)));
+                  attempt(
+                      PlainTransactions::run, bookkeeping(), t -> t.ledger().storeOffset(removal)));
     }
     return failure;
   }

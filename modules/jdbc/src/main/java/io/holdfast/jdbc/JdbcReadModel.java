@@ -108,7 +108,9 @@ public final class JdbcReadModel {
    */
   public JdbcReadModel startWith(ActorSystem<?> system, TransactionRunner runner) {
     return start(
-        system, requireNonNull(runner, "runner"), (connection, work) -> runner.call(definition.dataSource(), connection, work));
+        system,
+        requireNonNull(runner, "runner"),
+        (connection, work) -> runner.call(definition.dataSource(), connection, work));
   }
 
   private synchronized JdbcReadModel start(

@@ -212,7 +212,7 @@ final class WireFormat {
           nullable(metadata.maxCount()),
           millis(metadata),
           info.metadataRevision() == 0 ? null : (Long) info.metadataRevision(),
- sizes == null ? null : new Sizes(sizes.from(), sizes.to(), sizes.rowBytes()));
+          sizes == null ? null : new Sizes(sizes.from(), sizes.to(), sizes.rowBytes()));
     }
 
     StreamReply.Info info() {

@@ -282,7 +282,11 @@ final class WireMessages {
             reply -> new WireFormat.Existence(reply.exists()),
             body -> new Existence(body.exists())),
         new WireMessage<>(
-            "i1", Info.class, WireFormat.Info.class, info -> WireFormat.Info.of(info, null), WireFormat.Info::info),
+            "i1",
+            Info.class,
+            WireFormat.Info.class,
+            info -> WireFormat.Info.of(info, null),
+            WireFormat.Info::info),
         new WireMessage<>(
             "i1",
             SizedQuery.Answer.class,

@@ -29,7 +29,8 @@ final class AppendAllActor {
     this.settings = settings;
   }
 
-  static ActorRef<AppendAll> start(ActorSystem<?> system, Streams streams, StreamEntitySettings settings) {
+  static ActorRef<AppendAll> start(
+      ActorSystem<?> system, Streams streams, StreamEntitySettings settings) {
     return system.systemActorOf(
         new AppendAllActor(streams, settings).behavior(),
         "holdfast-append-all-" + COUNTER.incrementAndGet(),
@@ -44,7 +45,10 @@ final class AppendAllActor {
             streams
                 .calls()
                 .run(
-                    append.parts().stream().flatMap(part -> part.events().stream()).mapToLong(EventData::sizeInBytes).sum(),
+                    append.parts().stream()
+                        .flatMap(part -> part.events().stream())
+                        .mapToLong(EventData::sizeInBytes)
+                        .sum(),
                     settings.appendTimeout(),
                     () -> streams.appendAll(append.parts(), UUID.randomUUID(), false, new Call()),
                     refusal -> toAll(append, refusal))
@@ -76,12 +80,14 @@ final class AppendAllActor {
   }
 
   private static Map<String, StreamReply.ToAppend> unknown(AppendAll append, Throwable failure) {
-    return toAll(append,
+    return toAll(
+        append,
         new StreamReply.Unknown(
             "the decision is not known: " + Stages.unwrap(failure).getMessage()));
   }
 
-  private static Map<String, StreamReply.ToAppend> toAll(AppendAll append, StreamReply.ToAppend reply) {
+  private static Map<String, StreamReply.ToAppend> toAll(
+      AppendAll append, StreamReply.ToAppend reply) {
     Map<String, StreamReply.ToAppend> replies = new HashMap<>();
     append.parts().forEach(part -> replies.put(part.streamId(), reply));
     return replies;

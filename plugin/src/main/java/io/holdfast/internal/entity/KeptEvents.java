@@ -32,7 +32,8 @@ public final class KeptEvents {
         Math.min(toVersion, info.version()),
         reverse,
         oldestMillis(info.metadata(), now),
-        query.isAll() ? null : query::matches, SizeBound.NONE);
+        query.isAll() ? null : query::matches,
+        SizeBound.NONE);
   }
 
   /** The lowest version that is neither deleted nor expired by {@code maxCount}. */

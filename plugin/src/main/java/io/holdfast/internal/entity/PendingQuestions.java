@@ -37,7 +37,8 @@ final class PendingQuestions {
       return new Question(
           ask.consistency(),
           ask.replyTo(),
-          info -> ask.replyTo().<Object>unsafeUpcast().tell(new SizedQuery.Answer(info, sizes.get())));
+          info ->
+              ask.replyTo().<Object>unsafeUpcast().tell(new SizedQuery.Answer(info, sizes.get())));
     }
 
     static Question of(StreamCommand.GetVersion ask) {

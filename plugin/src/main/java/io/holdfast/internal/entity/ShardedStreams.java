@@ -224,10 +224,7 @@ public final class ShardedStreams implements Streams {
     Duration share = readTimeout.dividedBy(QUESTIONS);
     long began = System.nanoTime();
     CompletableFuture<SizedQuery.Answer> answer =
-        requests.query(
-            streamId,
-            consistency,
-            timeLeft.compareTo(share) < 0 ? timeLeft : share);
+        requests.query(streamId, consistency, timeLeft.compareTo(share) < 0 ? timeLeft : share);
     return answer.exceptionallyCompose(
         failure -> {
           Duration left = timeLeft.minusNanos(System.nanoTime() - began);

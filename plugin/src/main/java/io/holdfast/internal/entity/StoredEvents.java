@@ -81,7 +81,8 @@ final class StoredEvents {
   void compare(PendingAppend append, StreamState.Compare compare, long version) {
     int count = append.events().size();
     long last = Math.min(compare.fromVersion() + count - 1, version);
-    readPage(StreamReader.Range.of(compare.fromVersion(), last, false),
+    readPage(
+            StreamReader.Range.of(compare.fromVersion(), last, false),
             count,
             // If the events are the same, they were written as one batch.
             2L * environment.settings().limits().maxBatchBytes())
@@ -149,7 +150,8 @@ final class StoredEvents {
       List<KnownId> youngestFirst, long from, long to, long version) {
     StreamEntitySettings settings = environment.settings();
     long now = environment.clock().millis();
-    return readPage(StreamReader.Range.of(from, to, true),
+    return readPage(
+            StreamReader.Range.of(from, to, true),
             settings.recentIds().events(),
             settings.readBytes().page())
         .thenCompose(
@@ -188,7 +190,8 @@ final class StoredEvents {
    */
   CompletionStage<Expired> expired(StreamReply.Info info) {
     long oldest = KeptEvents.oldestMillis(info.metadata(), environment.clock().instant());
-    return readPage(StreamReader.Range.of(info.deletedTo() + 1, info.version(), false),
+    return readPage(
+            StreamReader.Range.of(info.deletedTo() + 1, info.version(), false),
             environment.reader().pageSize(),
             environment.settings().readBytes().page())
         .thenApply(

@@ -162,8 +162,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     this.streamId = streamId;
     this.shard = shard;
     StreamEntitySettings settings = environment.settings();
-    this.journal =
-        new StreamJournal(environment, Adapter.toClassic(context.getSelf()), streamId);
+    this.journal = new StreamJournal(environment, Adapter.toClassic(context.getSelf()), streamId);
     this.storedEvents = new StoredEvents(streamId, environment);
     this.retention = new Retention();
     this.pending =

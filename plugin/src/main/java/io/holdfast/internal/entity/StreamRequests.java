@@ -72,15 +72,21 @@ final class StreamRequests {
   CompletableFuture<SizedQuery.Answer> query(
       String streamId, ReadConsistency consistency, Duration timeout) {
     return whenReachable(
-        Object.class,
-        () -> {
-          Request request = failover.requests().open(streamId, failover.routeOf(streamId));
-          send(
-              request,
-              () -> ask(request, replyTo -> new SizedQuery(new StreamCommand.GetInfo(consistency, replyTo.narrow())), timeout),
-              request::answer);
-          return request.reply();
-        })
+            Object.class,
+            () -> {
+              Request request = failover.requests().open(streamId, failover.routeOf(streamId));
+              send(
+                  request,
+                  () ->
+                      ask(
+                          request,
+                          replyTo ->
+                              new SizedQuery(
+                                  new StreamCommand.GetInfo(consistency, replyTo.narrow())),
+                          timeout),
+                  request::answer);
+              return request.reply();
+            })
         .thenApply(
             reply ->
                 reply instanceof SizedQuery.Answer sized

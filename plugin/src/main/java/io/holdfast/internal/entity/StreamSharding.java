@@ -229,7 +229,14 @@ public final class StreamSharding {
     ActorRef journal = PluginActors.journal(system.classicSystem(), settings.journal());
     Failover failover = new Failover(system, settings.failover());
     StreamEntity.Environment environment =
-        new StreamEntity.Environment(settings, journal, reader, clock, failover.local(), new OpenTerms(settings.appendTimeout(), System::nanoTime), queue(system, settings));
+        new StreamEntity.Environment(
+            settings,
+            journal,
+            reader,
+            clock,
+            failover.local(),
+            new OpenTerms(settings.appendTimeout(), System::nanoTime),
+            queue(system, settings));
     EntityTypeKey<StreamCommand> typeKey =
         EntityTypeKey.create(StreamCommand.class, settings.entityType());
     ClusterSharding sharding = ClusterSharding.get(system);
@@ -319,9 +326,7 @@ public final class StreamSharding {
     if (severalStreams == null) {
       severalStreams =
           AppendAllActor.start(
-              system,
-              new ShardedStreams(this, settings, InstantSource.system()),
-              settings);
+              system, new ShardedStreams(this, settings, InstantSource.system()), settings);
     }
     return severalStreams;
   }

@@ -186,11 +186,12 @@ record DecodedStreams(
   private StreamReader.Range range(
       ReadStreamOptions options, TypeSelection types, StreamInfos.Sized stream) {
     return KeptEvents.range(
-        stream.info(),
-        options.fromVersion(),
-        options.toVersion(),
-        options.reverse(),
-        types.stored(),
-        time.clocks().wall().instant()).with(stream.sizes());
+            stream.info(),
+            options.fromVersion(),
+            options.toVersion(),
+            options.reverse(),
+            types.stored(),
+            time.clocks().wall().instant())
+        .with(stream.sizes());
   }
 }

@@ -88,7 +88,8 @@ final class SelectedPage {
             range.reverse() ? next : range.toVersion(),
             range.reverse(),
             range.oldestMillis(),
-            range.filter(), range.sizes());
+            range.filter(),
+            range.sizes());
     return read(rest, count >= MAX_GROWTH ? count : Math.min(MAX_GROWTH, 8 * count));
   }
 

@@ -50,7 +50,8 @@ record StreamAppends(
    * append passes.
    *
    * @param append appends with the codec that has the keys
-   * @param refused converts the reason why the keys are not there, or why the node has no room. Nothing was sent then
+   * @param refused converts the reason why the keys are not there, or why the node has no room.
+   *     Nothing was sent then
    */
   <T> CompletionStage<T> withKeys(
       String streamId,

@@ -117,7 +117,8 @@ final class UpcastCondition {
       return completedFuture(Optional.empty());
     }
     long from = count == 1 ? last : first;
-    Range range = new Range(from, last, true, Long.MIN_VALUE, types.stored()::matches, SizeBound.NONE);
+    Range range =
+        new Range(from, last, true, Long.MIN_VALUE, types.stored()::matches, SizeBound.NONE);
     return streams
         .stored()
         .readPage(streamId, range, count, PAGE_BYTES)

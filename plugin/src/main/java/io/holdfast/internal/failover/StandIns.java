@@ -129,19 +129,18 @@ final class StandIns extends AbstractActorWithTimers {
   }
 
   private void stop(StandIn standIn) {
-      String streamId = standIn.streamId();
-      running.remove(streamId);
-      standIn.actor().tell(StreamCommand.Stop.INSTANCE);
-      Route route = failover.routeOf(streamId);
-      if (!route.equals(here)) {
-        // An owner that has returned would answer reads with the consistency OWNER from its old
-        // state until its next write.
-        StreamCommand refresh =
-            new StreamCommand.GetInfo(
-                ReadConsistency.LINEARIZABLE,
-                Adapter.toTyped(getContext().getSystem()).ignoreRef());
-        send(route, new ShardingEnvelope<>(streamId, refresh));
-      }
+    String streamId = standIn.streamId();
+    running.remove(streamId);
+    standIn.actor().tell(StreamCommand.Stop.INSTANCE);
+    Route route = failover.routeOf(streamId);
+    if (!route.equals(here)) {
+      // An owner that has returned would answer reads with the consistency OWNER from its old
+      // state until its next write.
+      StreamCommand refresh =
+          new StreamCommand.GetInfo(
+              ReadConsistency.LINEARIZABLE, Adapter.toTyped(getContext().getSystem()).ignoreRef());
+      send(route, new ShardingEnvelope<>(streamId, refresh));
+    }
   }
 
   private boolean isUnused(StandIn standIn, long now) {

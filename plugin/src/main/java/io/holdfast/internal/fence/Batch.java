@@ -48,7 +48,15 @@ public record Batch<R>(
       Set<String> eventTypes,
       Set<String> tags,
       @Nullable UUID transaction) {
-    this(persistenceId, firstSequenceNr, lastSequenceNr, rows, eventTypes, tags, transaction, SizeBound.NONE);
+    this(
+        persistenceId,
+        firstSequenceNr,
+        lastSequenceNr,
+        rows,
+        eventTypes,
+        tags,
+        transaction,
+        SizeBound.NONE);
   }
 
   /** A batch of its own. */
@@ -70,7 +78,14 @@ public record Batch<R>(
   /** The same events as one stream's part of a transaction. */
   public Batch<R> asPartOf(UUID appendedWith) {
     return new Batch<>(
-        persistenceId, firstSequenceNr, lastSequenceNr, rows, eventTypes, tags, appendedWith, sizes);
+        persistenceId,
+        firstSequenceNr,
+        lastSequenceNr,
+        rows,
+        eventTypes,
+        tags,
+        appendedWith,
+        sizes);
   }
 
   Batch<R> with(SizeBound known) {

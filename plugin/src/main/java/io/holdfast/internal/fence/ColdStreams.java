@@ -32,7 +32,8 @@ final class ColdStreams {
     long head();
 
     default RecoveredStream state(SizeBound sizes) {
-      return new RecoveredStream(head(), row().deletedTo(), row().properties(), row().epoch(), sizes);
+      return new RecoveredStream(
+          head(), row().deletedTo(), row().properties(), row().epoch(), sizes);
     }
   }
 
@@ -76,7 +77,8 @@ final class ColdStreams {
             : storage.readTail(id, end.head(), end.row().deletedTo());
     return later
         .thenCompose(tail -> tail.equals(Tail.NONE) ? storage.readOwnership(id) : none())
-        .thenApply(now -> now.filter(end.row()::isUnchangedIn).map(same -> end.state(stream.sizes)));
+        .thenApply(
+            now -> now.filter(end.row()::isUnchangedIn).map(same -> end.state(stream.sizes)));
   }
 
   /** Empty unless the stream is sealed, and as its seal promises. */

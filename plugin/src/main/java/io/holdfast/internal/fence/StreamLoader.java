@@ -193,8 +193,7 @@ final class StreamLoader {
    */
   private CompletionStage<RecoveredStream> standing(String persistenceId) {
     return cache.inOrder(
-        persistenceId,
-        stream -> loaded(stream).thenApply(CachedStream::recovered));
+        persistenceId, stream -> loaded(stream).thenApply(CachedStream::recovered));
   }
 
   /** An owner in between may have given answers without changing the stream. */

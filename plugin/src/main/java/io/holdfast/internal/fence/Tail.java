@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param sizes the limit that was stored with the batch
  */
 public record Tail(
-    long batchFirstSequenceNr, long sequenceNr, long headerlessTo, @Nullable StoredBatch single, SizeBound sizes) {
+    long batchFirstSequenceNr,
+    long sequenceNr,
+    long headerlessTo,
+    @Nullable StoredBatch single,
+    SizeBound sizes) {
   /** No row follows the head. */
   public static final Tail NONE = new Tail(0, 0);
 

@@ -73,7 +73,8 @@ public record ActorRecoveries(
                       long to = Math.min(toSequenceNr, stream.highestSequenceNr());
                       return storage.readEvents(
                           persistenceId,
-                          new EventPages.Range(from, to, max, settings.replayPageSize(), false).with(stream.sizes()),
+                          new EventPages.Range(from, to, max, settings.replayPageSize(), false)
+                              .with(stream.sizes()),
                           Use.byNode(settings.replayPatience()));
                     })
                 .thenCompose(pages -> events.run(pages, max, replay, running)));

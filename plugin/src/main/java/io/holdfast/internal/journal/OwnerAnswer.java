@@ -34,7 +34,12 @@ public sealed interface OwnerAnswer extends NoSerializationVerificationNeeded {
    * @param epoch changes with each claim of the stream; 0 for a stream without an owner
    */
   record State(
-      long correlation, long highestSequenceNr, long deletedTo, @Nullable String properties, long epoch, SizeBound sizes)
+      long correlation,
+      long highestSequenceNr,
+      long deletedTo,
+      @Nullable String properties,
+      long epoch,
+      SizeBound sizes)
       implements OwnerAnswer {}
 
   /** The stream had this state after the request was sent. This actor system does not own it. */

@@ -109,7 +109,12 @@ public final class OwnerRequests {
   private static OwnerAnswer.State stateOf(OwnerRequest request, RecoveredStream stream) {
     RecoveredStream now = KeptDeletions.applyTo(stream);
     return new OwnerAnswer.State(
-        request.correlation(), now.highestSequenceNr(), now.deletedTo(), now.properties(), now.epoch(), now.sizes());
+        request.correlation(),
+        now.highestSequenceNr(),
+        now.deletedTo(),
+        now.properties(),
+        now.epoch(),
+        now.sizes());
   }
 
   /** The event store keeps no deleted events, even in a stream that an actor has written. */
@@ -164,18 +169,19 @@ public final class OwnerRequests {
                 .thenApply(committed -> committed ? Decision.COMMIT : Decision.ABORT);
     if (part.events().isEmpty()) {
       return writer
-          .change(w -> w.check(part.persistenceId(), part.highestSequenceNr(), transaction, prepared))
+          .change(
+              w -> w.check(part.persistenceId(), part.highestSequenceNr(), transaction, prepared))
           .thenApply(decided -> new OwnerAnswer.Confirmed(part.correlation()));
     }
-      WritePlan plan = plan(part.persistenceId(), part.highestSequenceNr(), part.events());
-      if (!plan.rejections().isEmpty()) {
-        return CompletableFuture.completedFuture(
-            new OwnerAnswer.Rejected(part.correlation(), plan.rejections().get(0).orElseThrow()));
-      }
-      Batch<EventRow> batch = plan.batches().get(0).asPartOf(transaction);
-      return writer
-              .change(w -> w.prepare(batch, prepared))
-              .thenRun(() -> storage.signalWrite(part.persistenceId()))
-      .thenApply(committed -> appended(part, plan));
+    WritePlan plan = plan(part.persistenceId(), part.highestSequenceNr(), part.events());
+    if (!plan.rejections().isEmpty()) {
+      return CompletableFuture.completedFuture(
+          new OwnerAnswer.Rejected(part.correlation(), plan.rejections().get(0).orElseThrow()));
+    }
+    Batch<EventRow> batch = plan.batches().get(0).asPartOf(transaction);
+    return writer
+        .change(w -> w.prepare(batch, prepared))
+        .thenRun(() -> storage.signalWrite(part.persistenceId()))
+        .thenApply(committed -> appended(part, plan));
   }
 }

@@ -322,7 +322,7 @@ public final class StreamReader implements StoredStreams {
         pageSize(),
         range.reverse(),
         row -> range.includes(row.timestampMillis(), row.type(), row.tags()),
- range.sizes());
+        range.sizes());
   }
 
   static VersionedEvent toEvent(String streamId, EventRow row) {

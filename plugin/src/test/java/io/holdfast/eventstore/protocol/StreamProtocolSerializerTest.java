@@ -388,7 +388,8 @@ class StreamProtocolSerializerTest {
 
   @Test
   void writesASizedQueryAndItsAnswerAsThePlainOnesWithOneMoreField() throws IOException {
-    StreamCommand.GetInfo ask = (StreamCommand.GetInfo) Objects.requireNonNull(messages().get("get-info"));
+    StreamCommand.GetInfo ask =
+        (StreamCommand.GetInfo) Objects.requireNonNull(messages().get("get-info"));
     ObjectNode query = (ObjectNode) fields(new SizedQuery(ask), "I1");
     assertThat(query.remove("sized")).hasToString("true");
     assertThat(query).isEqualTo(fields(ask, "I1"));

@@ -260,7 +260,8 @@ class AttemptSearchTest {
       if (world.recoveries() < bounds.recoveries()) {
         next.accept(recover(world, null));
         if (world.actor().known() != null && world.actor().write() == null) {
-          next.accept(recover(world, new OpenTerms.Term(epochOf(world.actor()), world.actor().term())));
+          next.accept(
+              recover(world, new OpenTerms.Term(epochOf(world.actor()), world.actor().term())));
         }
       }
       if (bug == Bug.NOTICES) {

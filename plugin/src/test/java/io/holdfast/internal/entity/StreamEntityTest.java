@@ -86,7 +86,8 @@ class StreamEntityTest {
                 new StreamReader(system, "holdfast"),
                 InstantSource.system(),
                 local,
- terms, CallQueue.unlimited()),
+                terms,
+                CallQueue.unlimited()),
             system.ignoreRef()),
         name,
         Props.empty());
@@ -150,7 +151,8 @@ class StreamEntityTest {
   }
 
   private void answerWithVersion(OwnerRequest recover, long version) {
-    answer(recover, new OwnerAnswer.State(recover.correlation(), version, 0, null, 1, SizeBound.NONE));
+    answer(
+        recover, new OwnerAnswer.State(recover.correlation(), version, 0, null, 1, SizeBound.NONE));
   }
 
   /** The event store's own appends are not checked in full before they are sent. */
@@ -200,7 +202,10 @@ class StreamEntityTest {
   private void appendFromAnotherNode(long term) {
     StreamCommand append =
         new StreamCommand.Append(
-            Answers.event("a"), ExpectedVersion.exactly(10), OptionalLong.of(0), client.unsafeUpcast());
+            Answers.event("a"),
+            ExpectedVersion.exactly(10),
+            OptionalLong.of(0),
+            client.unsafeUpcast());
     stream.unsafeUpcast().tell(new Attempt(append, new Stamp(term, Unanswered.NONE, null)));
   }
 
@@ -234,7 +239,10 @@ class StreamEntityTest {
 
   private void answerLook(long version) throws InterruptedException {
     OwnerRequest.Look look = request(OwnerRequest.Look.class);
-    answer(look, new OwnerAnswer.Seen(new OwnerAnswer.State(look.correlation(), version, 0, null, 1, SizeBound.NONE)));
+    answer(
+        look,
+        new OwnerAnswer.Seen(
+            new OwnerAnswer.State(look.correlation(), version, 0, null, 1, SizeBound.NONE)));
     assertThat(reply(StreamReply.Version.class).version()).isEqualTo(version);
   }
 
@@ -374,7 +382,8 @@ class StreamEntityTest {
     OwnerRequest.Change creation = request(OwnerRequest.Change.class);
     answer(
         creation,
-        new OwnerAnswer.State(creation.correlation(), 0, 0, creation.properties().orElseThrow(), 1, SizeBound.NONE));
+        new OwnerAnswer.State(
+            creation.correlation(), 0, 0, creation.properties().orElseThrow(), 1, SizeBound.NONE));
     OwnerRequest.Confirm confirm = request(OwnerRequest.Confirm.class);
     answer(confirm, new OwnerAnswer.Confirmed(confirm.correlation()));
     reply(StreamReply.Conflict.class);

@@ -60,7 +60,8 @@ class WriterChangeTest {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {FenceStorage.class},
-            (proxy, method, arguments) -> method.getName().equals("sizesOf") ? SizeBound.NONE : answer(method.getName()));
+            (proxy, method, arguments) ->
+                method.getName().equals("sizesOf") ? SizeBound.NONE : answer(method.getName()));
   }
 
   private Writer<String> writer(int maxRememberedStreams) {

@@ -181,7 +181,12 @@ class NodeLimitsTest {
   @Test
   void aTransactionMayHaveMoreStreamsThanStayInMemory() {
     List<String> streams = ids("Part", 20);
-    get(store.appendAll(AppendToStreams.of(streams.stream().map(id -> AppendBatchInput.of(id, List.of(NewEvent.of("Noted", "text")))).toArray(AppendBatchInput[]::new))));
+    get(
+        store.appendAll(
+            AppendToStreams.of(
+                streams.stream()
+                    .map(id -> AppendBatchInput.of(id, List.of(NewEvent.of("Noted", "text"))))
+                    .toArray(AppendBatchInput[]::new))));
     assertThat(get(store.getStreamVersions(streams)).values()).containsOnly(1L);
   }
 

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -34,9 +33,6 @@ class ShortReadsTest {
   private static final String SETTINGS =
       "holdfast { cassandra.max-read-bytes = 128 MiB, event-store.number-of-shards = 4 }\n";
 
-  private static final Predicate<CqlGate.Request> PAGE =
-      request -> request.cql().matches("SELECT (?!.*writetime).*payload.*\\.events .*");
-
   private static final List<String> STREAMS =
       IntStream.range(0, 64).mapToObj(number -> "Short|" + number).toList();
 
@@ -46,6 +42,10 @@ class ShortReadsTest {
   @AfterEach
   void stop() {
     gate.close();
+  }
+
+  private static boolean isPage(CqlGate.Request request) {
+    return request.cql().matches("SELECT (?!.*writetime).*payload.*\\.events .*");
   }
 
   private TestCluster start(int nodes) {
@@ -61,11 +61,12 @@ class ShortReadsTest {
   }
 
   private void assertReadAtOnceWithOneRequestEach(EventStore store, int events) throws IOException {
-    gate.holdAnswers(PAGE);
-    List<CompletionStage<ReadStreamResult>> reads = STREAMS.stream().map(store::readStream).toList();
+    gate.holdAnswers(ShortReadsTest::isPage);
+    List<CompletionStage<ReadStreamResult>> reads =
+        STREAMS.stream().map(store::readStream).toList();
     await().until(() -> gate.heldAnswers() == STREAMS.size());
 
-    gate.refuse(PAGE);
+    gate.refuse(ShortReadsTest::isPage);
     gate.releaseAnswers();
     assertThat(reads).allSatisfy(read -> assertThat(get(read).events()).hasSize(events));
     gate.refuse(request -> false);

@@ -636,7 +636,8 @@ class ThreeReplicasTest {
     FrozenReplica.check(
         c,
         more ->
-            TestCluster.start(CASSANDRA, keyspace, EveryNode.settings(cassandra) + SETTINGS + more));
+            TestCluster.start(
+                CASSANDRA, keyspace, EveryNode.settings(cassandra) + SETTINGS + more));
   }
 
   @Test

@@ -344,7 +344,8 @@ class SealedWritersTest {
     failure(owner.deleteTo(id, 2), StorageException.class);
     seal(owner);
 
-    assertThat(get(writer().read(id)).state()).matches(new RecoveredStream(3, 2, null)::hasContentOf);
+    assertThat(get(writer().read(id)).state())
+        .matches(new RecoveredStream(3, 2, null)::hasContentOf);
     assertThat(get(storage.firstUndeleted(id, 2))).isZero();
   }
 

@@ -54,7 +54,8 @@ class JpaReadModelTest {
               (connection, event) -> {
                 new TransactionTemplate(new DataSourceTransactionManager(database))
                     .executeWithoutResult(
-                        status -> new JdbcTemplate(database).update("INSERT INTO calls VALUES (1)"));
+                        status ->
+                            new JdbcTemplate(database).update("INSERT INTO calls VALUES (1)"));
                 if (racesToLose.getAndDecrement() > 0) {
                   throw new OptimisticLockingFailureException("another instance was first");
                 }

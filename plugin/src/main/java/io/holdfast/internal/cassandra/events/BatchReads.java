@@ -103,7 +103,11 @@ public final class BatchReads {
     EventHeader header = HeaderColumns.read(persistenceId, row);
     long sequenceNr = EventRows.sequenceNr(row);
     return new Tail(
-        header.batchFirstSequenceNr(), Math.max(sequenceNr, header.batchLastSequenceNr()), 0, null, header.sizes());
+        header.batchFirstSequenceNr(),
+        Math.max(sequenceNr, header.batchLastSequenceNr()),
+        0,
+        null,
+        header.sizes());
   }
 
   /** A damaged row gives no limit. A reader of that row reports the damage. */
@@ -263,7 +267,8 @@ public final class BatchReads {
   }
 
   /** Finds the row only in the partition of a batch that begins with it. */
-  private CompletionStage<List<Row>> readRowAfter(String operation, String persistenceId, long head) {
+  private CompletionStage<List<Row>> readRowAfter(
+      String operation, String persistenceId, long head) {
     return readRow(
         operation,
         EventsTable.SELECT_EPOCH,

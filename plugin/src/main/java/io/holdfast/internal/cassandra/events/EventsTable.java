@@ -235,7 +235,12 @@ public final class EventsTable {
         position(
             batch.persistenceId(),
             new EventHeader.Place(
-                batchFirst, batch.lastSequenceNr(), writer, logPosition, batch.transaction(), batch.sizes()),
+                batchFirst,
+                batch.lastSequenceNr(),
+                writer,
+                logPosition,
+                batch.transaction(),
+                batch.sizes()),
             epoch);
     List<BoundStatement> bound = new ArrayList<>(batch.rows().size());
     long next = batchFirst;

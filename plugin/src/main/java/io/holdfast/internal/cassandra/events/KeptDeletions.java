@@ -70,7 +70,12 @@ public final class KeptDeletions {
   /** A stream as its actor sees it: see {@link #deletedTo} and {@link #usedTo}. */
   public static RecoveredStream applyTo(RecoveredStream stream) {
     long to = deletedTo(stream.deletedTo(), stream.properties());
-    return new RecoveredStream(Math.max(to, stream.highestSequenceNr()), to, stream.properties(), stream.epoch(), stream.sizes());
+    return new RecoveredStream(
+        Math.max(to, stream.highestSequenceNr()),
+        to,
+        stream.properties(),
+        stream.epoch(),
+        stream.sizes());
   }
 
   /** Whether the event store has stored properties. */

@@ -275,8 +275,8 @@ public final class ReadBudget {
 
     /**
      * Gives up all bytes, and waits for room. Only one call at a time is allowed. Fails with a
-     * {@link StorageException} of effect {@code NONE}. Its cause is a {@link
-     * OverloadException} if there was no room.
+     * {@link StorageException} of effect {@code NONE}. Its cause is a {@link OverloadException} if
+     * there was no room.
      */
     public CompletionStage<Void> reserve(Need need) {
       CompletableFuture<Void> admitted = new CompletableFuture<>();

@@ -79,7 +79,8 @@ class EventHeaderTest {
   void noticesEachChangedBitAndCutChecksums() {
     for (UUID transaction : Arrays.asList(null, WRITER)) {
       EventHeader header =
-          EventHeader.ofFiller(new EventHeader.Place(7, 300, WRITER, 9, transaction, SizeBound.NONE), CHECKSUMS);
+          EventHeader.ofFiller(
+              new EventHeader.Place(7, 300, WRITER, 9, transaction, SizeBound.NONE), CHECKSUMS);
       assertSurvives(header);
       int size = header.encode().remaining();
       for (int bit = 0; bit < 8 * size; bit++) {
@@ -100,7 +101,8 @@ class EventHeaderTest {
   @Test
   void appendsItsChecksumsToWhatEarlierBuildsRead() {
     for (UUID transaction : Arrays.asList(null, WRITER)) {
-      EventHeader.Place place = new EventHeader.Place(7, 300, WRITER, 9, transaction, SizeBound.NONE);
+      EventHeader.Place place =
+          new EventHeader.Place(7, 300, WRITER, 9, transaction, SizeBound.NONE);
       ByteBuffer earlier = EventHeader.ofFiller(place, null).encode();
       ByteBuffer checked = EventHeader.ofFiller(place, CHECKSUMS).encode();
       assertThat(checked.slice(0, earlier.limit())).isEqualTo(earlier);
