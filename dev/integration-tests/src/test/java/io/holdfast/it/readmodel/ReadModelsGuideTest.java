@@ -97,7 +97,7 @@ class ReadModelsGuideTest {
     }
 
     static void apply(Connection connection, Object event) throws SQLException {
-      String placeholder = "INSERT INTO customers (id) VALUES (?) ON CONFLICT (id) DO NOTHING";
+      String placeholder = "INSERT INTO customers (id) VALUES (?) ON CONFLICT DO NOTHING";
       if (event instanceof CustomerRegistered customer) {
         run(connection, placeholder, customer.id());
         run(
