@@ -3,6 +3,7 @@ package io.holdfast.it.fence;
 
 import static io.holdfast.it.fixtures.CqlRequest.BID;
 import static io.holdfast.it.fixtures.CqlRequest.CLEARING;
+import static io.holdfast.it.fixtures.CqlRequest.EPOCH_READ;
 import static io.holdfast.it.fixtures.CqlRequest.FIRST_CLAIM;
 import static io.holdfast.it.fixtures.CqlRequest.LAST_BATCH_READ;
 import static io.holdfast.it.fixtures.CqlRequest.OWNERSHIP_READ;
@@ -205,8 +206,10 @@ class SealedWritersTest {
       seal(idle);
     }
 
+    // No row follows the head, so the size bound comes from the row at the head.
     assertThat(requestsOfRecovery(id, 1))
-        .containsExactly(OWNERSHIP_READ, TAIL_READ, OWNERSHIP_READ, BID, OWNERSHIP_READ);
+        .containsExactly(
+            OWNERSHIP_READ, TAIL_READ, EPOCH_READ, OWNERSHIP_READ, BID, OWNERSHIP_READ);
     assertThat(storedBids()).as("bids after three restarts").isEqualTo(1);
     claimer.store(id, 2, "2");
     assertThat(feedOf(id)).containsExactly(1L, 2L);

@@ -230,7 +230,7 @@ class StandInsTest {
       HoldfastMetrics.get(a.system()).bindTo(meters);
       List.of(a, b).forEach(node -> get(node.store().ready()));
       appendToAll(a, 1);
-      List<String> lost = STREAMS.stream().filter(stream -> hosts(b, stream)).toList();
+      List<String> lost = STREAMS.stream().filter(stream -> exists(b, shardOf(stream))).toList();
       assertThat(lost).hasSizeGreaterThan(1);
 
       link(a, List.of(b), false);
@@ -339,7 +339,11 @@ class StandInsTest {
   }
 
   private static boolean hosts(Node node, String stream) {
-    return exists(node, "/system/regions/holdfast-stream/" + stream.hashCode() % 12 + "/" + stream);
+    return exists(node, shardOf(stream) + "/" + stream);
+  }
+
+  private static String shardOf(String stream) {
+    return "/system/regions/holdfast-stream/" + stream.hashCode() % 12;
   }
 
   private static boolean hasStandIns(Node node) {

@@ -162,7 +162,7 @@ class TransactionPartsTest {
     other.store("checked", 2, "2");
     assertThat(get(storage.decide(transaction, Decision.COMMIT))).isEqualTo(Decision.ABORT);
     part.told().complete(false);
-    assertThat(part.answer()).isInstanceOf(OwnerAnswer.Appended.class);
+    assertThat(part.answer()).isInstanceOf(OwnerAnswer.Confirmed.class);
     assertThat(owner.replay("checked").texts()).containsExactly("1", "2");
   }
 
@@ -173,7 +173,7 @@ class TransactionPartsTest {
     get(part.prepared());
     get(storage.decide(transaction, Decision.COMMIT));
     part.told().complete(true);
-    assertThat(part.answer()).isInstanceOf(OwnerAnswer.Appended.class);
+    assertThat(part.answer()).isInstanceOf(OwnerAnswer.Confirmed.class);
     owner.store("unchanged", 2, "2");
     assertThat(other.replay("unchanged").texts()).containsExactly("1", "2");
   }
