@@ -20,7 +20,9 @@ import io.holdfast.serialization.CompressingEventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.JournalProtocol;
@@ -71,13 +73,17 @@ class CountedReadsTest {
   }
 
   private void countsInFlight(String partOfQuery, Runnable read) throws IOException {
+    countsInFlight(partOfQuery, HALF_OF_LARGEST_ROW, read);
+  }
+
+  private void countsInFlight(String partOfQuery, long bytes, Runnable read) throws IOException {
     CassandraStorage storage = new CassandraStorage(system);
     gate.holdAnswers(
         request -> request.cql().startsWith("SELECT") && request.cql().contains(partOfQuery));
     try {
       read.run();
       await().until(() -> gate.heldAnswers() > 0);
-      assertThat(storage.heldReadBytes()).isGreaterThanOrEqualTo(HALF_OF_LARGEST_ROW);
+      assertThat(storage.heldReadBytes()).isGreaterThanOrEqualTo(bytes);
     } finally {
       gate.releaseAnswers();
     }
@@ -104,12 +110,17 @@ class CountedReadsTest {
   }
 
   @Test
-  void aReplay() throws IOException {
+  void aReplayByTheLargestEventOfItsStream() throws IOException {
+    byte[] incompressible = new byte[100_000];
+    new Random(1).nextBytes(incompressible);
+    get(store.append(AppendEventInput.of("mixed", "Noted", HexFormat.of().formatHex(incompressible))));
+    get(store.append(AppendEventInput.of("mixed", "Noted", "text")));
     Object replay =
         new JournalProtocol.ReplayMessages(
-            1, Long.MAX_VALUE, Long.MAX_VALUE, "small", system.deadLetters());
+            1, Long.MAX_VALUE, Long.MAX_VALUE, "mixed", system.deadLetters());
     countsInFlight(
         "payload",
+        4L * incompressible.length,
         () ->
             Persistence.get(system)
                 .journalFor("holdfast.journal", ConfigFactory.empty())
