@@ -113,7 +113,9 @@ class CountedReadsTest {
   void aReplayByTheLargestEventOfItsStream() throws IOException {
     byte[] incompressible = new byte[100_000];
     new Random(1).nextBytes(incompressible);
-    get(store.append(AppendEventInput.of("mixed", "Noted", HexFormat.of().formatHex(incompressible))));
+    get(
+        store.append(
+            AppendEventInput.of("mixed", "Noted", HexFormat.of().formatHex(incompressible))));
     get(store.append(AppendEventInput.of("mixed", "Noted", "text")));
     Object replay =
         new JournalProtocol.ReplayMessages(
