@@ -172,6 +172,16 @@ class ArchitectureTest {
               "java..",
               "org.jspecify..");
 
+  @ArchTest
+  static final ArchRule LOCK_KNOWS_NOBODY =
+      classes()
+          .that()
+          .resideInAPackage("io.holdfast.internal.lock")
+          .should()
+          .onlyDependOnClassesThat()
+          .resideInAnyPackage(
+              "io.holdfast.internal.lock", "io.holdfast.internal", "java..", "org.jspecify..");
+
   /** Every other package may use these classes. */
   @ArchTest
   static final ArchRule SHARED_CLASSES_KNOW_NOBODY =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli;
 
+import io.holdfast.cli.store.UnlockCommand;
 import io.holdfast.cli.common.ConnectionOptions;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Mixin;
       ImportCommands.class,
       PrepareRestoreCommand.class,
       SwitchDatacenterCommand.class,
+      UnlockCommand.class,
       StreamCommands.class,
       StreamsCommands.class,
       SubscriptionsCommands.class,

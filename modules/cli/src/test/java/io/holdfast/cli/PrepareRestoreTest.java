@@ -71,6 +71,7 @@ class PrepareRestoreTest {
     assertThat(execute("SELECT * FROM system_schema.dropped_columns WHERE keyspace_name = '%s'"))
         .hasSize(1);
     assertThat(ids()).containsEntry("subject_keys", ids.remove("subject_keys"));
+    assertThat(ids()).containsEntry("store_lock", ids.remove("store_lock"));
     assertThat(ids().values()).doesNotContainAnyElementsOf(ids.values());
     for (String table : ids.keySet()) {
       assertThat(execute("SELECT * FROM %s." + table)).as(table).isEmpty();

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
+import static java.util.Objects.requireNonNull;
+import java.util.function.Function;
+import java.util.UUID;
+import io.holdfast.internal.lock.NodeAdmission;
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.InvalidKeyspaceException;
@@ -118,6 +122,9 @@ final class CassandraConnection {
   /** Null until this node is connected. */
   private volatile @Nullable SettingsTable settingsTable;
 
+  /** Null until this node is connected. */
+  private volatile @Nullable Presence presence;
+
   /** See {@link #get}. */
   CassandraConnection(ActorSystem system, CassandraSettings settings, ReadBudget reads) {
     this.system = system;
@@ -198,6 +205,16 @@ final class CassandraConnection {
     return current != null && current.isDone() && !current.isCompletedExceptionally() && !closed
         ? current
         : connected();
+  }
+
+  /** Completes when this node is connected; fails like {@link #tables}. */
+  CompletionStage<NodeAdmission> admission() {
+    return tables().thenApply(ready -> requireNonNull(presence, "presence").admission());
+  }
+
+  /** Makes a conditional write, see {@link NodeAdmission#guard}. */
+  <T> CompletionStage<T> guarded(Function<Tables, CompletionStage<T>> write) {
+    return admission().thenCompose(node -> node.guard(() -> tables().thenCompose(write)));
   }
 
   /**
@@ -424,17 +441,17 @@ final class CassandraConnection {
         };
     return commitLogSync
         .atStart(opened)
-        .thenCompose(allowed -> new SchemaSetup(opened, settings, demands, replication).run())
-        .thenCompose(stored -> replication.verify(opened).thenApply(done -> stored))
         .thenCompose(
-            stored ->
+            allowed -> new SchemaSetup(opened, settings, demands, replication).run(heldLock()))
+        .thenCompose(found -> replication.verify(opened).thenApply(done -> found))
+        .thenCompose(
+            found ->
                 Statements.prepare(opened, settings, Schema.TABLES)
                     .thenCombine(
                         reconnection(opened, ended),
-                        (statements, reconnection) -> {
-                          var unused = ended.thenRun(NodeRecord.keep(system, opened, statements));
-                          return tables(opened, replication, reconnection, statements, stored);
-                        }))
+                        (statements, reconnection) ->
+                            enter(opened, replication, reconnection, statements, found, ended)))
+        .thenCompose(entered -> entered)
         .whenComplete(
             (ready, failure) -> {
               if (failure == null) {
@@ -459,15 +476,18 @@ final class CassandraConnection {
             });
   }
 
-  /**
-   * @param stored the rows of the table {@code settings}
-   */
-  private Tables tables(
+  private @Nullable UUID heldLock() {
+    return system.settings().setup().get(LockHolder.class).map(LockHolder::generation).orElse(null);
+  }
+
+  private CompletionStage<Tables> enter(
       CqlSession opened,
       ReplicationWatch replication,
       Reconnection reconnection,
       Statements statements,
-      Map<String, String> stored) {
+      SchemaSetup.Found found,
+      CompletionStage<Void> ended) {
+    Map<String, String> stored = found.stored();
     Requests requests =
         new Requests(
             opened,
@@ -481,19 +501,29 @@ final class CassandraConnection {
     makesCopies = settings.copies() && SchemaVersion.of(stored).hasCopies();
     Tables ready = Tables.of(requests, statements, settings, reads, stored, address());
     settingsTable = ready.settings();
-    return ready;
+    Presence entering =
+        new Presence(
+            system, opened, settings, requests, statements, found.lock(), replication::refuse);
+    presence = entering;
+    ended.thenRun(entering::leave);
+    return entering.enter().thenApply(recorded -> ready);
   }
 
   private String address() {
     return ((ExtendedActorSystem) system).provider().getDefaultAddress().toString();
   }
 
-  private void close() {
+  /** Completes when no command takes this node for a running one any more. Never fails. */
+  private CompletionStage<Void> close() {
     closed = true;
     tell(CompletableFuture.failedFuture(isShutDown()), false);
+    Presence entered = presence;
+    CompletionStage<Void> left =
+        entered == null ? CompletableFuture.completedFuture(null) : entered.leave();
     Runnable end = release;
     if (end != null) {
       end.run();
     }
+    return left;
   }
 }

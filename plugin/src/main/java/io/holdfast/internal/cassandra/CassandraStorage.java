@@ -240,7 +240,16 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<Boolean> announce(String persistenceId, Bid bid) {
-    return with(tables -> tables.streams().announce(persistenceId, bid));
+    return connection
+        .admission()
+        .thenCompose(
+            node ->
+                node.guardBid(() -> with(tables -> tables.streams().announce(persistenceId, bid))));
+  }
+
+  @Override
+  public CompletionStage<Void> admit(UUID writer) {
+    return connection.admission().thenCompose(node -> node.admit(writer));
   }
 
   @Override
@@ -251,13 +260,13 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Boolean> takeOwnership(
       String persistenceId, StreamOwnership next, StreamOwnership previous) {
-    return with(tables -> tables.streams().take(persistenceId, next, previous));
+    return connection.guarded(tables -> tables.streams().take(persistenceId, next, previous));
   }
 
   @Override
   public CompletionStage<Boolean> recordChange(
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
-    return with(
+    return connection.guarded(
         tables ->
             tables.streams().recordChange(persistenceId, deletedTo, properties, expectedEpoch));
   }
@@ -286,7 +295,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<Decision> decide(UUID transaction, Decision wanted) {
-    return with(tables -> tables.transactions().decide(transaction, wanted));
+    return connection.guarded(tables -> tables.transactions().decide(transaction, wanted));
   }
 
   @Override

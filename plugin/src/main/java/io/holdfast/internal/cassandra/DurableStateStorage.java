@@ -99,9 +99,7 @@ public final class DurableStateStorage {
               new DurableStateWrite(
                   row,
                   id ->
-                      connection
-                          .tables()
-                          .thenCompose(tables -> tables.durableStates().write(row, id)),
+                      connection.guarded(tables -> tables.durableStates().write(row, id)),
                   connection::isClosed,
                   Clocks.system(),
                   timeout);

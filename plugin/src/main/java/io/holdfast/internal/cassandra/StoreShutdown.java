@@ -39,7 +39,7 @@ public final class StoreShutdown {
 
   private final ActorSystem system;
   private final BooleanSupplier isConnected;
-  private final Runnable close;
+  private final Supplier<CompletionStage<Void>> close;
   private final OperationGate changes = new OperationGate();
   private final List<Supplier<CompletionStage<Void>>> logEnds = new CopyOnWriteArrayList<>();
 
@@ -48,7 +48,7 @@ public final class StoreShutdown {
    * @param isConnected whether anything can have been sent to Cassandra
    * @param close closes the connection; may be called twice
    */
-  StoreShutdown(ActorSystem system, String store, BooleanSupplier isConnected, Runnable close) {
+  StoreShutdown(ActorSystem system, String store, BooleanSupplier isConnected, Supplier<CompletionStage<Void>> close) {
     this.system = system;
     this.isConnected = isConnected;
     this.close = close;
@@ -81,17 +81,13 @@ public final class StoreShutdown {
   /** If the shutdown was coordinated, this has no effect. */
   private void closeAfterEnd() {
     var unused = changes.close(); // nobody waits for the changes any more
-    close.run();
+    close.get();
   }
 
   private CompletionStage<Done> run() {
     CompletableFuture<Void> ended = changes.close();
     CompletionStage<Void> over = isConnected.getAsBoolean() ? finish(ended) : completedFuture(null);
-    return over.thenApply(
-        done -> {
-          close.run();
-          return Done.getInstance();
-        });
+    return over.thenCompose(done -> close.get()).thenApply(closed -> Done.getInstance());
   }
 
   private CompletionStage<Void> finish(CompletableFuture<Void> ended) {

@@ -40,6 +40,10 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
         executor, connection.tables().thenCompose(tables -> operation.apply(tables.subjectKeys())));
   }
 
+  private <T> CompletionStage<T> write(Function<SubjectKeysTable, CompletionStage<T>> write) {
+    return Stages.on(executor, connection.guarded(tables -> write.apply(tables.subjectKeys())));
+  }
+
   @Override
   public CompletionStage<Optional<StoredKey>> read(String subject) {
     return keys(table -> table.read(subject));
@@ -47,17 +51,17 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
 
   @Override
   public CompletionStage<StoredKey> create(StoredKey key) {
-    return keys(table -> table.create(key));
+    return write(table -> table.create(key));
   }
 
   @Override
   public CompletionStage<Boolean> erase(String subject) {
-    return connection.change(() -> keys(table -> table.erase(subject)));
+    return connection.change(() -> write(table -> table.erase(subject)));
   }
 
   @Override
   public CompletionStage<Boolean> replace(StoredKey former, ByteString encrypted) {
-    return keys(table -> table.replace(former, encrypted));
+    return write(table -> table.replace(former, encrypted));
   }
 
   @Override

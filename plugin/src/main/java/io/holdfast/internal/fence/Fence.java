@@ -36,7 +36,7 @@ final class Fence {
   private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
 
   private static final String LOG_CLOSED =
-      "other nodes have closed the log of this writer, because it was silent for minutes";
+      "other nodes have closed the log of this writer, because it was silent for minutes, or a command has locked the store";
 
   private final Clocks clocks;
   private final WriterListener listener;

@@ -34,6 +34,12 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
     return false;
   }
 
+  /**
+   * Completes when the writer may store batches: a command that locks the store will put a notice
+   * into its inbox, as a {@link LogClosing} does. Fails with effect {@code NONE}.
+   */
+  CompletionStage<Void> admit(UUID writer);
+
   /** Whether all writers and readers know bids for sealed streams. */
   boolean hasBids();
 

@@ -29,7 +29,7 @@ public record Revocation(UUID id, Map<String, Long> streams) {
     return streams.getOrDefault(persistenceId, 0L) >= epoch;
   }
 
-  /** A revocation without streams is the notice of a {@link LogClosing}. */
+  /** A revocation without streams is the notice of a {@link LogClosing}, or of the store's lock. */
   boolean closesLog() {
     return streams.isEmpty();
   }

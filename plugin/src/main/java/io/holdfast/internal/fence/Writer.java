@@ -199,14 +199,17 @@ public final class Writer<R> {
       return completedFuture(null);
     }
     CompletionStage<Void> written =
-        loader
-            .loadedForWrite(stream)
+        loadedForBatch(stream)
             .thenCompose(known -> batchWrite.run(known, batches.get(next)));
     if (next > 0) {
       // The batches before this one are stored, so the request as a whole has had an effect.
       written = StorageException.ofUnknownEffect(written);
     }
     return written.thenCompose(done -> write(stream, batches, next + 1));
+  }
+
+  private CompletionStage<CachedStream> loadedForBatch(CachedStream stream) {
+    return storage.admit(id).thenCompose(admitted -> loader.loadedForWrite(stream));
   }
 
   /**
@@ -230,8 +233,7 @@ public final class Writer<R> {
     return inOrder(
         part.persistenceId(),
         stream ->
-            loader
-                .loadedForWrite(stream)
+            loadedForBatch(stream)
                 .thenCompose(
                     known ->
                         batchWrite.prepare(known, part, () -> decision(transaction, prepared))));

@@ -89,6 +89,11 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   }
 
   @Override
+public CompletionStage<Void> admit(UUID writer) {
+  return completedFuture(null);
+}
+
+@Override
   public boolean hasBids() {
     return true;
   }

@@ -1336,6 +1336,11 @@ final class ModelStorage {
     }
 
     @Override
+public CompletionStage<Void> admit(UUID writer) {
+  return completedFuture(null);
+}
+
+@Override
     public boolean hasBids() {
       return sealing;
     }

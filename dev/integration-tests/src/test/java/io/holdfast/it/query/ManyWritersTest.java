@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.query;
 
+import io.holdfast.internal.writerlog.LogRow;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -138,7 +139,15 @@ class ManyWritersTest {
     journal.store("living", 2, "x");
     List<EventEnvelope<TestEvent>> all = current(FeedOffset.beginning());
     assertThat(events(all)).containsExactly("first:1", "living:1", "living:2");
-    assertThat(all.get(1).offset()).asString().endsWith(":303:302.2");
+    // A slow event has a void entry before its valid one, which is then not in the first row.
+    CassandraStorage storage = new CassandraStorage(journal.system());
+    long row =
+        WriterLogs.read(storage, get(storage.readWriters(302)).get(0).id()).stream()
+            .filter(one -> one.entries().stream().anyMatch(entry -> entry.lastSequenceNr() == 1))
+            .mapToLong(LogRow::position)
+            .max()
+            .orElseThrow();
+    assertThat(all.get(1).offset()).asString().endsWith(":303:302." + (row + 1));
   }
 
   @Test

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import io.holdfast.internal.cassandra.LockHolder;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.BootstrapSetup;
+import java.util.UUID;
+import java.util.Optional;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.Clocks;
@@ -59,20 +64,21 @@ public final class LocalNode implements AutoCloseable {
     Config withoutCreation =
         ConfigFactory.parseMap(Map.of(keyspace.store() + ".cassandra.schema.create", "off"));
     return new LocalNode(
-        startSystem(withoutCreation.withFallback(keyspace.config())), new Reads(keyspace));
+        startSystem(withoutCreation.withFallback(keyspace.config()), keyspace.heldLock()),
+        new Reads(keyspace));
   }
 
   /** Creates the keyspace and its tables, and stores its settings, as the first node does. */
   public static void setUp(Config config, String store) {
-    ActorSystem system = startSystem(config);
+    ActorSystem system = startSystem(config, Optional.empty());
     try {
       Answers.get(CassandraStorage.of(system, store).connect());
     } finally {
-      system.terminate();
+      stop(system);
     }
   }
 
-  private static ActorSystem startSystem(Config given) {
+  private static ActorSystem startSystem(Config given, Optional<UUID> heldLock) {
     Config own =
         ConfigFactory.parseMap(
             Map.of(
@@ -87,7 +93,15 @@ public final class LocalNode implements AutoCloseable {
         own.withFallback(given.withoutPath("pekko"))
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
-    return ActorSystem.create("holdfast-cli", config);
+    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
+    return ActorSystem.create(
+        "holdfast-cli", heldLock.map(LockHolder::new).map(setup::and).orElse(setup));
+  }
+
+  /** Waits, so that the next command does not take this node for a running one. */
+  private static void stop(ActorSystem system) {
+    system.terminate();
+    Answers.get(system.getWhenTerminated());
   }
 
   public ActorSystem system() {
@@ -147,9 +161,8 @@ public final class LocalNode implements AutoCloseable {
     return new CassandraSubscriptions(system, store);
   }
 
-  /** Does not wait for the end. All answers have arrived, so nothing is in flight. */
   @Override
   public void close() {
-    system.terminate();
+    stop(system);
   }
 }

@@ -1,22 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.log.WriterRow;
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** The check of commands that are safe only while no node runs. */
-public final class StoppedNodes {
-  private StoppedNodes() {}
+/**
+ * The state in which a command has the store for itself. It refuses while it sees a node, and locks
+ * out those that it cannot see. Closing unlocks the store, unless a change has failed half-way.
+ */
+public final class StoppedNodes implements AutoCloseable {
+  private final ExclusiveUse store;
+  private final String command;
+  private final Consumer<String> tell;
+  private final UUID generation = UUID.randomUUID();
+  private boolean isHalfChanged;
+
+  private StoppedNodes(ExclusiveUse store, String command, Consumer<String> tell) {
+    this.store = store;
+    this.command = command;
+    this.tell = tell;
+  }
 
   /**
-   * Nodes that have written nothing yet are on no list, so this does not find all of them.
+   * Changes nothing, and so misses a node that is frozen or cut off.
    *
    * @param otherwise another remedy, as the end of a sentence; may be empty
-   * @throws IllegalArgumentException if a writer runs
+   * @throws IllegalArgumentException if a node runs
    */
-  public static void require(List<WriterRow> writers, String otherwise) {
-    for (WriterRow writer : writers) {
+  public static void require(ExclusiveUse store, String otherwise) {
+    List<String> nodes = store.recordedNodes();
+    if (!nodes.isEmpty()) {
+      throw new IllegalArgumentException(
+          "The node %s was still running in the last minute. Stop all nodes, and wait a minute if one was killed%s."
+              .formatted(nodes.get(0), otherwise));
+    }
+    for (WriterRow writer : store.earlierWriters()) {
       if (WriterState.of(writer.entry(), Instant.now()) == WriterState.WRITING) {
         throw new IllegalArgumentException(
             "Writer %s at %s was still running at %s. Stop all nodes, and wait three minutes if one was killed%s."
@@ -27,5 +51,63 @@ public final class StoppedNodes {
                     otherwise));
       }
     }
+  }
+
+  /**
+   * Like {@link #require}, and then locks the store.
+   *
+   * @param command its name, for the nodes' errors
+   */
+  public static StoppedNodes lock(
+      ExclusiveUse store, String command, String otherwise, Consumer<String> tell) {
+    require(store, otherwise);
+    StoppedNodes stopped = new StoppedNodes(store, command, tell);
+    try {
+      store.lock(command, stopped.generation);
+    } catch (StorageException e) {
+      stopped.tellOfLock("may be");
+      throw e;
+    }
+    return stopped;
+  }
+
+  /** Lets the command's own nodes in. */
+  public UUID generation() {
+    return generation;
+  }
+
+  /** Makes the command's changes. If they fail, the store stays locked. */
+  public <T> T change(Supplier<T> changes) {
+    isHalfChanged = true;
+    T result = changes.get();
+    isHalfChanged = false;
+    return result;
+  }
+
+  /** Like {@link #change(Supplier)}, without a result. */
+  public void run(Runnable changes) {
+    isHalfChanged = true;
+    changes.run();
+    isHalfChanged = false;
+  }
+
+  @Override
+  public void close() {
+    if (isHalfChanged) {
+      tellOfLock("stays");
+      return;
+    }
+    try {
+      store.unlock(generation);
+    } catch (StorageException e) {
+      tellOfLock("may be");
+      throw e;
+    }
+  }
+
+  private void tellOfLock(String verb) {
+    tell.accept(
+        "The store %s locked, so that no node starts. Run `holdfast %s` again, or withdraw it with `holdfast unlock`."
+            .formatted(verb, command));
   }
 }

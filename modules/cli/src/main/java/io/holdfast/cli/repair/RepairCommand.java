@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
+import java.util.function.ToIntFunction;
+import java.util.function.IntSupplier;
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.GracefulEnd;
@@ -79,8 +82,26 @@ public final class RepairCommand extends KeyspaceCommand {
       throw new IllegalArgumentException(
           "--give-up-events and --give-up-snapshots are safe only while no node runs: stop all nodes, and add --stopped.");
     }
+    if (!stopped && !restored) {
+      return repair(keyspace, consent, IntSupplier::getAsInt);
+    }
+    ExclusiveUse store = ExclusiveUse.of(keyspace);
+    String otherwise = "; or leave out --stopped or --restored";
+    if (!apply) {
+      StoppedNodes.require(store, otherwise);
+      return repair(keyspace, consent, IntSupplier::getAsInt);
+    }
+    try (StoppedNodes locked = StoppedNodes.lock(store, "repair", otherwise, this::tell)) {
+      keyspace.holdLock(locked.generation());
+      return repair(keyspace, consent, changes -> locked.change(changes::getAsInt));
+    }
+  }
+
+  /**
+   * @param making runs the part that changes the keyspace
+   */
+  private int repair(KeyspaceReader keyspace, Consent consent, ToIntFunction<IntSupplier> making) {
     Reads reads = new Reads(keyspace, options.scan().maxRowsPerSecond());
-    requireStopped(reads);
     Report found = options.verify(keyspace, this::tell);
     Plan plan = new Planner(reads, found, stopped || restored, restored, consent).plan();
     Report left = found.with(plan.left());
@@ -94,8 +115,7 @@ public final class RepairCommand extends KeyspaceCommand {
         return print(new RepairReport(repair.results(), left));
       }
       confirm(repair, places);
-      requireStopped(reads);
-      return GracefulEnd.run(reads::stop, () -> run(repair, left));
+      return making.applyAsInt(() -> GracefulEnd.run(reads::stop, () -> run(repair, left)));
     }
   }
 
@@ -126,10 +146,4 @@ public final class RepairCommand extends KeyspaceCommand {
     return report.leavesDamage() ? ExitCode.NEGATIVE : ExitCode.FINE;
   }
 
-  private void requireStopped(Reads reads) {
-    if (stopped || restored) {
-      StoppedNodes.require(
-          reads.get(KeyspaceReader::readWriterRows), "; or leave out --stopped or --restored");
-    }
-  }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.store;
 
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.HoldfastCommand;
@@ -27,14 +28,16 @@ public final class PrepareRestoreCommand extends HoldfastCommand {
   public Integer call() {
     try (AllReplicas replicas = AllReplicas.connect(connection().config(), connection().store())) {
       RestorePreparation preparation = new RestorePreparation(replicas);
-      StoppedNodes.require(replicas.writers(), "");
+      ExclusiveUse store = ExclusiveUse.of(replicas);
+      StoppedNodes.require(store, "");
       confirmation.require(
           ("All events, snapshots, states, subscriptions and settings of keyspace '%s' are deleted."
                   + " All nodes of Holdfast must have ended.")
               .formatted(replicas.keyspace()),
           this::tell);
-      StoppedNodes.require(replicas.writers(), "");
-      preparation.run(this::tell);
+      try (StoppedNodes stopped = StoppedNodes.lock(store, "prepare-restore", "", this::tell)) {
+ stopped.run(() -> preparation.run(this::tell));
+}
       print(
           new Prepared(replicas.keyspace(), RestorePreparation.tables()),
           out ->

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.store;
 
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
+import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.internal.cassandra.tool.EarlierBuilds;
@@ -32,6 +37,11 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
               + " Use it if other programs are taken for such nodes.")
   private boolean haveEarlierBuildsEnded;
 
+  @Option(
+      names = "--require-latest",
+      description = "Exits with 1 unless the keyspace has the latest schema version afterwards.")
+  private boolean requiresLatest;
+
   @Override
   public Integer call() {
     List<Difference> found = SchemaDiff.read(connection().config(), connection().store());
@@ -47,11 +57,32 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
               : "What is missing is added. Any condition in parentheses above must hold. Settings"
                   + " come from --config, or else are the defaults.",
           this::tell);
-      if (!missing.isEmpty() || haveEarlierBuildsEnded || findsNoEarlierBuild()) {
+      if (!missing.isEmpty()) {
         SchemaDiff.remove(connection().config(), connection().store(), changes);
+      } else if (haveEarlierBuildsEnded || findsNoEarlierBuild()) {
+        raiseVersion(changes);
       }
     }
-    return super.call();
+    int code = super.call();
+    return code == ExitCode.FINE && requiresLatest ? requireLatest() : code;
+  }
+
+  private void raiseVersion(List<Difference> changes) {
+    try (KeyspaceReader keyspace = connection().open()) {
+      ExclusiveUse.of(keyspace).requireLatestVersion();
+    }
+    SchemaDiff.remove(connection().config(), connection().store(), changes);
+  }
+
+  private int requireLatest() {
+    try (KeyspaceReader keyspace = connection().open()) {
+      int version = SchemaVersion.of(keyspace.settings()).number();
+      return version == Schema.VERSION
+          ? ExitCode.FINE
+          : absent(
+              "The keyspace has schema version %s, and the latest is %s. Run this command again when all nodes run this build."
+                  .formatted(version, Schema.VERSION));
+    }
   }
 
   /** An earlier build is no failure: a repeated job must not stop the rollout that replaces it. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.store;
 
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.HoldfastCommand;
@@ -32,7 +33,8 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
   public Integer call() {
     try (AllReplicas replicas = AllReplicas.connect(connection().config(), connection().store())) {
       DatacenterSwitch change = new DatacenterSwitch(replicas, lost);
-      StoppedNodes.require(replicas.writers(), "");
+      ExclusiveUse store = ExclusiveUse.of(replicas);
+      StoppedNodes.require(store, "");
       confirmation.require(
           ("Keyspace '%s' is switched from '%s' to '%s'. %s`nodetool repair -full` must have run on"
                   + " every Cassandra node since the last node of Holdfast ended.")
@@ -42,8 +44,9 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
                   change.to(),
                   lost ? "Events that only the former has are lost. " : ""),
           this::tell);
-      StoppedNodes.require(replicas.writers(), "");
-      change.run();
+      try (StoppedNodes stopped = StoppedNodes.lock(store, "switch-datacenter", "", this::tell)) {
+ stopped.run(change::run);
+}
       print(
           new Switched(replicas.keyspace(), change.from(), change.to()),
           out ->

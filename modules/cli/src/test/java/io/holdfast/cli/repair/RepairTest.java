@@ -146,7 +146,7 @@ class RepairTest {
           .containsPattern("Running: events 2 to 4, left to its owner, writer 1 at .*, which is");
       Tool.Result refused = run("repair", "--stopped");
       assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
-      assertThat(refused.err()).contains("Writer 1 at", "was still running");
+      assertThat(refused.err()).contains("The node pekko://test@127.0.0.1", "was still running");
     } finally {
       node.close();
     }

@@ -49,7 +49,7 @@ class EarlierReleasesTest {
       nodes.migrate();
       String alone = nodes.migrate();
       assertThat(nodes.hasLatestVersion()).isFalse();
-      assertThat(alone).contains("is connected to Cassandra");
+      assertThat(alone).contains("an idle node of an earlier build");
 
       nodes.startCurrent().run("ready");
       assertThat(nodes.migrate()).contains("member " + old.address());

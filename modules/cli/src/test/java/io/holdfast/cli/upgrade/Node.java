@@ -45,6 +45,10 @@ final class Node {
     return address;
   }
 
+  ChildJvm jvm() {
+    return jvm;
+  }
+
   boolean isRunning() {
     return isRunning;
   }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -83,6 +85,13 @@ public final class RevocationsTable {
                                         Map.of(stream.getKey(), stream.getValue()))
                                     .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)));
+  }
+
+  /** The statement that fails all later fence reads of a writer. */
+  public static SimpleStatement notice(CassandraSettings settings, UUID writer) {
+    return INSERT
+        .with(settings)
+        .setPositionalValues(List.of(writer, Uuids.timeBased(), Map.of(), TTL_SECONDS));
   }
 
   private CompletionStage<AsyncResultSet> insert(UUID inbox, Map<String, Long> streams) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.schema;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import java.util.concurrent.CompletionStage;
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableStatement;
@@ -21,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node's row in the {@link NodesTable}. Earlier builds have no rows, so the row also
- * names the members of this node's cluster. A failed write does not affect the node: without a row
- * it counts as one of an earlier build, which only delays a new schema version. Thread-safe.
+ * names the members of this node's cluster. A failed write does not affect the node. Without a row,
+ * it delays a new schema version, and a command locks it out instead of refusing. Thread-safe.
  */
 public final class NodeRecord {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRecord.class);
@@ -31,6 +33,7 @@ public final class NodeRecord {
   private static final Duration RENEWAL = NodesTable.TIME_TO_LIVE.dividedBy(3);
 
   private final UUID id = UUID.randomUUID();
+  private final ActorSystem system;
   private final CqlSession session;
   private final Statements statements;
   private final Optional<Cluster> cluster;
@@ -38,9 +41,11 @@ public final class NodeRecord {
 
   private @Nullable Set<String> writtenMembers;
   private long writtenNanos;
-  private boolean hasEnded;
+  private @Nullable Cancellable looks;
+  private @Nullable CompletionStage<Void> deleted;
 
-  private NodeRecord(ActorSystem system, CqlSession session, Statements statements) {
+  public NodeRecord(ActorSystem system, CqlSession session, Statements statements) {
+    this.system = system;
     this.session = session;
     this.statements = statements;
     this.cluster =
@@ -48,47 +53,50 @@ public final class NodeRecord {
     this.address = cluster.map(joined -> addressOf(joined.selfMember())).orElse(system.toString());
   }
 
-  /**
-   * Writes the row, and renews it.
-   *
-   * @return deletes the row; run it before the session is closed
-   */
-  public static Runnable keep(ActorSystem system, CqlSession session, Statements statements) {
-    NodeRecord record = new NodeRecord(system, session, statements);
-    Cancellable looks =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                Duration.ZERO, LOOK_INTERVAL, record::renew, system.dispatcher());
-    return () -> {
-      looks.cancel();
-      record.end();
-    };
+  /** Writes the row, and renews it until the {@link #end}. The stage never fails. */
+  public synchronized CompletionStage<Void> begin() {
+    if (deleted == null) {
+      looks =
+          system
+              .scheduler()
+              .scheduleWithFixedDelay(
+                  LOOK_INTERVAL, LOOK_INTERVAL, this::renew, system.dispatcher());
+    }
+    return renew();
   }
 
-  private synchronized void renew() {
+  private synchronized CompletionStage<Void> renew() {
     Set<String> members = cluster.map(NodeRecord::membersOf).orElse(Set.of());
     long now = System.nanoTime();
-    if (!hasEnded && (!members.equals(writtenMembers) || now - writtenNanos > RENEWAL.toNanos())) {
-      writtenMembers = members;
-      writtenNanos = now;
-      send(NodesTable.INSERT, id, address, Schema.VERSION, NodesTable.clientIdOf(session), members);
+    boolean isDue = !members.equals(writtenMembers) || now - writtenNanos > RENEWAL.toNanos();
+    if (deleted != null || !isDue) {
+      return completedFuture(null);
     }
+    writtenMembers = members;
+    writtenNanos = now;
+    return send(
+        NodesTable.INSERT, id, address, Schema.VERSION, NodesTable.clientIdOf(session), members);
   }
 
-  private synchronized void end() {
-    if (!hasEnded) {
-      hasEnded = true;
-      send(NodesTable.DELETE, id);
+  /** Deletes the row, once. Call it before the session is closed. The stage never fails. */
+  public synchronized CompletionStage<Void> end() {
+    if (looks != null) {
+      looks.cancel();
     }
+    if (deleted == null) {
+      deleted = send(NodesTable.DELETE, id);
+    }
+    return deleted;
   }
 
-  private void send(TableStatement statement, Object... values) {
-    session
+  private CompletionStage<Void> send(TableStatement statement, Object... values) {
+    return session
         .executeAsync(statements.get(statement).bind(values))
-        .exceptionally(
-            failure -> {
-              LOG.debug("Could not write this node's row in the table nodes", failure);
+        .handle(
+            (written, failure) -> {
+              if (failure != null) {
+                LOG.debug("Could not write this node's row in the table nodes", failure);
+              }
               return null;
             });
   }

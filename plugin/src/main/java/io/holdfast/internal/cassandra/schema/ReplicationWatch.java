@@ -114,7 +114,8 @@ public final class ReplicationWatch {
     return keyspace.asInternal().equals(settings.keyspace());
   }
 
-  private void refuse(String refused) {
+  /** Refuses all further requests. The first reason stays. */
+  public void refuse(String refused) {
     if (refusal == null) {
       refusal = refused;
       LOG.error(refused);

@@ -55,6 +55,7 @@ public final class Schema {
           SubscriptionInstancesTable.DEFINITION,
           ParkedEventsTable.DEFINITION,
           NodesTable.DEFINITION,
+          StoreLockTable.DEFINITION,
           SettingsTable.DEFINITION);
 
   public static final String SCHEMA_VERSION = "schema-version";

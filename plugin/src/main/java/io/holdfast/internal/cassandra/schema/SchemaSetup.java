@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.schema;
 
+import org.jspecify.annotations.Nullable;
+import java.util.UUID;
+import io.holdfast.internal.lock.LockState;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -43,6 +46,14 @@ public final class SchemaSetup {
    */
   public record Keyspace(boolean exists, Optional<Replication> unrecorded) {}
 
+  /**
+   * What a node finds at its start.
+   *
+   * @param stored the rows of the table {@code settings}, by name
+   * @param lock was read before these rows, so a later change of them comes with a new generation
+   */
+  public record Found(Map<String, String> stored, LockState lock) {}
+
   private static final Logger LOG = LoggerFactory.getLogger(SchemaSetup.class);
 
   private final CqlSession session;
@@ -68,10 +79,11 @@ public final class SchemaSetup {
   }
 
   /**
-   * Completes with the rows of the table {@code settings}, by name. Fails with an {@link
-   * IllegalStateException} that says what is wrong and what to do.
+   * Fails with an {@link IllegalStateException} that says what is wrong and what to do.
+   *
+   * @param heldLock the generation of the store's lock, if this node works for its holder
    */
-  public CompletionStage<Map<String, String>> run() {
+  public CompletionStage<Found> run(@Nullable UUID heldLock) {
     return completedFuture(new DriverCheck(session, settings))
         .thenApply(DriverCheck::run)
         .thenCompose(
@@ -87,9 +99,27 @@ public final class SchemaSetup {
                         report(check);
                         return complete(keyspace, datacenter);
                       })
-                  .thenCompose(done -> stored.agree(datacenter));
-            })
-        .thenApply(this::adviseToChangeVersion);
+                  .thenCompose(done -> readLock(heldLock))
+                  .thenCompose(
+                      lock ->
+                          stored
+                              .agree(datacenter)
+                              .thenApply(found -> new Found(adviseToChangeVersion(found), lock)));
+            });
+  }
+
+  /** Fails with an {@link IllegalStateException} if the store's lock keeps this node out. */
+  private CompletionStage<LockState> readLock(@Nullable UUID held) {
+    return StoreLockTable.readAtStart(requests, settings.keyspace())
+        .thenApply(
+            lock -> {
+              Optional<String> refusal =
+                  lock.refusalOfStart(settings.keyspace(), Schema.VERSION, held);
+              if (refusal.isPresent()) {
+                throw new IllegalStateException(refusal.get());
+              }
+              return lock;
+            });
   }
 
   private Map<String, String> adviseToChangeVersion(Map<String, String> found) {

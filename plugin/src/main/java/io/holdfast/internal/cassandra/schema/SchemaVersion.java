@@ -80,6 +80,21 @@ public record SchemaVersion(int number) {
     return number >= 10;
   }
 
+  /** Nodes have a row in the table {@code nodes}: every node writes one. */
+  public boolean recordsNodes() {
+    return number >= 9;
+  }
+
+  /** An idle node leaves a trace: every node records itself, or polls the settings. */
+  public boolean showsIdleNodes() {
+    return number >= 7;
+  }
+
+  /** A command can shut nodes out: every node knows the store's lock. */
+  public boolean hasLock() {
+    return number >= 10;
+  }
+
   /** The disadvantages of a version below {@link Schema#VERSION}, for people. */
   public String limits() {
     List<String> limits = new ArrayList<>();

@@ -62,16 +62,6 @@ public final class AllReplicas implements AutoCloseable {
     return settings.keyspace();
   }
 
-  /** The list of writers; empty if its table is missing. */
-  public List<WriterRow> writers() {
-    return names().contains(WritersTable.DEFINITION.name())
-        ? execute(String.format(Locale.ROOT, WritersTable.SCAN.cql(), keyspace())).stream()
-            .map(WritersTable::listed)
-            .flatMap(Optional::stream)
-            .toList()
-        : List.of();
-  }
-
   CqlSession session() {
     return session;
   }
@@ -99,8 +89,12 @@ public final class AllReplicas implements AutoCloseable {
   }
 
   List<Row> execute(String cql, Object... values) {
+    return execute(SimpleStatement.newInstance(cql, values));
+  }
+
+  List<Row> execute(SimpleStatement given) {
     SimpleStatement statement =
-        SimpleStatement.newInstance(cql, values)
+        given
             .setExecutionProfileName(settings.driverProfile())
             .setConsistencyLevel(ConsistencyLevel.ALL)
             .setSerialConsistencyLevel(ConsistencyLevel.SERIAL);

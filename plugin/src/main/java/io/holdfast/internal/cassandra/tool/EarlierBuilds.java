@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
+import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -28,15 +30,15 @@ import java.util.TreeSet;
 /**
  * Looks for running nodes of builds that do not support the latest schema version. Methods block.
  *
- * <p>Builds before version 9 leave nothing in the keyspace until they write, so an empty search
- * proves nothing. It counts only with one of two complete lists on which every entry belongs to a
- * node that has recorded its version: the members of the nodes' cluster, or, while no recording
- * node is in a cluster, the Java clients of Cassandra. Nodes outside the cluster show in {@link
- * #idleOutsider}.
+ * <p>The keyspace's version says which builds can have opened it, and so where to look. From
+ * version 9 on, each node has a record. Builds before it leave nothing in the keyspace until they
+ * write. An idle one is a member of the recorded nodes' cluster, or an {@link #idleOutsider}. Below
+ * version 7 it leaves no trace at all, so any unknown Java client of Cassandra may be such a node.
  */
 public final class EarlierBuilds implements AutoCloseable {
   private final KeyspaceSession keyspace;
   private final CqlSession session;
+  private final SchemaVersion version;
 
   /**
    * Connects. No table or column may be missing.
@@ -46,6 +48,7 @@ public final class EarlierBuilds implements AutoCloseable {
   public EarlierBuilds(Config config, String store) {
     this.keyspace = KeyspaceSession.open(config, store);
     this.session = keyspace.session();
+    this.version = SchemaVersion.of(keyspace.stored());
   }
 
   /** The writers of earlier builds that have not ended. Some may have died. */
@@ -69,8 +72,10 @@ public final class EarlierBuilds implements AutoCloseable {
             "node %s supports only version %s".formatted(node.address(), node.schemaVersion()));
       }
     }
-    if (members.isEmpty()) {
-      found.addAll(otherClients());
+    if (members.isEmpty() && !version.showsIdleNodes()) {
+      try (EveryServer servers = EveryServer.connect(keyspace)) {
+        found.addAll(otherClients(servers));
+      }
     }
     nodes.forEach(node -> members.remove(node.address()));
     members.forEach(
@@ -80,32 +85,30 @@ public final class EarlierBuilds implements AutoCloseable {
 
   /** A sentence if a client without a record is, or may be, an idle node. May take 40 s. */
   public Optional<String> idleOutsider() {
-    try {
-      return !otherClients().isEmpty() && new FormerProbe(keyspace).isSent()
+    if (version.recordsNodes()) {
+      return Optional.empty();
+    }
+    try (EveryServer servers = EveryServer.connect(keyspace)) {
+      return !otherClients(servers).isEmpty() && new FormerProbe(keyspace, servers).isSent()
           ? Optional.of(
               "an idle node of an earlier build, outside the cluster, reads this keyspace")
           : Optional.empty();
+    } catch (UnauthorizedException e) {
+      return Optional.of(
+          ("idle nodes outside the cluster cannot be looked for: %s. This needs SELECT on"
+                  + " system.prepared_statements, and ALTER on the keyspace")
+              .formatted(e.getMessage()));
     } catch (DriverException e) {
       return Optional.of("idle nodes outside the cluster cannot be looked for: " + e.getMessage());
     }
   }
 
-  private List<String> otherClients() {
-    Set<String> known = new HashSet<>(Set.of(NodesTable.clientIdOf(session)));
+  private List<String> otherClients(EveryServer servers) {
+    Set<String> known = new HashSet<>(List.of(NodesTable.clientIdOf(session), servers.clientId()));
     scan(NodesTable.SCAN).forEach(row -> known.add(NodesTable.node(row).clientId()));
-    return session.getMetadata().getNodes().values().stream()
-        .flatMap(server -> otherClients(server, known).stream())
-        .toList();
-  }
-
-  private List<String> otherClients(Node server, Set<String> known) {
-    SimpleStatement query =
-        SimpleStatement.newInstance("SELECT address, client_options FROM system_views.clients")
-            .setExecutionProfileName(keyspace.settings().driverProfile())
-            .setNode(server);
     List<String> others = new ArrayList<>();
     try {
-      for (Row row : session.execute(query)) {
+      for (Row row : servers.read("SELECT address, client_options FROM system_views.clients")) {
         Map<String, String> options =
             requireNonNull(
                 row.getMap("client_options", String.class, String.class), "client_options");
@@ -118,9 +121,7 @@ public final class EarlierBuilds implements AutoCloseable {
         }
       }
     } catch (DriverException e) {
-      others.add(
-          "the clients of Cassandra at %s cannot be listed: %s"
-              .formatted(server.getEndPoint(), e.getMessage()));
+      others.add("the clients of Cassandra cannot be listed: " + e.getMessage());
     }
     return others;
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
+import org.jspecify.annotations.Nullable;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import com.typesafe.config.Config;
@@ -79,6 +80,7 @@ public final class KeyspaceReader implements AutoCloseable {
   private final Tables tables;
   private final SnapshotsTable snapshots;
   private final LargestLately eventPages = new LargestLately();
+  private volatile @Nullable UUID heldLock;
 
   private KeyspaceReader(KeyspaceSession keyspace) {
     CassandraSettings settings = keyspace.settings();
@@ -116,6 +118,16 @@ public final class KeyspaceReader implements AutoCloseable {
 
   Requests requests() {
     return requests;
+  }
+
+  /** Notes that the command has locked the store, so that its own nodes may start. */
+  public void holdLock(UUID generation) {
+    heldLock = generation;
+  }
+
+  /** The generation of the store's lock, if the command holds it. */
+  public Optional<UUID> heldLock() {
+    return Optional.ofNullable(heldLock);
   }
 
   public String keyspace() {

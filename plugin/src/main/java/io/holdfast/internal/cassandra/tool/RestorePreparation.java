@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
+import java.util.LinkedHashSet;
+import io.holdfast.internal.cassandra.events.RevocationsTable;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import static io.holdfast.internal.cassandra.schema.RestoreCheck.PLAN;
 import static java.util.Objects.requireNonNull;
 
@@ -25,13 +28,16 @@ import java.util.function.Consumer;
  * deletion or a take-over from after the backup would then hit the restored rows.
  *
  * <p>{@code subject_keys} stays as it is, because it knows who was erased since the backup. It
- * keeps its rows, so its last conditional writes change nothing if they are applied again.
+ * keeps its rows, so its last conditional writes change nothing if they are applied again. {@code
+ * store_lock} stays, because it keeps out the nodes that ran before the restore.
  *
  * <p>The statements that create the tables are stored in the table {@link RestoreCheck#PLAN} before
  * the first table is dropped. A later run takes them from there, and no node starts while that
  * table exists.
  */
 public final class RestorePreparation {
+  private static final List<TableDefinition> KEPT =
+      List.of(SubjectKeysTable.DEFINITION, StoreLockTable.DEFINITION);
 
   private final AllReplicas replicas;
   private final String keyspace;
@@ -56,7 +62,7 @@ public final class RestorePreparation {
   public static List<String> tables() {
     List<String> tables = new ArrayList<>(List.of(SettingsTable.DEFINITION.name()));
     Schema.TABLES.stream()
-        .filter(table -> table != SettingsTable.DEFINITION && table != SubjectKeysTable.DEFINITION)
+        .filter(table -> table != SettingsTable.DEFINITION && !KEPT.contains(table))
         .forEach(table -> tables.add(table.name()));
     return tables;
   }
@@ -77,6 +83,10 @@ public final class RestorePreparation {
       replicas.changeSchema(
           statement.replaceFirst(
               "\\) WITH ID = [0-9a-f-]{36}", ") WITH ID = " + UUID.randomUUID()));
+      // The inboxes come first, and have their notices again before any event can be stored.
+      if (statement.equals(plan.get(0))) {
+        ExclusiveUse.of(replicas).stopWriters();
+      }
     }
     replicas.changeSchema("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, PLAN));
   }
@@ -90,10 +100,12 @@ public final class RestorePreparation {
       }
     }
     List<String> plan = new ArrayList<>();
-    for (TableDefinition table : Schema.TABLES) {
+    Set<TableDefinition> inboxesFirst = new LinkedHashSet<>(List.of(RevocationsTable.DEFINITION));
+    inboxesFirst.addAll(Schema.TABLES);
+    for (TableDefinition table : inboxesFirst) {
       if (!names.contains(table.name())) {
         plan.add(String.format(Locale.ROOT, table.create(), keyspace));
-      } else if (table != SubjectKeysTable.DEFINITION) {
+      } else if (!KEPT.contains(table)) {
         plan.addAll(describe(table.name()));
       }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -168,6 +169,11 @@ public final class SchemaDiff {
                 .formatted(version, SchemaVersion.of(found).limits()),
             schema.changeToLatest(Math.max(version, Schema.CLAIMING_VERSION)));
       }
+    }
+    if (existing.containsKey(StoreLockTable.DEFINITION.name())) {
+      get(StoreLockTable.readAtStart(new SetupRequests(session, settings), settings.keyspace()))
+          .refusalOfStart(settings.keyspace(), Schema.VERSION, null)
+          .ifPresent(refusal -> add(Kind.REFUSED, refusal, null));
     }
     check.refusals().forEach(refusal -> add(Kind.REFUSED, refusal, null));
     check.warnings().forEach(warning -> add(Kind.WARNING, warning, null));

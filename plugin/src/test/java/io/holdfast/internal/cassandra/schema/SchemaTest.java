@@ -44,11 +44,12 @@ class SchemaTest {
           entry("unlogged_batches", 3),
           entry("subject_keys", 4),
           entry("nodes", 5),
+          entry("store_lock", 5),
           entry("settings", 2));
 
   /** Rows of these tables do no harm if they come back after their deletion. */
   private static final Set<String> HARMLESS =
-      Set.of("revocations", "snapshot_chunks", "commit_log", "nodes");
+      Set.of("revocations", "snapshot_chunks", "commit_log", "nodes", "store_lock");
 
   private static final Pattern CODE = Pattern.compile("`([^`\\n]+)`");
   private static final Pattern KEY = Pattern.compile("(\\w+) (?:= \\?|= 0|IN \\?)");

@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import static io.holdfast.cli.Application.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.common.StoppedNodes;
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
+import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.testkit.CassandraExtension;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands that need the store for themselves. {@link SwitchRaceTest} has two data centres. */
+class StoreLockTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  private static final String REPAIR = "repair --stopped --apply --pause 1 --yes";
+  private static final String SHUT_OUT = "until it is started again";
+
+  private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+  private Config config = CASSANDRA.config();
+
+  @Test
+  void anIdleNodeIsSeenOrElseShutOut() throws Exception {
+    try (Application idle = start()) {
+      for (String command : List.of(REPAIR, "prepare-restore --yes")) {
+        Tool.Result refused = run(command);
+        assertThat(refused.err()).contains("pekko://test@127.0.0.1", "was still running");
+        assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
+      }
+      // A refusal does no harm to the node.
+      assertThat(get(idle.store().streamExists("Order|1"))).isFalse();
+
+      UnseenNodes.hide(CASSANDRA.session(), tool.keyspace());
+      assertDone(run(REPAIR));
+      assertThatThrownBy(() -> get(append(idle, "Order|1")))
+          .hasCauseInstanceOf(UnavailableException.class);
+      assertShutOut(idle, SHUT_OUT);
+    }
+    try (Application next = start()) {
+      assertThat(next.append("Order|1", 1)).isEqualTo(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"on", "off"})
+  @Tag("slow")
+  void anUnseenOwnerAcknowledgesNothing(String feed) throws Exception {
+    config = ConfigFactory.parseString("holdfast.journal.feed = " + feed).withFallback(config);
+    try (Application owner = start()) {
+      owner.append("Order|1", 2);
+      UnseenNodes.hide(CASSANDRA.session(), tool.keyspace());
+      assertDone(run(REPAIR));
+      for (String stream : List.of("Order|1", "Order|1", "Order|2")) {
+        assertThatThrownBy(() -> get(append(owner, stream))).isInstanceOf(ExecutionException.class);
+      }
+      assertShutOut(owner, SHUT_OUT);
+    }
+    try (Application next = start()) {
+      assertThat(next.append("Order|1", 1)).isBetween(3L, 4L);
+      assertThat(get(next.store().streamExists("Order|2"))).isFalse();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void anUnseenOwnerAcknowledgesNoDeletion() throws Exception {
+    try (Application owner = start()) {
+      owner.append("Order|1", 2);
+      UnseenNodes.hide(CASSANDRA.session(), tool.keyspace());
+      assertDone(run(REPAIR));
+      assertThatThrownBy(() -> get(owner.store().truncateStream("Order|1", 2)))
+          .isInstanceOf(ExecutionException.class);
+      assertShutOut(owner, SHUT_OUT);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void anInterruptedCommandIsRepeatedOrWithdrawn() throws Exception {
+    start().close();
+    interruptARepair();
+    assertStartRefused("is locked by `holdfast repair`");
+    assertThat(run("schema diff").out()).contains("refused: ", "holdfast unlock");
+    Tool.Result other = run("prepare-restore --yes");
+    assertThat(other.err()).contains("is locked by `holdfast repair`", "holdfast unlock");
+    assertThat(other.code()).isEqualTo(ExitCode.WRONG_USE);
+    assertDone(run(REPAIR));
+    assertThat(run("unlock --yes").out()).contains("was not locked");
+
+    interruptARepair();
+    assertThat(tool.answering("n\n", "unlock").code()).isEqualTo(ExitCode.WRONG_USE);
+    assertThat(run("unlock --yes").out()).contains("is unlocked");
+    try (Application next = start()) {
+      assertThat(next.append("Order|1", 1)).isEqualTo(1);
+    }
+  }
+
+  private void interruptARepair() {
+    List<String> told = new ArrayList<>();
+    try (KeyspaceReader keyspace = tool.open();
+        StoppedNodes locked =
+            StoppedNodes.lock(ExclusiveUse.of(keyspace), "repair", "", told::add)) {
+      assertThatThrownBy(
+              () ->
+                  locked.run(
+                      () -> {
+                        throw new CancellationException();
+                      }))
+          .isInstanceOf(CancellationException.class);
+    }
+    assertThat(told).singleElement().asString().contains("stays locked", "holdfast unlock");
+  }
+
+  @Test
+  @Tag("slow")
+  void aNewSchemaVersionShutsOutOnlyWritersThatDoNotSupportIt() throws Exception {
+    try (Application fit = start();
+        Application unfit = start()) {
+      unfit.append("Order|1", 1);
+      for (Row row : execute("SELECT node_id, writer_id FROM %s.store_lock")) {
+        execute(
+            "UPDATE %s.store_lock SET schema_version = 9 WHERE node_id = ? AND writer_id = ?",
+            row.getUuid(0), row.getUuid(1));
+      }
+      fit.append("Order|2", 1);
+      execute("UPDATE %s.settings SET value = '9' WHERE name = 'schema-version' IF EXISTS");
+      assertDone(run("schema migrate --require-latest --yes"));
+      assertThat(execute("SELECT streams FROM %s.revocations")).hasSize(1);
+      get(append(fit, "Order|2"));
+
+      // As a later build does before it raises the version.
+      execute(
+          "UPDATE %s.store_lock SET schema_version = ? WHERE node_id = ? AND writer_id = ? IF EXISTS",
+          Schema.VERSION + 1, StoreLockTable.STATE, StoreLockTable.STATE);
+      for (int i = 0; i < 2; i++) {
+        assertThatThrownBy(() -> get(append(unfit, "Order|1")))
+            .isInstanceOf(ExecutionException.class);
+      }
+      assertShutOut(unfit, "Replace it with a later build");
+      assertStartRefused("Replace it with a later build");
+    }
+    assertThat(run("unlock --yes").out()).contains("is unlocked");
+    start().close();
+  }
+
+  @Test
+  @Tag("slow")
+  void aScriptCanTellThatTheVersionStayed() throws Exception {
+    start().close();
+    execute("UPDATE %s.settings SET value = '9' WHERE name = 'schema-version' IF EXISTS");
+    execute("INSERT INTO %s.nodes (node_id, address, schema_version) VALUES (uuid(), 'old', 9)");
+    assertDone(run("schema migrate --yes"));
+    Tool.Result strict = run("schema migrate --yes --require-latest");
+    assertThat(strict.err()).contains("node old supports only version 9", "has schema version 9");
+    assertThat(strict.code()).isEqualTo(ExitCode.NEGATIVE);
+
+    // The test's own session is an unrelated Java client.
+    UnseenNodes.hide(CASSANDRA.session(), tool.keyspace());
+    execute("UPDATE %s.settings SET value = '8' WHERE name = 'schema-version' IF EXISTS");
+    assertDone(run("schema migrate --yes --require-latest"));
+  }
+
+  private Application start() throws Exception {
+    Application node = Application.start(config, tool.keyspace());
+    get(node.store().ready());
+    return node;
+  }
+
+  private static CompletionStage<?> append(Application node, String stream) {
+    return node.store()
+        .appendBatch(AppendBatchInput.of(stream, List.of(NewEvent.of("Counted", "one"))));
+  }
+
+  private static void assertShutOut(Application node, String reason) {
+    assertThatThrownBy(() -> get(new CassandraStorage(node.system()).probe(null)))
+        .hasMessageContaining(reason);
+  }
+
+  private void assertStartRefused(String reason) {
+    try (Application refused = Application.start(config, tool.keyspace())) {
+      assertShutOut(refused, reason);
+    }
+  }
+
+  private Tool.Result run(String command) {
+    return tool.run(command.split(" ", -1));
+  }
+
+  private static void assertDone(Tool.Result result) {
+    assertThat(result.code()).as(result.toString()).isEqualTo(ExitCode.FINE);
+  }
+
+  private List<Row> execute(String cql, Object... values) {
+    return CASSANDRA.session().execute(cql.replace("%s", tool.keyspace()), values).all();
+  }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra;
+
+import org.jspecify.annotations.Nullable;
+import com.datastax.oss.driver.api.core.CqlSession;
+import io.holdfast.internal.cassandra.schema.NodeRecord;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.table.Statements;
+import io.holdfast.internal.lock.LockState;
+import io.holdfast.internal.lock.NodeAdmission;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Cancellable;
+
+/**
+ * Shows a connected node to the commands that need the store for themselves, and shuts the node out
+ * if one of them has locked the store. Thread-safe.
+ */
+final class Presence {
+  /** An idle node notices a lock after this time. No guarantee depends on it. */
+  private static final Duration LOOK_INTERVAL = Duration.ofSeconds(20);
+
+  /** A start or a shutdown waits no longer for the node's record. */
+  private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(2);
+
+  private final StoreLockTable table;
+  private final NodeAdmission admission;
+  private final NodeRecord record;
+  private final Cancellable looks;
+  private @Nullable CompletionStage<Void> left;
+
+  /**
+   * @param shutOut refuses all further requests
+   */
+  Presence(
+      ActorSystem system,
+      CqlSession session,
+      CassandraSettings settings,
+      Requests requests,
+      Statements statements,
+      LockState atStart,
+      Consumer<String> shutOut) {
+    this.table = new StoreLockTable(session, settings, requests, statements);
+    this.admission =
+        new NodeAdmission(table, settings.keyspace(), Schema.VERSION, atStart, shutOut);
+    this.record = new NodeRecord(system, session, statements);
+    this.looks =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                LOOK_INTERVAL, LOOK_INTERVAL, admission::confirm, system.dispatcher());
+  }
+
+  NodeAdmission admission() {
+    return admission;
+  }
+
+  /** Never fails. */
+  CompletionStage<Void> enter() {
+    return limited(record.begin());
+  }
+
+  /** Never fails. Only the first call sends requests. */
+  synchronized CompletionStage<Void> leave() {
+    if (left == null) {
+      looks.cancel();
+      left = limited(record.end().thenCombine(table.leave(), (recorded, registered) -> null));
+    }
+    return left;
+  }
+
+  private static CompletionStage<Void> limited(CompletionStage<Void> write) {
+    CompletableFuture<Void> copy = write.toCompletableFuture().copy();
+    return copy.completeOnTimeout(null, RECORD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.tool;
+
+import static io.holdfast.internal.cassandra.schema.StoreLockTable.STATE;
+import static java.util.Objects.requireNonNull;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.holdfast.internal.cassandra.events.RevocationsTable;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.table.TableDefinition;
+import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.lock.LockState;
+import io.holdfast.internal.lock.StoreLock;
+import io.holdfast.internal.lock.StoreLock.Registration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a command for the store's lock. Tables may be missing, as during a restore.
+ *
+ * @param execute blocks, and returns all rows
+ */
+record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<Row>> execute)
+    implements StoreLock.Storage {
+
+  boolean has(TableDefinition table) {
+    return !execute
+        .apply(
+            SimpleStatement.newInstance(
+                    "SELECT id FROM system_schema.tables WHERE keyspace_name = ? AND table_name = ?",
+                    settings.keyspace(),
+                    table.name())
+                .setExecutionProfileName(settings.driverProfile()))
+        .isEmpty();
+  }
+
+  List<Row> run(TableStatement statement, @Nullable Object... values) {
+    return execute.apply(statement.with(settings).setPositionalValues(Arrays.asList(values)));
+  }
+
+  @Override
+  public LockState readLock() {
+    List<Row> rows = run(StoreLockTable.SELECT_STATE);
+    return StoreLockTable.state(rows.isEmpty() ? null : rows.get(0));
+  }
+
+  /** The read afterwards brings the state to each replica that this command must reach. */
+  @Override
+  public boolean replace(LockState expected, LockState next) {
+    run(
+        StoreLockTable.REPLACE_STATE,
+        next.generation(),
+        next.holder(),
+        cell(next.minSchemaVersion()),
+        STATE,
+        STATE,
+        expected.generation(),
+        expected.holder(),
+        cell(expected.minSchemaVersion()));
+    return readLock().equals(next);
+  }
+
+  private static @Nullable Integer cell(int minSchemaVersion) {
+    return minSchemaVersion == 0 ? null : minSchemaVersion;
+  }
+
+  @Override
+  public List<Registration> readRegistrations() {
+    return run(StoreLockTable.SCAN).stream()
+        .map(
+            row ->
+                new Registration(
+                    requireNonNull(row.getUuid("node_id"), "node_id"),
+                    requireNonNull(row.getUuid("writer_id"), "writer_id"),
+                    row.getInt("schema_version")))
+        .filter(registration -> !registration.node().equals(STATE))
+        .toList();
+  }
+
+  /** Without the table, every fence read fails anyway. */
+  @Override
+  public void stop(UUID writer) {
+    if (has(RevocationsTable.DEFINITION)) {
+      execute.apply(RevocationsTable.notice(settings, writer));
+    }
+  }
+
+  @Override
+  public void forget(Registration registration) {
+    run(StoreLockTable.DELETE_WRITER, registration.node(), registration.writer());
+  }
+}

@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.lock;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.lock.StoreLock.Registration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
+
+/**
+ * One run of a command beside a node that starts and writes. Before each request of the command,
+ * the node may make any number of its own, and the command may die. One registration of the
+ * node may fail.
+ *
+ * <p>Each row has one copy, because the command's requests overlap the node's quorum. An append is
+ * reduced to its admission, its rows and its fence read. {@code StoreLockTest} of the tool tests
+ * the real writer, and two data centres.
+ */
+final class LockWorld {
+  enum Command {
+    SWITCH,
+    RESTORE,
+    MIGRATE
+  }
+
+  enum Write {
+    APPEND,
+    CONDITIONAL,
+    BID
+  }
+
+  /** A planted bug. */
+  enum Bug {
+    NONE,
+    REGISTERS_AFTER_READING_THE_LOCK,
+    READS_WRITERS_BEFORE_LOCKING,
+    SENDS_NO_NOTICE,
+    KEEPS_THE_GENERATION,
+    READS_SETTINGS_BEFORE_THE_LOCK,
+    RESTORE_DROPS_THE_NOTICES,
+    OVERLOOKS_OTHER_QUORUMS,
+    NEVER_UNLOCKS
+  }
+
+  private static final int OLD_VERSION = 10;
+
+  private final Command command;
+  private final Write write;
+  private final Bug bug;
+
+  /** Chooses a number below its argument. */
+  private final IntUnaryOperator choice;
+
+  private final List<Runnable> inFlight = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
+  private final Set<Registration> registrations = new LinkedHashSet<>();
+  private final Set<UUID> notices = new HashSet<>();
+  private LockState state = LockState.NEVER_LOCKED;
+  private long ids;
+
+  /** What a switch or a restore changes, and a node reads at its start. */
+  private int settings;
+
+  private boolean hasTables = true;
+  private boolean isExclusive;
+  private int minVersion;
+  private boolean mayDie = true;
+  private boolean mayFail = true;
+  private int acknowledged;
+
+  LockWorld(Command command, Write write, Bug bug, IntUnaryOperator choice) {
+    this.command = command;
+    this.write = write;
+    this.bug = bug;
+    this.choice = choice;
+  }
+
+  /** Returns the violations. */
+  List<String> run() {
+    new Node(OLD_VERSION).start();
+    try {
+      runCommand();
+    } catch (CancellationException died) {
+      if (hasTables && minVersion == 0 && choice.applyAsInt(2) == 0) {
+        isExclusive = false;
+        new StoreLock(new CommandStorage(), "shop").withdraw(OLD_VERSION);
+      } else {
+        runCommand();
+      }
+    }
+    finishRequests();
+
+    mayFail = false;
+    acknowledged = 0;
+    new Node(Math.max(OLD_VERSION, minVersion)).start();
+    finishRequests();
+    if (acknowledged < 2) {
+      violations.add("a new node makes no progress");
+    }
+    return violations;
+  }
+
+  private void runCommand() {
+    StoreLock lock = new StoreLock(new CommandStorage(), "shop");
+    if (command == Command.MIGRATE) {
+      lock.requireSchemaVersion(OLD_VERSION + 1);
+      minVersion = OLD_VERSION + 1;
+      return;
+    }
+    UUID generation = newId();
+    lock.lock("command", generation);
+    isExclusive = true;
+    pause();
+    if (command == Command.RESTORE) {
+      hasTables = false;
+      notices.clear();
+      if (bug != Bug.RESTORE_DROPS_THE_NOTICES) {
+        lock.stopWriters();
+      }
+      hasTables = true;
+    }
+    settings++;
+    pause();
+    isExclusive = false;
+    if (bug != Bug.NEVER_UNLOCKS) {
+      lock.unlock(generation);
+    }
+  }
+
+  private void pause() {
+    while (true) {
+      int next = choice.applyAsInt(inFlight.size() + (mayDie ? 2 : 1));
+      if (next == 0) {
+        return;
+      } else if (next > inFlight.size()) {
+        mayDie = false;
+        throw new CancellationException();
+      }
+      inFlight.remove(next - 1).run();
+    }
+  }
+
+  private void finishRequests() {
+    while (!inFlight.isEmpty()) {
+      inFlight.remove(0).run();
+    }
+  }
+
+  private UUID newId() {
+    return new UUID(1, ++ids);
+  }
+
+  private <T> CompletionStage<T> request(Supplier<T> effect) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    inFlight.add(
+        () -> {
+          try {
+            answer.complete(effect.get());
+          } catch (StorageException e) {
+            answer.completeExceptionally(e);
+          }
+        });
+    return answer;
+  }
+
+  private final class CommandStorage implements StoreLock.Storage {
+    private final List<Registration> early = List.copyOf(registrations);
+
+    @Override
+    public LockState readLock() {
+      pause();
+      return state;
+    }
+
+    @Override
+    public boolean replace(LockState expected, LockState next) {
+      pause();
+      if (!state.equals(expected)) {
+        return false;
+      }
+      state =
+          bug == Bug.KEEPS_THE_GENERATION && next.holder() == null
+              ? new LockState(null, null, next.minSchemaVersion())
+              : next;
+      return true;
+    }
+
+    @Override
+    public List<Registration> readRegistrations() {
+      pause();
+      return bug == Bug.READS_WRITERS_BEFORE_LOCKING ? early : List.copyOf(registrations);
+    }
+
+    @Override
+    public void stop(UUID writer) {
+      pause();
+      if (bug != Bug.SENDS_NO_NOTICE) {
+        notices.add(writer);
+      }
+    }
+
+    @Override
+    public void forget(Registration registration) {
+      pause();
+      registrations.remove(registration);
+    }
+  }
+
+  /** Starts, and writes twice. A writer that finds a notice is replaced. */
+  private final class Node implements NodeAdmission.Storage {
+    private final UUID id = newId();
+    private final int version;
+    private UUID writer = newId();
+    private int seenSettings;
+
+    Node(int version) {
+      this.version = version;
+    }
+
+    void start() {
+      CompletionStage<LockState> found =
+          bug == Bug.READS_SETTINGS_BEFORE_THE_LOCK
+              ? readSettings().thenCompose(read -> readLock())
+              : readLock().thenCompose(lock -> readSettings().thenApply(read -> lock));
+      found.thenAccept(
+          lock -> {
+            if (lock.refusalOfStart("shop", version, null).isEmpty()) {
+              NodeAdmission node = new NodeAdmission(this, "shop", version, lock, reason -> {});
+              write(node).thenCompose(first -> write(node));
+            }
+          });
+    }
+
+    private CompletionStage<Integer> readSettings() {
+      return request(() -> seenSettings = settings);
+    }
+
+    private CompletionStage<Void> write(NodeAdmission node) {
+      CompletionStage<Boolean> wasAllowed =
+          switch (write) {
+            case APPEND ->
+                node.admit(writer).thenCompose(admitted -> store()).thenCompose(this::passFence);
+            case CONDITIONAL -> node.guard(this::store);
+            case BID -> node.guardBid(this::store);
+          };
+      return wasAllowed.handle(
+          (allowed, failure) -> {
+            if (failure == null) {
+              acknowledged++;
+              if (!allowed) {
+                violations.add("a write of a node that is shut out was acknowledged");
+              }
+            }
+            return null;
+          });
+    }
+
+    /** Returns whether the node was entitled to this write. */
+    private CompletionStage<Boolean> store() {
+      return request(
+          () -> {
+            if (!hasTables) {
+              throw new StorageException("no such table", Effect.NONE);
+            }
+            return !isExclusive && seenSettings == settings && version >= minVersion;
+          });
+    }
+
+    private CompletionStage<Boolean> passFence(boolean allowed) {
+      return request(
+          () -> {
+            if (!hasTables) {
+              throw new StorageException("no such table", Effect.UNKNOWN);
+            } else if (notices.contains(writer)) {
+              writer = newId();
+              throw new StorageException("notice", Effect.UNKNOWN);
+            }
+            return allowed;
+          });
+    }
+
+    @Override
+    public CompletionStage<LockState> readLock() {
+      return request(() -> state);
+    }
+
+    @Override
+    public CompletionStage<Void> register(UUID registering) {
+      CompletionStage<Void> stored =
+          request(
+              () -> {
+                if (mayFail && choice.applyAsInt(2) == 1) {
+                  mayFail = false;
+                  throw new StorageException("timeout", Effect.UNKNOWN);
+                }
+                registrations.add(new Registration(id, registering, version));
+                return null;
+              });
+      return bug == Bug.REGISTERS_AFTER_READING_THE_LOCK ? completedFuture(null) : stored;
+    }
+
+    @Override
+    public boolean hasOtherQuorums() {
+      return bug != Bug.OVERLOOKS_OTHER_QUORUMS;
+    }
+  }
+}
