@@ -445,7 +445,7 @@ class ErasedTextsTest {
 
     String generation = get(subscription.parked()).get(0).generation().toString();
     String statements =
-        Page.ofDocs("upgrading.md")
+        Page.ofDocs("early-builds.md")
             .blocks("sql")
             .get(0)
             .code()
