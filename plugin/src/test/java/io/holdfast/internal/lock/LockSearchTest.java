@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.lock;
 
+import java.util.function.Supplier;
+import java.util.HashSet;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.lock.LockWorld.Bug;
@@ -14,9 +17,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@link LockWorld} with every sequence of choices. */
 class LockSearchTest {
+  /** Ends a run that has reached a state of an earlier one. */
+  private static final class Visited extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
   private record Choice(int taken, int bound) {}
 
   private final List<Choice> path = new ArrayList<>();
+  private final Set<String> visited = new HashSet<>();
   private int depth;
 
   @ParameterizedTest
@@ -47,21 +56,31 @@ class LockSearchTest {
   /** The violations of the first run that has any. */
   private List<String> search(Command command, Write write, Bug bug) {
     path.clear();
-    long runs = 0;
+    visited.clear();
     do {
       depth = 0;
-      runs++;
-      List<String> violations = new LockWorld(command, write, bug, this::choose).run();
+      List<String> violations = run(new LockWorld(command, write, bug, this::choose));
       if (!violations.isEmpty()) {
         return violations;
       }
     } while (advance());
-    System.out.println(command + " beside " + write + ": " + runs + " runs");
+    System.out.println(command + " beside " + write + ": " + visited.size() + " states");
     return List.of();
   }
 
-  private int choose(int bound) {
+  private static List<String> run(LockWorld world) {
+    try {
+      return world.run();
+    } catch (Visited e) {
+      return List.of();
+    }
+  }
+
+  private int choose(int bound, Supplier<String> state) {
     if (depth == path.size()) {
+      if (!visited.add(state.get())) {
+        throw new Visited();
+      }
       path.add(new Choice(0, bound));
     }
     return path.get(depth++).taken();

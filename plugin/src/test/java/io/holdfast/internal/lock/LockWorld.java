@@ -53,14 +53,22 @@ final class LockWorld {
     NEVER_UNLOCKS
   }
 
+  /** Decides how a run goes on. */
+  interface Choices {
+    /** A number below the bound. May end the run if another one has been in this state. */
+    int choose(int bound, Supplier<String> state);
+  }
+
   private static final int OLD_VERSION = 10;
 
   private final Command command;
   private final Write write;
   private final Bug bug;
+  private final Choices choices;
 
-  /** Chooses a number below its argument. */
-  private final IntUnaryOperator choice;
+  // All that the command and the node have seen, which determines their own states.
+  private final List<Object> seenByCommand = new ArrayList<>();
+  private final List<Object> seenByNode = new ArrayList<>();
 
   private final List<Runnable> inFlight = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
@@ -79,11 +87,11 @@ final class LockWorld {
   private boolean mayFail = true;
   private int acknowledged;
 
-  LockWorld(Command command, Write write, Bug bug, IntUnaryOperator choice) {
+  LockWorld(Command command, Write write, Bug bug, Choices choices) {
     this.command = command;
     this.write = write;
     this.bug = bug;
-    this.choice = choice;
+    this.choices = choices;
   }
 
   /** Returns the violations. */
@@ -92,8 +100,9 @@ final class LockWorld {
     try {
       runCommand();
     } catch (CancellationException died) {
-      if (hasTables && minVersion == 0 && choice.applyAsInt(2) == 0) {
+      if (hasTables && minVersion == 0 && choose("withdraw", 2) == 0) {
         isExclusive = false;
+        seen("withdraws");
         new StoreLock(new CommandStorage(), "shop").withdraw(OLD_VERSION);
       } else {
         runCommand();
@@ -138,13 +147,29 @@ final class LockWorld {
     }
   }
 
+  private int choose(String question, int bound) {
+    return choices.choose(
+        bound,
+        () ->
+            List.of(question, seenByCommand, seenByNode, state, registrations, notices, violations)
+                + "/"
+                + List.of(inFlight.size(), ids, settings, hasTables, isExclusive, mayDie, mayFail));
+  }
+
+  private <T> T seen(T answer) {
+    seenByCommand.add(answer);
+    return answer;
+  }
+
   private void pause() {
+    seen("request");
     while (true) {
-      int next = choice.applyAsInt(inFlight.size() + (mayDie ? 2 : 1));
+      int next = choose("next", inFlight.size() + (mayDie ? 2 : 1));
       if (next == 0) {
         return;
       } else if (next > inFlight.size()) {
         mayDie = false;
+        seenByCommand.clear();
         throw new CancellationException();
       }
       inFlight.remove(next - 1).run();
@@ -166,8 +191,11 @@ final class LockWorld {
     inFlight.add(
         () -> {
           try {
-            answer.complete(effect.get());
+            T result = effect.get();
+            seenByNode.add(String.valueOf(result));
+            answer.complete(result);
           } catch (StorageException e) {
+            seenByNode.add(e.getMessage());
             answer.completeExceptionally(e);
           }
         });
@@ -180,7 +208,7 @@ final class LockWorld {
     @Override
     public LockState readLock() {
       pause();
-      return state;
+      return seen(state);
     }
 
     @Override
@@ -199,7 +227,7 @@ final class LockWorld {
     @Override
     public List<Registration> readRegistrations() {
       pause();
-      return bug == Bug.READS_WRITERS_BEFORE_LOCKING ? early : List.copyOf(registrations);
+      return seen(bug == Bug.READS_WRITERS_BEFORE_LOCKING ? early : List.copyOf(registrations));
     }
 
     @Override
@@ -300,7 +328,7 @@ final class LockWorld {
       CompletionStage<Void> stored =
           request(
               () -> {
-                if (mayFail && choice.applyAsInt(2) == 1) {
+                if (mayFail && choose("fail", 2) == 1) {
                   mayFail = false;
                   throw new StorageException("timeout", Effect.UNKNOWN);
                 }

@@ -90,6 +90,38 @@ class OperatorPageTest extends PageFixture {
     tab.untilText("main .subscription .hint", "Running");
   }
 
+  /** Each answer arrives only after the next request, as when answers are slower than reloads. */
+  @Test
+  void showsParkedEventsWhileAnswersAreSlowerThanReloads() {
+    String row = "main .parked li[data-event*=order-slow]";
+    show("/subscriptions");
+    tab.untilText("main .subscription .hint", " 0 parked");
+    tab.evaluate(
+        """
+        window.direct = window.fetch;
+        window.release = null;
+        window.fetch = async (path, options) => {
+          const answer = await direct(path, options);
+          if (!String(path).endsWith('/parked')) return answer;
+          window.release?.();
+          return new Promise((resolve) => (window.release = () => resolve(answer)));
+        };
+        true""");
+    try {
+      append("order-slow", "OrderShipped", "{}");
+      tab.until("window.release !== null");
+      append("order-slow", "OrderShipped", "[]");
+      tab.until("document.querySelectorAll('" + row + "').length === 1");
+    } finally {
+      tab.evaluate("window.fetch = window.direct; window.release?.(); true");
+    }
+    tab.until("document.querySelectorAll('" + row + "').length === 2");
+    tab.click("main .subscription .push input");
+    tab.clickButton("Drop …");
+    tab.clickButton("Drop");
+    tab.until("!document.querySelector('" + row + "')");
+  }
+
   /** The view is as if nothing had happened when Cassandra answers again. */
   @Test
   void saysOnceThatCassandraDoesNotAnswer() {

@@ -122,16 +122,32 @@ class RepeatedImportTest {
   }
 
   @Test
+  void restoresLastEventsThatTheTargetHasLost() throws Exception {
+    for (String id : List.of("same", "emptied", "shortened")) {
+      old.events(id, 0, 1, 5, "a");
+    }
+    run();
+    old.events("shortened", 0, 6, 7, "a");
+    run();
+    inTarget("DELETE FROM %s.events WHERE persistence_id = 'emptied' AND partition_nr = 0");
+    inTarget(
+        "DELETE FROM %s.events WHERE persistence_id = 'shortened' AND partition_nr = 0 AND seq_nr > 5");
+    assertThat(findings(run("--verify")))
+        .containsExactlyInAnyOrder("behind emptied", "behind shortened");
+
+    JsonNode again = run();
+    assertThat(findings(again)).isEmpty();
+    assertThat(again.get("eventsWritten").asInt()).isEqualTo(5 + 2);
+    assertThat(again.get("idsUnchanged").asInt()).isEqualTo(1);
+    assertThat(findings(run("--verify"))).isEmpty();
+  }
+
+  @Test
   void comparesAllEventsWithoutFingerprints(@TempDir Path folder) throws Exception {
     old.events("same", 0, 1, 5, "a");
     old.events("lost", 0, 1, 5, "a");
     run();
     inTarget("DELETE FROM %s.events WHERE persistence_id = 'lost' AND partition_nr = 0");
-    JsonNode verified = run("--verify");
-    assertThat(findings(verified)).containsExactly("behind lost");
-    assertThat(verified.at("/findings/0/detail").asText())
-        .contains("truncate the table import_fingerprints");
-
     inTarget("DROP TABLE %s.import_fingerprints");
     Path config =
         Files.writeString(folder.resolve("a.conf"), "holdfast.cassandra.schema.create = off");
