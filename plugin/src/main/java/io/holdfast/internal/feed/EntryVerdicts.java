@@ -35,6 +35,8 @@ final class EntryVerdicts {
   /** How long a missing batch is awaited. A revocation would fail a write that is only slow. */
   private static final Duration REVOCATION_DELAY = Duration.ofSeconds(3);
 
+  private record Place(UUID writer, long position) {}
+
   private record Key(UUID writer, long position, int index) {}
 
   private final FenceStorage<?> storage;
@@ -43,10 +45,19 @@ final class EntryVerdicts {
   private final Map<Key, Inquiry> inquiries =
       Collections.synchronizedMap(new RecentEntries<>(MAX_REMEMBERED));
 
+  /** The rows that readers of some lanes have read whole, weighed by their entries. */
+  private final SharedPages<Place, List<LogRow>> wholeRows;
+
+  private final Moment created;
+
   EntryVerdicts(FenceStorage<?> storage, Clocks clocks, Duration retryDelay) {
     this.storage = storage;
     this.clocks = clocks;
     this.retryDelay = retryDelay;
+    this.wholeRows =
+        new SharedPages<>(
+            clocks, MAX_REMEMBERED, rows -> rows.isEmpty() ? 1 : rows.get(0).entries().size());
+    this.created = clocks.now();
   }
 
   /**
@@ -76,7 +87,10 @@ final class EntryVerdicts {
     CompletionStage<List<LogRow>> whole =
         Lanes.ALL.areIn(List.of(row))
             ? completedFuture(List.of(row))
-            : storage.readLog(writer, row.position());
+            : wholeRows.share(
+                new Place(writer, row.position()),
+                created,
+                () -> storage.readLog(writer, row.position(), 1));
     return whole.thenCompose(
         rows ->
             rows.isEmpty()
