@@ -25,13 +25,15 @@ export function parkedEvents(name, { signal, onChange }) {
     list,
   );
   let asked = 0;
+  let answered = 0;
 
   async function load() {
     const own = ++asked;
     try {
       const { events, total } = await get(path, { signal });
-      // Answers may overtake each other.
-      if (own !== asked) return;
+      // Answers may overtake each other, and each may be slower than the next reload.
+      if (own < answered) return;
+      answered = own;
       const before = new Map([...list.children].map((row) => [row.dataset.event, row]));
       element.hidden = total === 0;
       show(heading, `Parked events: ${number(total)}`, events.length < total && `, the first ${number(events.length)}`);
@@ -39,7 +41,7 @@ export function parkedEvents(name, { signal, onChange }) {
       show(list, events.map((event) => before.get(JSON.stringify(keyOf(event))) ?? row(event)));
       showChosen();
     } catch (error) {
-      if (signal.aborted || own !== asked) return;
+      if (signal.aborted || own < answered) return;
       element.hidden = false;
       show(answer, failure(error, load));
     }
