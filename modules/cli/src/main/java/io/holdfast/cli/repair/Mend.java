@@ -6,9 +6,9 @@ import io.holdfast.cli.verify.Finding;
 import java.util.List;
 import java.util.Optional;
 
-/** A change that mends one or more findings. */
+/** A change that mends a keyspace. */
 interface Mend {
-  /** At least one. */
+  /** The faults that it mends; empty for a precaution. */
   List<Finding> findings();
 
   /** The stream, writer or snapshot of the first finding. */
@@ -18,6 +18,11 @@ interface Mend {
 
   /** The change, as a command without a full stop. */
   String change();
+
+  /** Whether the change is made alone, before those that are made several at a time. */
+  default boolean comesFirst() {
+    return false;
+  }
 
   /**
    * Makes the change, unless things are no longer as they were when it was planned. Then reads it

@@ -113,6 +113,9 @@ final class Planner {
       leave(report.findings(), "not mended, since the keyspace has so much damage");
       return new Plan(mends, left);
     }
+    if (restored) {
+      mends.addAll(EmptyTable.plan(reads));
+    }
     Map<String, List<Finding>> leftovers = new LinkedHashMap<>();
     Map<String, List<Finding>> unfit = new LinkedHashMap<>();
     Map<String, List<Finding>> unusable = new LinkedHashMap<>();

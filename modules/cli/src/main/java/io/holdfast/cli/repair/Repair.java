@@ -16,16 +16,11 @@ import java.util.function.Consumer;
 final class Repair {
   private final Reads reads;
   private final ChangeRecord record;
-  private final List<DerivedTable> derived;
 
   /** One for each change. Guarded by this object. */
   private final List<Result> results = new ArrayList<>();
 
-  /**
-   * @param derived the tables to empty first
-   */
-  Repair(Reads reads, List<Mend> mends, ChangeRecord record, List<DerivedTable> derived) {
-    this.derived = derived;
+  Repair(Reads reads, List<Mend> mends, ChangeRecord record) {
     this.reads = reads;
     this.record = record;
     mends.forEach(mend -> results.add(new Result(mend, State.PLANNED, "")));
@@ -45,15 +40,17 @@ final class Repair {
   void run(int threads, Consumer<String> progress) {
     List<Result> planned = results();
     try (WritingNode node = WritingNode.startForRepair(reads)) {
-      for (DerivedTable table : derived) {
-        progress.accept("Emptying the table " + table.name());
-        table.empty(node);
+      BitSet done = new BitSet();
+      for (int i = 0; i < planned.size(); i++) {
+        if (planned.get(i).mend().comesFirst()) {
+          apply(i, planned.get(i).mend(), node);
+          done.set(i);
+        }
       }
-
       new PassRunner(reads, threads, progress)
           .run(
               new Pass("Repair", planned.size(), i -> apply(i, planned.get(i).mend(), node)),
-              new BitSet(),
+              done,
               () -> false,
               node::maintain);
     }

@@ -9,6 +9,7 @@ import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.repair.Planner.Plan;
+import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.Report;
 import io.holdfast.cli.verify.VerifyOptions;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
@@ -85,11 +86,8 @@ public final class RepairCommand extends KeyspaceCommand {
     Plan plan = new Planner(reads, found, stopped || restored, restored, consent).plan();
     Report left = found.with(plan.left());
     try (ChangeRecord changes = new ChangeRecord(keyspace.keyspace(), apply ? record : null)) {
-      List<DerivedTable> derived = restored ? DerivedTable.withRows(reads) : List.of();
-      derived.forEach(
-          table -> tell("With --apply, the table %s is emptied.".formatted(table.name())));
-      Repair repair = new Repair(reads, plan.mends(), changes, derived);
-      int places = plan.mends().size() + derived.size();
+      Repair repair = new Repair(reads, plan.mends(), changes);
+      int places = plan.mends().size();
       if (!apply || places == 0) {
         return print(new RepairReport(repair.results(), left));
       }
@@ -100,12 +98,10 @@ public final class RepairCommand extends KeyspaceCommand {
   }
 
   private void confirm(Repair repair, int places) {
-    repair
-        .results()
-        .forEach(
-            planned ->
-                tell(
-                    "%s: %s".formatted(planned.mend().findings().get(0), planned.mend().change())));
+    for (Result planned : repair.results()) {
+      List<Finding> findings = planned.mend().findings();
+      tell((findings.isEmpty() ? "" : findings.get(0) + ": ") + planned.mend().change());
+    }
     confirmation.require(
         "The keyspace is changed in %s.".formatted(Plural.of(places, "place")), this::tell);
   }

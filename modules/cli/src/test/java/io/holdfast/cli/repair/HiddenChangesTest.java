@@ -94,6 +94,7 @@ class HiddenChangesTest {
 
     assertThat(repair())
         .containsExactlyInAnyOrder(
+            "done: empty the table event_copies",
             "failed: missing-log-rows",
             "failed: missing-events",
             "failed: unknown-stream",
@@ -108,7 +109,7 @@ class HiddenChangesTest {
     assertThat(repair()).contains("failed: missing-writer");
   }
 
-  /** The state of each change, with the kind of its first finding. */
+  /** The state of each change, with the kind of its first finding, or else the change. */
   private List<String> repair() throws Exception {
     Tool.Result repaired =
         tool.run(
@@ -122,7 +123,8 @@ class HiddenChangesTest {
             "1");
     List<String> changes = new ArrayList<>();
     for (JsonNode change : repaired.json().get("changes")) {
-      changes.add(change.get("state").asText() + ": " + change.at("/findings/0/kind").asText());
+      JsonNode kind = change.at(change.get("findings").isEmpty() ? "/change" : "/findings/0/kind");
+      changes.add(change.get("state").asText() + ": " + kind.asText());
       if (change.get("state").asText().equals("failed")) {
         assertThat(change.get("remark").asText()).contains("later write time");
       }

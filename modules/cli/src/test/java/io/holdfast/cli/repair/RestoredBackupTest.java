@@ -10,6 +10,8 @@ import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.testkit.CassandraExtension;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tables from different moments, as in a backup that was made while nodes ran. */
 @Tag("slow")
@@ -159,7 +162,7 @@ class RestoredBackupTest {
 
   /** After the loss of a data centre, a snapshot may have arrived without its events. */
   @Test
-  void dropsSavedStatesEvenIfNothingIsDamaged() throws Exception {
+  void dropsSavedStatesEvenIfNothingIsDamaged(@TempDir Path folder) throws Exception {
     try (Application node = start()) {
       node.append("Behind", 1);
     }
@@ -169,12 +172,22 @@ class RestoredBackupTest {
     execute(
         "UPDATE %s.writers SET heartbeat = null, started_at = 0 WHERE bucket = 0 AND number = 1");
 
-    assertThat(run("repair", "--restored").code()).isEqualTo(ExitCode.FINE);
+    Tool.Result planned = run("repair", "--restored");
+    assertThat(planned.code()).isEqualTo(ExitCode.FINE);
+    assertThat(planned.out()).contains("planned: empty the table stream_snapshots");
     assertThat(tool.answering("n", "repair", "--restored", "--apply").err()).contains("--yes");
     assertThat(execute("SELECT * FROM %s.stream_snapshots")).hasSize(1);
 
-    Tool.Result repaired = run("repair", "--restored", "--apply", "--yes");
+    Path record = folder.resolve("changes.jsonl");
+    Tool.Result repaired =
+        run("repair", "--restored", "--apply", "--yes", "--record", record.toString());
     assertThat(repaired.code()).as(repaired.out()).isEqualTo(ExitCode.FINE);
+    assertThat(repaired.out()).contains("done: empty the table stream_snapshots");
+    assertThat(Files.readAllLines(record))
+        .filteredOn(line -> line.contains("empty the table stream_snapshots"))
+        .satisfiesExactly(
+            before -> assertThat(before).contains("\"begun\""),
+            after -> assertThat(after).contains("\"done\""));
     assertThat(execute("SELECT * FROM %s.stream_snapshots")).isEmpty();
     assertThat(execute("SELECT * FROM %s.event_copies")).isEmpty();
   }

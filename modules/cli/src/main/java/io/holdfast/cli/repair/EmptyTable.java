@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.repair;
+
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.common.WritingNode;
+import io.holdfast.cli.verify.Finding;
+import io.holdfast.internal.cassandra.Tables;
+import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Empties a table whose rows can be computed from events. After a restore, it may be ahead of the
+ * events: a saved state would then stand for other events with the same versions, and no deletion
+ * would find a copy. No verification can tell, so this change has no finding.
+ */
+record EmptyTable(
+    String name,
+    Function<KeyspaceReader, CompletionStage<Boolean>> isEmpty,
+    Function<Tables, CompletionStage<Void>> truncation)
+    implements Mend {
+  private static final TokenRange RING = TokenRange.part(0, 1);
+
+  /** One for each such table that has rows. Blocks. */
+  static List<EmptyTable> plan(Reads reads) {
+    return Stream.of(
+            new EmptyTable(
+                "event_copies",
+                keyspace -> keyspace.scanCopies(RING).next().thenApply(List::isEmpty),
+                tables -> tables.copies().truncate()),
+            new EmptyTable(
+                "stream_snapshots",
+                keyspace -> keyspace.scanStreamSnapshots(RING).next().thenApply(List::isEmpty),
+                tables -> tables.streamSnapshots().truncate()))
+        .filter(table -> table.hasRows(reads))
+        .toList();
+  }
+
+  private boolean hasRows(Reads reads) {
+    return !reads.get(isEmpty);
+  }
+
+  @Override
+  public List<Finding> findings() {
+    return List.of();
+  }
+
+  @Override
+  public String change() {
+    return "empty the table " + name;
+  }
+
+  /** Other changes may read or write copies. */
+  @Override
+  public boolean comesFirst() {
+    return true;
+  }
+
+  @Override
+  public Optional<String> apply(WritingNode node) {
+    node.change(() -> node.storage().with(truncation));
+    if (hasRows(node.reads())) {
+      throw new HiddenChangeException("the table still has rows");
+    }
+    return Optional.empty();
+  }
+}
