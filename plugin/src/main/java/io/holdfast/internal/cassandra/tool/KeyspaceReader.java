@@ -142,12 +142,12 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /**
    * Whether a node has stored all the settings that only nodes can know. The first node that
-   * connects would store them.
+   * connects would store them. The store's id is not one of them: it is random, and operators delete
+   * it to get a new one.
    */
   public boolean isInUse() {
-    return settings().containsKey(Schema.STORE_ID)
-        && (keyspace.settings().consistency() == Consistency.QUORUM
-            || settings().containsKey(Schema.LOCAL_DATACENTER));
+    return keyspace.settings().consistency() == Consistency.QUORUM
+        || settings().containsKey(Schema.LOCAL_DATACENTER);
   }
 
   /** Whether nodes log their writes, so that there is a feed. */
