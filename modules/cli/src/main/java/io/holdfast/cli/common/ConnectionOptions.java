@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -56,7 +57,7 @@ public final class ConnectionOptions {
       scope = ScopeType.INHERIT,
       names = "--datacenter",
       paramLabel = "NAME",
-      description = "The local data centre (default: that of the contact points).")
+      description = "The local data centre (default: of the configuration, or of the contact points).")
   private @Nullable String datacenter;
 
   @Option(
@@ -168,6 +169,11 @@ public final class ConnectionOptions {
     } catch (ConfigException e) {
       throw new IllegalArgumentException("The configuration is wrong: " + e.getMessage(), e);
     }
+  }
+
+  /** The data centre that the command line names. */
+  public Optional<String> datacenter() {
+    return Optional.ofNullable(datacenter);
   }
 
   /** The path of the store's sections in {@link #config}. */

@@ -31,7 +31,7 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
   @Override
   public Integer call() {
     try (AllReplicas replicas = AllReplicas.connect(connection().config(), connection().store())) {
-      DatacenterSwitch change = new DatacenterSwitch(replicas, lost);
+      DatacenterSwitch change = new DatacenterSwitch(replicas, lost, connection().datacenter());
       StoppedNodes.require(replicas.writers(), "");
       confirmation.require(
           ("Keyspace '%s' is switched from '%s' to '%s'. %s`nodetool repair -full` must have run on"
@@ -48,8 +48,9 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
           new Switched(replicas.keyspace(), change.from(), change.to()),
           out ->
               out.printf(
-                  "Keyspace '%s' is used in '%s'.%s%n",
+                  "Keyspace '%s' is %sused in '%s'.%s%n",
                   replicas.keyspace(),
+                  change.from().equals(change.to()) ? "already " : "",
                   change.to(),
                   lost ? " Run `holdfast repair --restored --apply` before a node starts." : ""));
       return ExitCode.FINE;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
+import static java.util.Objects.requireNonNull;
+
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
@@ -15,6 +17,7 @@ import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.DriverCheck;
+import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import java.util.HashSet;
 import java.util.List;
@@ -99,24 +102,43 @@ public final class AllReplicas implements AutoCloseable {
   }
 
   List<Row> execute(String cql, Object... values) {
+    return execute(SimpleStatement.newInstance(cql, values));
+  }
+
+  List<Row> execute(SimpleStatement request) {
     SimpleStatement statement =
-        SimpleStatement.newInstance(cql, values)
+        request
             .setExecutionProfileName(settings.driverProfile())
             .setConsistencyLevel(ConsistencyLevel.ALL)
             .setSerialConsistencyLevel(ConsistencyLevel.SERIAL);
     return explaining(() -> session.execute(statement).all());
   }
 
-  /** Runs the statement, and waits until the Cassandra nodes agree on the schema. */
+  /** Runs the statement, and waits until all replicas have the new schema. */
   void changeSchema(String cql) {
+    beginSchemaChange(cql);
+    awaitSchema();
+  }
+
+  /** Runs the statement on one Cassandra node. Call {@link #awaitSchema} after the last one. */
+  void beginSchemaChange(String cql) {
     SetupRequests requests = new SetupRequests(session, settings);
     // The requests have a timeout.
     explaining(() -> requests.runAll(List.of(cql)).toCompletableFuture().join());
-    if (!explaining(session::checkSchemaAgreement)) {
-      throw new StorageException(
-          "The Cassandra nodes do not agree on the schema. Run the command again when `nodetool describecluster` shows one version",
-          Effect.UNKNOWN);
+  }
+
+  void awaitSchema() {
+    new SchemaAgreement(this).await();
+  }
+
+  Replication replication() {
+    List<Row> rows =
+        execute("SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", keyspace());
+    if (rows.isEmpty()) {
+      throw new IllegalArgumentException("there is no keyspace '%s'".formatted(keyspace()));
     }
+    return Replication.of(
+        requireNonNull(rows.get(0).getMap(0, String.class, String.class), "replication"));
   }
 
   /** Runs requests of the session, and translates their failures. */

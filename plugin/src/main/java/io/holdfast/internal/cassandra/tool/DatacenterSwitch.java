@@ -3,9 +3,10 @@ package io.holdfast.internal.cassandra.tool;
 
 import static io.holdfast.internal.cassandra.schema.LostDatacenters.LOST;
 import static io.holdfast.internal.cassandra.schema.LostDatacenters.hasNodes;
-import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StoredSettings;
@@ -15,6 +16,8 @@ import io.holdfast.internal.cassandra.session.SetupRequests;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Changes the data centre whose replicas make a quorum to that of the connection.
@@ -34,14 +37,16 @@ public final class DatacenterSwitch {
    * Changes nothing yet.
    *
    * @param isLost whether the present data centre is given up
+   * @param named the data centre that is to take over; empty for that of the contact points
    * @throws IllegalArgumentException if the switch is not safe
    */
-  public DatacenterSwitch(AllReplicas replicas, boolean isLost) {
+  public DatacenterSwitch(AllReplicas replicas, boolean isLost, Optional<String> named) {
     this.replicas = replicas;
     this.keyspace = replicas.keyspace();
     this.isLost = isLost;
     this.to = replicas.localDatacenter().orElseThrow(this::hasNone);
-    Replication replication = replication();
+    checkIsMeant(named);
+    Replication replication = replicas.replication();
     if (!hasReplicas(replication, to)) {
       throw new IllegalArgumentException(
           "keyspace '%s' has no replicas in the data centre '%s' (%s). Connect to the data centre that is to take over"
@@ -86,6 +91,32 @@ public final class DatacenterSwitch {
     }
   }
 
+  /** The driver uses the data centre of its configuration, wherever the contact points are. */
+  private void checkIsMeant(Optional<String> named) {
+    if (named.isPresent()) {
+      if (!named.get().equals(to)) {
+        throw new IllegalArgumentException(
+            "--datacenter is '%s', but the driver's profile '%s' has '%s' as its local-datacenter: remove that setting"
+                .formatted(named.get(), replicas.settings().driverProfile(), to));
+      }
+      return;
+    }
+    InternalDriverContext driver = (InternalDriverContext) replicas.session().getContext();
+    List<String> contacted =
+        driver.getMetadataManager().getContactPoints().stream()
+            .map(Node::getDatacenter)
+            .filter(Objects::nonNull)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!contacted.isEmpty() && !contacted.contains(to)) {
+      throw new IllegalArgumentException(
+          ("the contact points are in %s, but the configuration has '%s' as its local-datacenter."
+                  + " Name the data centre that is to take over, as in --datacenter %s")
+              .formatted(contacted, to, contacted.get(0)));
+    }
+  }
+
   private void checkFormer(Replication replication) {
     boolean hasReplicas = hasReplicas(replication, from);
     if (isLost && (hasReplicas || hasNodes(replicas.session(), from))) {
@@ -106,17 +137,6 @@ public final class DatacenterSwitch {
         ("keyspace '%s' has no local-datacenter to switch: it is used with consistency = quorum, no"
                 + " node has used it, or this data centre lacks rows and needs `nodetool repair -full`")
             .formatted(keyspace));
-  }
-
-  private Replication replication() {
-    List<Row> rows =
-        replicas.execute(
-            "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", keyspace);
-    if (rows.isEmpty()) {
-      throw new IllegalArgumentException("there is no keyspace '%s'".formatted(keyspace));
-    }
-    return Replication.of(
-        requireNonNull(rows.get(0).getMap(0, String.class, String.class), "replication"));
   }
 
   private static boolean hasReplicas(Replication replication, String datacenter) {

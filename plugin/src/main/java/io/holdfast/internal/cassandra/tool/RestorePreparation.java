@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Replaces the tables of a keyspace by empty ones with new ids, so that a backup can be loaded.
@@ -39,17 +40,21 @@ public final class RestorePreparation {
   /**
    * Changes nothing yet.
    *
-   * @throws IllegalArgumentException if the keyspace is not one of Holdfast
+   * @throws IllegalArgumentException if the keyspace is not one of Holdfast, or the role may not
+   *     replace its tables
    */
   public RestorePreparation(AllReplicas replicas) {
     this.replicas = replicas;
     this.keyspace = replicas.keyspace();
     Set<String> names = replicas.names();
-    if (List.of(PLAN, "events.partition_nr", "streams.epoch").stream().noneMatch(names::contains)) {
+    List<String> signs =
+        Stream.of(PLAN, "events.partition_nr", "streams.epoch").filter(names::contains).toList();
+    if (signs.isEmpty()) {
       throw new IllegalArgumentException(
           "keyspace '%s' does not have the tables of Holdfast. To restore into a new keyspace, create it with the statements of `holdfast schema print`"
               .formatted(keyspace));
     }
+    SchemaRights.require(replicas, signs.get(0).replaceFirst("\\..*", ""));
   }
 
   /** The tables that are emptied. Nodes that still run stop working when the first is dropped. */
@@ -67,17 +72,20 @@ public final class RestorePreparation {
    * @param progress gets a line for each step
    */
   public void run(Consumer<String> progress) {
+    replicas.awaitSchema(); // An interrupted run may have left a change on its way.
     List<String> plan = plan();
     for (String table : tables()) {
-      replicas.changeSchema("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, table));
+      replicas.beginSchemaChange("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, table));
       progress.accept("Dropped " + table);
     }
+    replicas.awaitSchema();
     progress.accept("Creating the tables");
     for (String statement : plan) {
-      replicas.changeSchema(
+      replicas.beginSchemaChange(
           statement.replaceFirst(
               "\\) WITH ID = [0-9a-f-]{36}", ") WITH ID = " + UUID.randomUUID()));
     }
+    replicas.awaitSchema();
     replicas.changeSchema("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, PLAN));
   }
 
