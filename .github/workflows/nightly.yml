@@ -28,7 +28,7 @@ jobs:
           - name: larger amounts
             options: -pl dev/integration-tests -Pexhaustive -Dtest=CombinationsTest,ClusterEventStoreTest,LiveEventsTest,RebalancingTest,ConnectionCutTest,SnapshotStoreTest,ErasedKeyFilesTest,KeptDeletionsExpiryTest,TestCassandraEndTest,OpenRowsTest
           - name: backup and restore
-            options: -pl modules/cli -Pexhaustive -Dtest=RunbookTest,RestoreInPlaceTest,KeptDeletionsTest,DatacentersTest,LargeImportTest,ReplicatedSnapshotsTest,PaxosPurgingTest
+            options: -pl modules/cli -Pexhaustive -Dtest=RunbookTest,RestoreInPlaceTest,KeptDeletionsTest,ProceduresTest,LargeImportTest,ReplicatedSnapshotsTest,PaxosPurgingTest
           - name: embedded Cassandra
             options: -pl modules/embedded-cassandra -Pexhaustive
           - name: checker

@@ -46,6 +46,11 @@
 
     <dependency>
       <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
       <artifactId>holdfast-testkit</artifactId>
       <scope>test</scope>
     </dependency>

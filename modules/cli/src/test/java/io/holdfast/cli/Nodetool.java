@@ -10,18 +10,63 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.management.Attribute;
+import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
 
 /** Does what {@code nodetool} does. The embedded Cassandra lacks libraries of that tool. */
-final class Nodetool {
+public final class Nodetool {
   private static final String STORAGE = "type=StorageService";
 
   private final Jmx jmx = new Jmx();
 
   /** The JVM options that each node needs. */
-  List<String> jvmOptions() {
+  public List<String> jvmOptions() {
     return jmx.jvmOptions();
+  }
+
+  /**
+   * Runs a command line of {@code nodetool}.
+   *
+   * @param words those after the program's name
+   */
+  public void run(EmbeddedCassandra node, List<String> words) throws Exception {
+    String line = String.join(" ", words);
+    String last = words.get(words.size() - 1);
+    if (line.matches("snapshot -t \\S+ (\\w+|-kt \\S+)")) {
+      snapshot(node, words.get(2), last.split(",", -1));
+    } else if (line.matches("import --copy-data \\w+ \\w+ .+")) {
+      importFiles(node, words.get(2), words.get(3), Set.of(last));
+    } else if (line.matches("repair -full \\w+")) {
+      repair(node, last);
+    } else if (line.matches("removenode \\S+")) {
+      invoke(node, STORAGE, "removeNode", new Object[] {last}, String.class.getName());
+    } else {
+      throw new AssertionError("not a known form of nodetool: " + line);
+    }
+  }
+
+  /** Streams a table's files to their replicas, with the loader of {@code sstableloader}. */
+  public void load(EmbeddedCassandra node, String folder) throws Exception {
+    invoke(node, STORAGE, "bulkLoad", new Object[] {folder}, String.class.getName());
+  }
+
+  /** An attribute of the node's {@code StorageService}, such as {@code SchemaVersion}. */
+  public Object get(EmbeddedCassandra node, String attribute) throws Exception {
+    try (JMXConnector connector = jmx.connect(node.contactPoint().getAddress())) {
+      return connector.getMBeanServerConnection().getAttribute(name(STORAGE), attribute);
+    }
+  }
+
+  /** Changes a guardrail, such as {@code DropTruncateTableEnabled}. */
+  public void setGuardrail(EmbeddedCassandra node, String guardrail, Object value)
+      throws Exception {
+    try (JMXConnector connector = jmx.connect(node.contactPoint().getAddress())) {
+      connector
+          .getMBeanServerConnection()
+          .setAttribute(name("type=Guardrails"), new Attribute(guardrail, value));
+    }
   }
 
   /**
@@ -58,7 +103,7 @@ final class Nodetool {
   }
 
   /** Runs a full repair of all ranges of the node. */
-  void repair(EmbeddedCassandra node, String keyspace) throws Exception {
+  public void repair(EmbeddedCassandra node, String keyspace) throws Exception {
     Object[] repair = {
       invoke(
           node,
@@ -68,6 +113,9 @@ final class Nodetool {
           String.class.getName(),
           Map.class.getName())
     };
+    if (repair[0].equals(0)) {
+      return; // The keyspace has only one replica.
+    }
     String status =
         await()
             .until(
@@ -76,8 +124,8 @@ final class Nodetool {
     assertThat(status).startsWith("[COMPLETED");
   }
 
-  void removeNode(EmbeddedCassandra node, String hostId) throws Exception {
-    invoke(node, STORAGE, "removeNode", new Object[] {hostId}, String.class.getName());
+  private static ObjectName name(String bean) throws MalformedObjectNameException {
+    return new ObjectName("org.apache.cassandra.db:" + bean);
   }
 
   private Object invoke(
@@ -86,7 +134,7 @@ final class Nodetool {
     try (JMXConnector connector = jmx.connect(node.contactPoint().getAddress())) {
       return connector
           .getMBeanServerConnection()
-          .invoke(new ObjectName("org.apache.cassandra.db:" + bean), operation, values, types);
+          .invoke(name(bean), operation, values, types);
     }
   }
 }

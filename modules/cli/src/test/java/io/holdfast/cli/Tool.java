@@ -12,6 +12,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -42,10 +44,19 @@ public record Tool(InetSocketAddress cassandra, String keyspace) {
 
   /** Runs a command, and answers its question. */
   public Result answering(String answer, String... arguments) {
+    return answering(answer, () -> run(arguments));
+  }
+
+  /** Runs a command with no other options than these, and confirms its change. */
+  public static Result confirming(List<String> arguments) {
+    return answering("y\n", () -> exactly(arguments.toArray(String[]::new)));
+  }
+
+  private static Result answering(String answer, Supplier<Result> command) {
     InputStream before = System.in;
     System.setIn(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)));
     try {
-      return run(arguments);
+      return command.get();
     } finally {
       System.setIn(before);
     }

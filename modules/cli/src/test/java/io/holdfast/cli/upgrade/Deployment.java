@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** A new keyspace with its nodes, of this build and of earlier releases. */
-final class Deployment implements AutoCloseable {
+public final class Deployment implements AutoCloseable {
   private static final Path PROGRAM =
       Path.of("src/test/java", NodeProgram.class.getName().replace('.', '/') + ".java");
 
@@ -29,7 +29,7 @@ final class Deployment implements AutoCloseable {
   private final Path folder;
   private final List<Node> nodes = new ArrayList<>();
 
-  Deployment(InetSocketAddress cassandra, Path folder) {
+  public Deployment(InetSocketAddress cassandra, Path folder) {
     this.tool = new Tool(cassandra, "upgrade_" + UUID.randomUUID().toString().replace("-", ""));
     this.folder = folder;
   }
@@ -41,7 +41,7 @@ final class Deployment implements AutoCloseable {
   /**
    * Starts a node of a release. It joins the running nodes, unless the settings name seed nodes.
    */
-  Node start(Release release, String... settings) throws IOException {
+  public Node start(Release release, String... settings) throws IOException {
     Path classes = folder.resolve(release.commit());
     if (!Files.exists(classes)) {
       Release.compile(PROGRAM, release.pluginClassPath(), Files.createDirectory(classes));
@@ -50,7 +50,7 @@ final class Deployment implements AutoCloseable {
   }
 
   /** The same for this build. */
-  Node startCurrent(String... settings) throws IOException {
+  public Node startCurrent(String... settings) throws IOException {
     return launch(System.getProperty("java.class.path"), settings);
   }
 
@@ -114,7 +114,7 @@ final class Deployment implements AutoCloseable {
   }
 
   /** {@link Node#reported} of all nodes, also of those that have ended. */
-  List<String> reported(String word) {
+  public List<String> reported(String word) {
     return nodes.stream().flatMap(node -> node.reported(word).stream()).toList();
   }
 

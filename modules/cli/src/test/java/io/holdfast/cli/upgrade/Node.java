@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** A process that runs {@link NodeProgram}. */
-final class Node {
+public final class Node {
   private final ChildJvm jvm;
   private final String address;
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
@@ -49,13 +49,13 @@ final class Node {
     return isRunning;
   }
 
-  String ask(String request) throws InterruptedException {
+  public String ask(String request) throws InterruptedException {
     jvm.send(request);
     return Patience.take(answers).substring("answer ".length());
   }
 
   /** Makes requests that must succeed. */
-  Node run(String... requests) throws InterruptedException {
+  public Node run(String... requests) throws InterruptedException {
     for (String request : requests) {
       assertThat(ask(request)).as("%s at %s", request, address).isEqualTo("done");
     }
@@ -71,7 +71,7 @@ final class Node {
         .toList();
   }
 
-  void stop() throws InterruptedException {
+  public void stop() throws InterruptedException {
     run("rest", "stop").kill();
   }
 
