@@ -37,7 +37,6 @@ import io.holdfast.test.Release;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -58,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The procedures of {@code docs/recovery.md} and {@code docs/upgrading.md}, with the commands of
- * these pages and only the grants of {@code docs/deploying.md}. The tests share two {@link
+ * these pages and only the grants that the manual lists. The tests share two {@link
  * Datacenters}, and each has a new keyspace. The last one loses a data centre.
  */
 @Tag("exhaustive")
@@ -105,6 +104,10 @@ class ProceduresTest {
       Node old = nodes.start(new Release("1908ca47"), Datacenters.config(west, ADMINISTRATOR));
       old.run("ready", "subscribe", "append Order|1 Counted", "append Order|2 Counted");
       grantAndRepair();
+      datacenters.cql(
+          new Steps("early-builds.md", "### Raising the schema version")
+              .last()
+              .replace("TO holdfast", "TO " + OPERATOR));
       List<String> before = feed(old);
       assertThat(before).hasSize(2);
       awaitHandled(nodes, before);
@@ -255,14 +258,13 @@ class ProceduresTest {
   private void restore() throws Exception {
     List<String> tables = new ArrayList<>(operator.copySnapshots());
     assertThat(tables).hasSameSizeAs(Schema.TABLES);
-    tables.removeAll(List.of("event_copies", "stream_snapshots", "nodes", "subject_keys"));
+    tables.removeAll(List.of("event_copies", "stream_snapshots", "nodes", "store_lock", "subject_keys"));
     operator.set("TABLE", tables);
     operator.set("NODE_ADDRESS", List.of(Datacenters.address(east)));
     Steps steps = new Steps(RECOVERY, "## Restore");
     operator.follow(steps.next());
     operator.follow(steps.next());
     operator.follow(steps.last());
-    letAnHourPass();
   }
 
   private void returnToService() throws Exception {
@@ -346,7 +348,6 @@ class ProceduresTest {
     }
     west.stop();
     east.restart();
-    letAnHourPass();
 
     Steps steps = new Steps(RECOVERY, "### A lost data centre");
     assertNoPlannedSwitch();
@@ -357,6 +358,8 @@ class ProceduresTest {
     operator.follow(steps.next());
     operator.follow(steps.next());
     assertRefused(SWITCH, "add --lost");
+    await("the records of the lost nodes expire")
+        .until(() -> contents("SELECT node_id FROM shop.nodes").isEmpty());
     operator.follow(steps.last());
     operator.write("node.conf", Datacenters.config(east, OPERATOR));
     returnToService();
@@ -412,18 +415,6 @@ class ProceduresTest {
     datacenters.awaitOneSchema();
     datacenters.cql(new Steps("deploying.md", "## Security").last());
     datacenters.nodetool.repair(west, "shop");
-  }
-
-  /** Writers that never ended seem to run for three minutes after their last heartbeat. */
-  private void letAnHourPass() {
-    long then = Instant.now().minus(Duration.ofHours(1)).toEpochMilli();
-    String level = datacenters.running().size() == 2 ? "CONSISTENCY ALL; " : "";
-    for (Row writer : datacenters.cql(level + "SELECT bucket, number FROM shop.writers")) {
-      datacenters.cql(
-          level
-              + "UPDATE shop.writers SET started_at = %s, heartbeat = %s WHERE bucket = %s AND number = %s"
-                  .formatted(then, then, writer.getLong(0), writer.getLong(1)));
-    }
   }
 
   private List<String> contents(String query) {

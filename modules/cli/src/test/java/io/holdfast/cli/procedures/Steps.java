@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** The code blocks of a section of the manual. A test must take all of them, in their order. */
 final class Steps {
-  private static final Pattern BLOCK = Pattern.compile("(?s)```(?:sh|sql)\n(.*?)\n *```");
+  private static final Pattern BLOCK = Pattern.compile("(?s)```(?:sh|sql|text)\n(.*?)\n *```");
 
   private final Deque<String> blocks = new ArrayDeque<>();
 

@@ -45,6 +45,10 @@ public final class Node {
     return address;
   }
 
+  ChildJvm jvm() {
+    return jvm;
+  }
+
   boolean isRunning() {
     return isRunning;
   }

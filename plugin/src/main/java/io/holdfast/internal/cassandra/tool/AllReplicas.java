@@ -65,16 +65,6 @@ public final class AllReplicas implements AutoCloseable {
     return settings.keyspace();
   }
 
-  /** The list of writers; empty if its table is missing. */
-  public List<WriterRow> writers() {
-    return names().contains(WritersTable.DEFINITION.name())
-        ? execute(String.format(Locale.ROOT, WritersTable.SCAN.cql(), keyspace())).stream()
-            .map(WritersTable::listed)
-            .flatMap(Optional::stream)
-            .toList()
-        : List.of();
-  }
-
   CqlSession session() {
     return session;
   }
@@ -105,9 +95,9 @@ public final class AllReplicas implements AutoCloseable {
     return execute(SimpleStatement.newInstance(cql, values));
   }
 
-  List<Row> execute(SimpleStatement request) {
+  List<Row> execute(SimpleStatement given) {
     SimpleStatement statement =
-        request
+        given
             .setExecutionProfileName(settings.driverProfile())
             .setConsistencyLevel(ConsistencyLevel.ALL)
             .setSerialConsistencyLevel(ConsistencyLevel.SERIAL);
