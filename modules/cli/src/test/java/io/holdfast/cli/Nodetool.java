@@ -132,9 +132,7 @@ public final class Nodetool {
       EmbeddedCassandra node, String bean, String operation, Object[] values, String... types)
       throws Exception {
     try (JMXConnector connector = jmx.connect(node.contactPoint().getAddress())) {
-      return connector
-          .getMBeanServerConnection()
-          .invoke(name(bean), operation, values, types);
+      return connector.getMBeanServerConnection().invoke(name(bean), operation, values, types);
     }
   }
 }

@@ -57,7 +57,8 @@ public final class ConnectionOptions {
       scope = ScopeType.INHERIT,
       names = "--datacenter",
       paramLabel = "NAME",
-      description = "The local data centre (default: of the configuration, or of the contact points).")
+      description =
+          "The local data centre (default: of the configuration, or of the contact points).")
   private @Nullable String datacenter;
 
   @Option(

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
-import java.util.function.ToIntFunction;
-import java.util.function.IntSupplier;
-import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.GracefulEnd;
@@ -15,11 +12,14 @@ import io.holdfast.cli.repair.Planner.Plan;
 import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.Report;
 import io.holdfast.cli.verify.VerifyOptions;
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -141,5 +141,4 @@ public final class RepairCommand extends KeyspaceCommand {
     print(report.toJson(), report::print);
     return report.leavesDamage() ? ExitCode.NEGATIVE : ExitCode.FINE;
   }
-
 }

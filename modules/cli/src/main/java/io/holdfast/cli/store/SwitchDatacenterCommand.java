@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.store;
 
-import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.HoldfastCommand;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.internal.cassandra.tool.AllReplicas;
 import io.holdfast.internal.cassandra.tool.DatacenterSwitch;
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,8 +45,8 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
                   lost ? "Events that only the former has are lost. " : ""),
           this::tell);
       try (StoppedNodes stopped = StoppedNodes.lock(store, "switch-datacenter", "", this::tell)) {
- stopped.run(change::run);
-}
+        stopped.run(change::run);
+      }
       print(
           new Switched(replicas.keyspace(), change.from(), change.to()),
           out ->

@@ -121,7 +121,10 @@ final class Datacenters implements AutoCloseable {
       if (statement.startsWith("CONSISTENCY ")) {
         level = DefaultConsistencyLevel.valueOf(statement.substring("CONSISTENCY ".length()));
       } else if (!statement.isEmpty()) {
-        rows = session.execute(SimpleStatement.newInstance(statement).setConsistencyLevel(level)).all();
+        rows =
+            session
+                .execute(SimpleStatement.newInstance(statement).setConsistencyLevel(level))
+                .all();
         if (statement.matches("(ALTER|DROP) KEYSPACE .*")) {
           awaitOneSchema();
         }
@@ -162,8 +165,7 @@ final class Datacenters implements AutoCloseable {
           journal.max-batch-size = 10
         }
         """
-        .formatted(
-            address(site), site.datacenter(), role, PASSWORD, role.equals(ADMINISTRATOR));
+        .formatted(address(site), site.datacenter(), role, PASSWORD, role.equals(ADMINISTRATOR));
   }
 
   static String address(EmbeddedCassandra node) {

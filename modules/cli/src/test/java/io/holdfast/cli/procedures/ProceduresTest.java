@@ -57,8 +57,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The procedures of {@code docs/recovery.md} and {@code docs/upgrading.md}, with the commands of
- * these pages and only the grants that the manual lists. The tests share two {@link
- * Datacenters}, and each has a new keyspace. The last one loses a data centre.
+ * these pages and only the grants that the manual lists. The tests share two {@link Datacenters},
+ * and each has a new keyspace. The last one loses a data centre.
  */
 @Tag("exhaustive")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -177,7 +177,8 @@ class ProceduresTest {
   @Order(3)
   void preparesARestoreWhileTheOtherDatacenterLags() throws Exception {
     createStore();
-    Config config = ConfigFactory.load(ConfigFactory.parseString(Datacenters.config(west, OPERATOR)));
+    Config config =
+        ConfigFactory.load(ConfigFactory.parseString(Datacenters.config(west, OPERATOR)));
     try (AllReplicas replicas = AllReplicas.connect(config, "holdfast")) {
       RestorePreparation preparation = new RestorePreparation(replicas);
       Object before = datacenters.nodetool.get(west, "SchemaVersion");
@@ -258,7 +259,8 @@ class ProceduresTest {
   private void restore() throws Exception {
     List<String> tables = new ArrayList<>(operator.copySnapshots());
     assertThat(tables).hasSameSizeAs(Schema.TABLES);
-    tables.removeAll(List.of("event_copies", "stream_snapshots", "nodes", "store_lock", "subject_keys"));
+    tables.removeAll(
+        List.of("event_copies", "stream_snapshots", "nodes", "store_lock", "subject_keys"));
     operator.set("TABLE", tables);
     operator.set("NODE_ADDRESS", List.of(Datacenters.address(east)));
     Steps steps = new Steps(RECOVERY, "## Restore");

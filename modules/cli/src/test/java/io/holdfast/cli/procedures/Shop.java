@@ -27,11 +27,12 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.h2.jdbcx.JdbcDataSource;
 
 /**
- * A node with the nodes' role, and two tables in SQL with one row for each event. A read model fills
- * {@code handled}, and keeps its offset beside it. A plain subscription fills {@code mailed}, and
- * keeps its offset in Cassandra.
+ * A node with the nodes' role, and two tables in SQL with one row for each event. A read model
+ * fills {@code handled}, and keeps its offset beside it. A plain subscription fills {@code mailed},
+ * and keeps its offset in Cassandra.
  */
-record Shop(Application node, JdbcReadModel readModel, DurableSubscription mail, DataSource database)
+record Shop(
+    Application node, JdbcReadModel readModel, DurableSubscription mail, DataSource database)
     implements AutoCloseable {
   static final String READ_MODEL = "order-list";
   static final String MAIL = "mail";

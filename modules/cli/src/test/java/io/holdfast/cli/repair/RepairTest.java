@@ -270,8 +270,7 @@ class RepairTest {
           new Repair(
               reads,
               List.of(new DeleteChunks(List.of(finding))),
-              new ChangeRecord(tool.keyspace(), null),
-              List.of());
+              new ChangeRecord(tool.keyspace(), null));
       reads.stop();
       assertThatThrownBy(() -> repair.run(1, line -> {})).isInstanceOf(CancellationException.class);
       assertThat(repair.results())

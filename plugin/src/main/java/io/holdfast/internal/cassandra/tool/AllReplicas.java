@@ -13,15 +13,12 @@ import com.typesafe.config.Config;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.cassandra.log.WriterRow;
-import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.DriverCheck;
 import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -123,7 +120,8 @@ public final class AllReplicas implements AutoCloseable {
 
   Replication replication() {
     List<Row> rows =
-        execute("SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", keyspace());
+        execute(
+            "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", keyspace());
     if (rows.isEmpty()) {
       throw new IllegalArgumentException("there is no keyspace '%s'".formatted(keyspace()));
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
-import org.jspecify.annotations.Nullable;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import com.typesafe.config.Config;
@@ -64,6 +63,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the tables of a store for the command-line tool. It needs no actor system, and changes
@@ -154,8 +154,8 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /**
    * Whether a node has stored all the settings that only nodes can know. The first node that
-   * connects would store them. The store's id is not one of them: it is random, and operators delete
-   * it to get a new one.
+   * connects would store them. The store's id is not one of them: it is random, and operators
+   * delete it to get a new one.
    */
   public boolean isInUse() {
     return keyspace.settings().consistency() == Consistency.QUORUM

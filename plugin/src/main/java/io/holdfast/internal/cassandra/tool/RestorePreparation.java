@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
-import java.util.LinkedHashSet;
-import io.holdfast.internal.cassandra.events.RevocationsTable;
-import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import static io.holdfast.internal.cassandra.schema.RestoreCheck.PLAN;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.internal.cassandra.events.RevocationsTable;
 import io.holdfast.internal.cassandra.schema.RestoreCheck;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import io.holdfast.internal.cassandra.states.SubjectKeysTable;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
