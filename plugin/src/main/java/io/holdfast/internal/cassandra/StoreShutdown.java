@@ -81,7 +81,7 @@ public final class StoreShutdown {
   /** If the shutdown was coordinated, this has no effect. */
   private void closeAfterEnd() {
     var unused = changes.close(); // nobody waits for the changes any more
-    close.get();
+    var unusedClose = close.get();
   }
 
   private CompletionStage<Done> run() {

@@ -86,7 +86,7 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
   @Override
   public void stop(UUID writer) {
     if (has(RevocationsTable.DEFINITION)) {
-      execute.apply(RevocationsTable.notice(settings, writer));
+      var unused = execute.apply(RevocationsTable.notice(settings, writer));
     }
   }
 
