@@ -50,8 +50,8 @@ public record InstanceStatus(
     /** It waits until the subscription is resumed. */
     PAUSED,
     /**
-     * The handler has failed or takes very long, or reading the feed has failed. The instance keeps
-     * trying.
+     * The handler has failed or takes very long, or the feed fails or is held up. The instance
+     * keeps trying.
      */
     RETRYING,
     /** It has stopped normally. It continues on another node or after the next start. */
@@ -64,8 +64,8 @@ public record InstanceStatus(
    * The events that an instance has not handled yet.
    *
    * @param events how many events, without parked ones
-   * @param atLeast whether there may be more events, because the count stopped at its maximum or at
-   *     an event that cannot be deserialized or is damaged
+   * @param atLeast whether there may be more events, because the count stopped at its maximum, at
+   *     an event that cannot be deserialized or is damaged, or where the feed holds the instance up
    * @param time how long ago the first of these events was recorded, by the clocks of the nodes;
    *     zero if there is none, or if it cannot be deserialized
    */

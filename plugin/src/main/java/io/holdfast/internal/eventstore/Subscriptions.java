@@ -33,12 +33,14 @@ import org.apache.pekko.stream.javadsl.Source;
  * fails if it meets damage. Thread-safe.
  */
 final class Subscriptions {
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+
   /**
    * The backoff begins again at its minimum when a source has run for five seconds. Pekko's default
    * for this time is the shortest backoff, which even an attempt that fails often exceeds.
    */
   static final RestartSettings BACKOFF =
-      RestartSettings.create(Duration.ofMillis(100), Duration.ofSeconds(5), 0.2)
+      RestartSettings.create(Duration.ofMillis(100), MAX_BACKOFF, 0.2)
           .withMaxRestarts(Integer.MAX_VALUE, Duration.ofSeconds(5));
 
   private final Streams streams;
@@ -166,6 +168,11 @@ final class Subscriptions {
               // Events that wait for their keys are lost with the failure, and are read again.
               next.compareAndSet(read.get(), failure.offset());
               return failure;
-            });
+            })
+        .via(
+            new RetryNotice<Ready<FeedItem>>(
+                // An attempt that has advanced is not held up.
+                failure -> mayPass(failure) && begin.equals(next.get()),
+                MAX_BACKOFF));
   }
 }

@@ -81,7 +81,7 @@ final class LogCursor {
   private boolean hasTimer;
   private boolean isStopped;
 
-  LogCursor(Node node, EntryFilter filter, FeedRange range, Host host) {
+  LogCursor(Node node, EntryFilter filter, FeedRange range, Host host, WaitListener waits) {
     this.node = node;
     this.logs = node.logs();
     this.range = range;
@@ -95,7 +95,7 @@ final class LogCursor {
             new AwaitedEntries(positions),
             node.clocks(),
             node.measurements());
-    this.stalls = new Stalls(node, range.end().isPresent(), this::fail);
+    this.stalls = new Stalls(node, range.end().isPresent(), this::fail, waits);
     this.settling = new Settling(node, selection, stalls, this::then);
     this.lanes = Lanes.ofSlices(filter.slices().min(), filter.slices().max());
     this.began = node.clocks().now();

@@ -31,15 +31,16 @@ final class LogReader extends GraphStage<SourceShape<List<WantedRow>>> {
 
   @Override
   public GraphStageLogic createLogic(Attributes attributes) {
-    return new Logic();
+    return new Logic(WaitListener.in(attributes));
   }
 
   private final class Logic extends GraphStageLogic implements LogCursor.Host {
     private final AsyncCallback<Runnable> callback = createAsyncCallback(Runnable::run);
-    private final LogCursor cursor = new LogCursor(node, filter, range, this);
+    private final LogCursor cursor;
 
-    Logic() {
+    Logic(WaitListener waits) {
       super(shape);
+      this.cursor = new LogCursor(node, filter, range, this, waits);
       setHandler(
           out,
           new AbstractOutHandler() {

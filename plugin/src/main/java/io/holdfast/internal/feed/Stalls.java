@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Says why one reader does not advance, if the cause lasts for {@code feed.settle-timeout}. A
- * reader with an end fails. Any other reports a problem, and keeps waiting. Not thread-safe.
+ * reader with an end fails. Any other reports a problem, tells its {@link WaitListener}, and keeps
+ * waiting. Not thread-safe.
  */
 final class Stalls {
   private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
@@ -33,14 +34,16 @@ final class Stalls {
   private final LogCursor.Node node;
   private final boolean hasEnd;
   private final Consumer<Throwable> fail;
+  private final WaitListener listener;
 
   /** By cause. Each names a position, so a cause that is seen twice has lasted in between. */
   private final Map<String, Stall> stalls = new RecentEntries<>(MAX_REMEMBERED);
 
-  Stalls(LogCursor.Node node, boolean hasEnd, Consumer<Throwable> fail) {
+  Stalls(LogCursor.Node node, boolean hasEnd, Consumer<Throwable> fail, WaitListener listener) {
     this.node = node;
     this.hasEnd = hasEnd;
     this.fail = fail;
+    this.listener = listener;
   }
 
   void inDoubt(UUID writer, LogRow row, int index) {
@@ -80,15 +83,9 @@ final class Stalls {
     Clocks clocks = node.clocks();
     Duration timeout = node.settings().settleTimeout();
     Stall stall = stalls.computeIfAbsent(cause, first -> new Stall(clocks.now(), null));
-    Moment reported = stall.reported();
-    Duration left =
-        reported == null
-            ? clocks.remaining(timeout, stall.since())
-            : clocks.remaining(REPORT_INTERVAL, reported);
-    if (!left.isZero()) {
+    if (!clocks.remaining(timeout, stall.since()).isZero()) {
       return;
     }
-    stalls.put(cause, new Stall(stall.since(), clocks.now()));
     String problem =
         String.format(
             Locale.ROOT,
@@ -100,6 +97,12 @@ final class Stalls {
       fail.accept(new StorageException(problem, Effect.NONE));
       return;
     }
+    listener.waits(problem, node.settings().settleDelay());
+    Moment reported = stall.reported();
+    if (reported != null && !clocks.remaining(REPORT_INTERVAL, reported).isZero()) {
+      return;
+    }
+    stalls.put(cause, new Stall(stall.since(), clocks.now()));
     node.measurements().report(Problem.FEED_STUCK, problem);
     if (reported == null) {
       LOG.warn("The feed waits: {}", problem);

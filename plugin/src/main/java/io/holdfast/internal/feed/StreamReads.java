@@ -120,14 +120,14 @@ final class StreamReads {
   private record FoundStream(StreamGroups.Stream scanned, SettledStream settled) {}
 
   private CompletionStage<List<FoundStream>> find(
-      List<StreamGroups.Stream> group, FeedRange range) {
+      List<StreamGroups.Stream> group, FeedRange range, WaitListener waits) {
     CompletionStage<List<FoundStream>> all = completedFuture(new ArrayList<>(group.size()));
     for (StreamGroups.Stream stream : group) {
       all =
           all.thenCombine(
               stream.settled().complete()
                   ? completedFuture(stream.settled())
-                  : settle(stream.persistenceId(), range),
+                  : settle(stream.persistenceId(), range, waits),
               (found, settled) -> {
                 found.add(new FoundStream(stream, settled));
                 return found;
@@ -136,11 +136,12 @@ final class StreamReads {
     return all;
   }
 
-  private CompletionStage<SettledStream> settle(String persistenceId, FeedRange range) {
+  private CompletionStage<SettledStream> settle(
+      String persistenceId, FeedRange range, WaitListener waits) {
     CompletableFuture<SettledStream> result = new CompletableFuture<>();
     look(
         persistenceId,
-        new Stalls(node, range.end().isPresent(), result::completeExceptionally),
+        new Stalls(node, range.end().isPresent(), result::completeExceptionally, waits),
         result);
     return result;
   }
@@ -176,10 +177,14 @@ final class StreamReads {
     }
 
     Source<FeedRow, NotUsed> rows(TableScan<StoredStream> scan, FirstRows firstRows) {
-      return new StreamGroups(
-              storage, firstRows, reader.filter(), node.settings().maxParallelReads())
-          .read(scan)
-          .mapAsync(1, group -> find(group, range))
+      StreamGroups groups =
+          new StreamGroups(storage, firstRows, reader.filter(), node.settings().maxParallelReads());
+      return Source.fromMaterializer(
+              (materializer, attributes) ->
+                  groups
+                      .read(scan)
+                      .mapAsync(1, group -> find(group, range, WaitListener.in(attributes))))
+          .mapMaterializedValue(ignored -> NotUsed.getInstance())
           // In lists, since each element of an inner source costs a message.
           .flatMapConcat(this::events)
           .mapConcat(events -> events)

@@ -13,6 +13,7 @@ import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import io.holdfast.serialization.TypeChange;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,7 +68,12 @@ public record Build(
       return !other.covers(build) && (build.covers(other) || lineage.cameBefore(other, build));
     }
 
-    public static Stored parse(String text) {
+    /** Empty if the subscription's row names no build. */
+    static Optional<Stored> in(Subscription definition) {
+      return Optional.ofNullable(definition.build()).map(Stored::parse);
+    }
+
+    static Stored parse(String text) {
       try {
         return JSON.readValue(text.substring(text.indexOf(' ') + 1), Stored.class);
       } catch (JsonProcessingException e) {

@@ -20,8 +20,8 @@ public record Discards(ParkedRows rows) {
 
   /** Removes an event, if it is parked. */
   public CompletionStage<Void> discard(ParkedEvent event) {
-    String build = rows.definition().build();
-    boolean hasLedger = build != null && Build.Stored.parse(build).hasLedger();
+    boolean hasLedger =
+        Build.Stored.in(rows.definition()).map(Build.Stored::hasLedger).orElse(false);
     return rows.rowsOf(event)
         .thenCompose(
             found ->

@@ -124,22 +124,9 @@ public record EventHandling(
     };
   }
 
-  /** Calls the application. Every failure comes in the stage, as a {@link HandlerException}. */
   private static CompletableFuture<Object> call(Callable<CompletionStage<?>> handler) {
     CompletableFuture<Object> result = new CompletableFuture<>();
-    try {
-      CompletionStage<?> handled = handler.call();
-      if (handled == null) {
-        throw new IllegalStateException("the handler returned null in place of a stage");
-      }
-      handled.handle(
-          (value, failure) ->
-              failure == null
-                  ? result.complete(value)
-                  : result.completeExceptionally(HandlerException.of(failure)));
-    } catch (Throwable thrown) {
-      result.completeExceptionally(HandlerException.of(thrown));
-    }
+    HandlerCalls.callHere(handler, result);
     return result;
   }
 }

@@ -10,6 +10,10 @@ public final class FailureText {
   private FailureText() {}
 
   public static String of(Throwable failure) {
-    return Utf8.storable(failure.toString(), MAX_LENGTH);
+    return of(failure.toString());
+  }
+
+  public static String of(String text) {
+    return Utf8.storable(text, MAX_LENGTH);
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.feed.WaitListener;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -13,14 +14,14 @@ import java.util.function.Function;
  * on after an event that cannot be deserialized. Callbacks run on any thread.
  */
 public interface FeedReader {
-  /**
-   * The receiver of an endless reading. Each method is called when its last stage has completed.
-   */
-  interface Follower {
-    /** Replaces a group of events before they are delivered. An empty result ends the reading. */
+  /** Replaces a group of events before they are delivered. An empty result ends the reading. */
+  interface Sieve {
     CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events);
+  }
 
-    /** Receives the parts of the events that have arrived, at least one. */
+  /** The receiver of an endless reading. */
+  interface Follower extends WaitListener {
+    /** Receives the parts of one or more events, when its last stage has completed. */
     CompletionStage<?> deliver(List<Delivery> deliveries);
 
     /** The reading has ended by itself. */
@@ -33,7 +34,8 @@ public interface FeedReader {
    * @param maxEvents the most events of a delivery, or {@link EventHandling#ONE_BY_ONE}
    * @return stops reading; can be repeated
    */
-  Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower);
+  Runnable follow(
+      FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower);
 
   /** Reads the events after an offset that are stored now, for as long as the reader says true. */
   CompletionStage<Void> scan(

@@ -124,6 +124,21 @@ public final class HandlerCalls {
     return result;
   }
 
+  /** Calls the application on this thread. Each failure becomes a {@link HandlerException}. */
+  static <T> void callHere(
+      Callable<? extends CompletionStage<? extends T>> handler, CompletableFuture<T> result) {
+    try {
+      requireNonNull(handler.call(), "the handler returned null in place of a stage")
+          .handle(
+              (value, failure) ->
+                  failure == null
+                      ? result.complete(value)
+                      : result.completeExceptionally(HandlerException.of(failure)));
+    } catch (Throwable thrown) {
+      result.completeExceptionally(HandlerException.of(thrown));
+    }
+  }
+
   private synchronized void began(Call<?> call) {
     inProgress.add(call);
   }
@@ -154,14 +169,7 @@ public final class HandlerCalls {
       hasThread = true;
       RUNNING.set(result);
       try {
-        requireNonNull(handler.call(), "the handler returned null in place of a stage")
-            .handle(
-                (value, failure) ->
-                    failure == null
-                        ? result.complete(value)
-                        : result.completeExceptionally(HandlerException.of(failure)));
-      } catch (Throwable thrown) {
-        result.completeExceptionally(HandlerException.of(thrown));
+        callHere(handler, result);
       } finally {
         RUNNING.remove();
         hasThread = false;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A subscription's definition as one node has last read it. Thread-safe. */
 final class KnownDefinition {
-  private record Parsed(@Nullable String build, Selection selection) {}
+  private record Parsed(@Nullable String text, Optional<Build.Stored> build, Selection selection) {}
 
   private final EventConsumer consumer;
   private final Build build;
@@ -43,15 +43,22 @@ final class KnownDefinition {
   }
 
   Selection selection(Subscription in) {
+    return parse(in).selection();
+  }
+
+  Optional<Build.Stored> storedBuild(Subscription in) {
+    return parse(in).build();
+  }
+
+  /** Each poll needs the result, and the text seldom changes. */
+  private Parsed parse(Subscription in) {
     String text = in.build();
     Parsed last = parsed;
-    if (last == null || !Objects.equals(last.build(), text)) {
-      last =
-          new Parsed(
-              text,
-              new Selection(consumer, build, Optional.ofNullable(text).map(Build.Stored::parse)));
+    if (last == null || !Objects.equals(last.text(), text)) {
+      Optional<Build.Stored> stored = Build.Stored.in(in);
+      last = new Parsed(text, stored, new Selection(consumer, build, stored));
       parsed = last;
     }
-    return last.selection();
+    return last;
   }
 }

@@ -3,15 +3,12 @@ package io.holdfast.internal.subscription;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,23 +18,23 @@ import java.util.stream.Stream;
  * build or filter that comes back awaits the build that it replaces, and {@linkplain Selection
  * defers} events for it. A new one applies at once.
  *
+ * <p>The types that accepted rollbacks have given up are one more entry of the order, because nodes
+ * of earlier releases keep its entries, and drop fields that they do not know. The entry names the
+ * build that may skip these types. So it does not count for another build that such a node stores,
+ * which may have brought a type back.
+ *
  * @param order hashes of builds and of filters, the latest last
  * @param awaited each stays until a build covers it, or an operator accepts the rollback
- * @param abandoned hashes of the types that only the builds of accepted rollbacks knew
  */
-public record Lineage(
-    List<String> order,
-    List<Build> awaited,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<String> abandoned) {
+public record Lineage(List<String> order, List<Build> awaited) {
   /** Keeps the row small. It is enough for 50 builds. */
   private static final int MAX_ORDER = 100;
 
-  public Lineage {
-    abandoned = Objects.requireNonNullElse(abandoned, Set.of()); // Most rows lack it.
-  }
+  /** Follows the hash of the build, and separates the hashes of its abandoned types. */
+  private static final String WITHOUT = "-";
 
   public static Lineage beginningWith(Build first) {
-    return new Lineage(hashes(first), List.of(), Set.of());
+    return new Lineage(hashes(first), List.of());
   }
 
   private static List<String> hashes(Build build) {
@@ -61,20 +58,28 @@ public record Lineage(
       hashes(next).forEach(all::remove);
     }
     all.addAll(hashes(next));
-    return new Lineage(
-        all.stream().skip(Math.max(0, all.size() - MAX_ORDER)).toList(),
-        open,
-        unknownTo(next, abandoned.stream()));
+    return new Lineage(entries(all, next, abandonedBy(stored).stream()), open);
   }
 
-  private static Set<String> unknownTo(Build build, Stream<String> types) {
-    return types
-        .filter(type -> !build.types().contains(type))
-        .collect(Collectors.toCollection(TreeSet::new));
+  /** The hashes in an order, and then the abandoned types that the build does not know. */
+  private static List<String> entries(Set<String> order, Build build, Stream<String> abandoned) {
+    List<String> all = new ArrayList<>(order);
+    all.removeIf(entry -> entry.contains(WITHOUT));
+    List<String> types =
+        abandoned.filter(type -> !build.types().contains(type)).distinct().sorted().toList();
+    if (!types.isEmpty()) {
+      all.add(build.shortId() + WITHOUT + String.join(WITHOUT, types));
+    }
+    return all.stream().skip(Math.max(0, all.size() - MAX_ORDER)).toList();
   }
 
-  boolean hasAbandoned(String type) {
-    return abandoned.contains(Build.typeHash(type, 1));
+  /** The hashes of the types that only the builds of accepted rollbacks knew. */
+  Set<String> abandonedBy(Build build) {
+    String start = build.shortId() + WITHOUT;
+    return order.stream()
+        .filter(entry -> entry.startsWith(start))
+        .flatMap(entry -> Arrays.stream(entry.split(WITHOUT, -1)).skip(1))
+        .collect(Collectors.toSet());
   }
 
   boolean cameBefore(Build one, Build other) {
@@ -93,13 +98,9 @@ public record Lineage(
     awaited.forEach(build -> hashes(build).forEach(all::remove));
     hashes(stored).forEach(all::remove);
     all.addAll(hashes(stored));
+    Stream<String> types = awaited.stream().flatMap(build -> build.types().stream());
     return new Lineage(
-        List.copyOf(all),
-        List.of(),
-        unknownTo(
-            stored,
-            Stream.concat(
-                abandoned.stream(), awaited.stream().flatMap(build -> build.types().stream()))));
+        entries(all, stored, Stream.concat(abandonedBy(stored).stream(), types)), List.of());
   }
 
   /** Stops awaiting builds. Fails with an {@link IllegalArgumentException} if none is awaited. */
@@ -109,8 +110,7 @@ public record Lineage(
         .thenCompose(
             now -> {
               Build.Stored stored =
-                  Optional.ofNullable(now.build())
-                      .map(Build.Stored::parse)
+                  Build.Stored.in(now)
                       .filter(found -> !found.lineage().awaited().isEmpty())
                       .orElseThrow(
                           () ->

@@ -148,6 +148,11 @@ public final class LocalSubscription {
     return definition.selection(in);
   }
 
+  /** Empty if the definition names no build. */
+  public Optional<Build.Stored> storedBuild(Subscription in) {
+    return definition.storedBuild(in);
+  }
+
   /** The events of one instance. */
   public RangeReads reads(Subscription in, int instance) {
     return new RangeReads(this, selection(in), InstanceSlices.slicesOf(instance, in.instances()));

@@ -10,8 +10,6 @@ import io.holdfast.internal.feed.offset.InstanceSlices;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Reads the events that a selection has in a range of slices. */
@@ -21,33 +19,7 @@ public record RangeReads(LocalSubscription local, Selection selection, SliceRang
    *
    * @return stops reading
    */
-  public Runnable follow(
-      FeedOffset from,
-      Function<List<Delivery>, CompletionStage<?>> onDelivery,
-      Consumer<Optional<Throwable>> onEnd) {
-    FeedReader.Follower follower =
-        new FeedReader.Follower() {
-          @Override
-          public CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events) {
-            return selection
-                .sortAll(events)
-                .thenCompose(
-                    sorted ->
-                        local
-                            .confirm(selection)
-                            .thenApply(counts -> counts ? Optional.of(sorted) : Optional.empty()));
-          }
-
-          @Override
-          public CompletionStage<?> deliver(List<Delivery> deliveries) {
-            return onDelivery.apply(deliveries);
-          }
-
-          @Override
-          public void ended(Optional<Throwable> failure) {
-            onEnd.accept(failure);
-          }
-        };
+  public Runnable follow(FeedOffset from, FeedReader.Follower follower) {
     return narrowed()
         .map(
             own ->
@@ -57,8 +29,19 @@ public record RangeReads(LocalSubscription local, Selection selection, SliceRang
                         own,
                         InstanceSlices.within(from, slices),
                         local.handling().maxEvents(),
+                        this::sift,
                         follower))
         .orElse(() -> {});
+  }
+
+  private CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events) {
+    return selection
+        .sortAll(events)
+        .thenCompose(
+            sorted ->
+                local
+                    .confirm(selection)
+                    .thenApply(counts -> counts ? Optional.of(sorted) : Optional.empty()));
   }
 
   /** Reads the events after an offset that are stored now, for as long as the reader says true. */

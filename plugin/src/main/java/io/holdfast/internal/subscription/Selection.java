@@ -61,7 +61,7 @@ public final class Selection {
   private final List<String> builds;
 
   private final Class<?> payloadType;
-  private final Lineage lineage;
+  private final Set<String> abandoned;
 
   /** The rows whose events are known to be deferred. */
   private final Set<UUID> deferredRows = ConcurrentHashMap.newKeySet();
@@ -75,8 +75,10 @@ public final class Selection {
     this.store = consumer.store();
     this.own = consumer.filter();
     this.payloadType = consumer.handling().payloadType();
-    this.lineage = stored.map(Build.Stored::lineage).orElseGet(() -> Lineage.beginningWith(build));
+    Lineage lineage =
+        stored.map(Build.Stored::lineage).orElseGet(() -> Lineage.beginningWith(build));
     this.awaited = lineage.awaited();
+    this.abandoned = lineage.abandonedBy(running);
     this.knownTypes = store.knownTypes();
     this.others = awaited.stream().map(other -> including(List.of(other), build)).toList();
     this.widest =
@@ -190,7 +192,8 @@ public final class Selection {
     return payloadType.isInstance(event.payload())
         || payloadType.equals(Object.class)
         || event.payload() instanceof ErasedPayload
-        || !(knownTypes.containsKey(event.type()) || lineage.hasAbandoned(event.type()));
+        || !(knownTypes.containsKey(event.type())
+            || abandoned.contains(Build.typeHash(event.type(), 1)));
   }
 
   public CompletionStage<Boolean> defers(String stream, long version) {

@@ -17,6 +17,7 @@ import java.util.function.ToLongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SourceShape;
@@ -38,15 +39,17 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   private static final long MIN_EVENT_BYTES = 256;
 
   @Override
-  public Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower) {
+  public Runnable follow(
+      FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
+    Attributes waits = Attributes.none().and(follower);
     // A confirmation or a message for each event would cost more than many handlers do.
     Source<List<List<Delivery>>, NotUsed> sifted =
         failingInTurn(
             grouped(
-                    events(offset -> store.subscribeAll(filter, offset), from),
+                    events(offset -> store.subscribeAll(filter, offset).addAttributes(waits), from),
                     MAX_GROUP_BYTES,
                     event -> Math.max(MIN_EVENT_BYTES, storedBytes(event)))
-                .mapAsync(1, follower::sift)
+                .mapAsync(1, sieve::sift)
                 .takeWhile(Optional::isPresent)
                 .map(Optional::orElseThrow)
                 .filterNot(List::isEmpty));

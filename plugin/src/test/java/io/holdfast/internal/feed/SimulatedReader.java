@@ -277,7 +277,7 @@ final class SimulatedReader {
 
     Run(FeedRange range, Map<String, Long> owed) {
       this.owed = owed;
-      this.cursor = new LogCursor(node.shared(), this, range, this);
+      this.cursor = new LogCursor(node.shared(), this, range, this, (cause, interval) -> {});
     }
 
     @Override

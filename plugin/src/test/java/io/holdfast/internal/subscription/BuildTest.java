@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import static java.util.function.Predicate.not;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.feed.FeedFilter;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BuildTest {
@@ -71,6 +74,36 @@ class BuildTest {
     assertThat(awaitedAfter(wide, narrow, wide, narrow)).containsExactly(wide);
     assertThat(awaitedAfter(narrow, other, narrow, other)).isEmpty();
     assertThat(awaitedAfter(narrow, wide, other, wide, narrow)).containsExactly(other, wide);
+  }
+
+  private static Build knowing(String... types) {
+    return Build.of(
+        "trips", TRIPS, Stream.of(types).collect(toMap(type -> type, type -> 1)), List.of(), false);
+  }
+
+  /** As a node of {@code 00a1a07d} starts: it keeps two fields, and moves its hashes to the end. */
+  private static Lineage afterReleasedNode(Lineage before, Build build) {
+    List<String> hashes = Lineage.beginningWith(build).order();
+    return new Lineage(
+        Stream.concat(before.order().stream().filter(not(hashes::contains)), hashes.stream())
+            .toList(),
+        before.awaited());
+  }
+
+  @Test
+  void keepsAbandonedTypesUntilABuildMayKnowThem() {
+    Build old = knowing("A");
+    Build newer = knowing("A", "B");
+    Build other = knowing("A", "C");
+    Lineage accepted =
+        Lineage.beginningWith(old).after(old, newer).after(newer, old).accepting(old);
+    String abandoned = Build.typeHash("B", 1);
+
+    assertThat(accepted.after(old, other).abandonedBy(other)).containsExactly(abandoned);
+    assertThat(afterReleasedNode(accepted, old).after(old, other).abandonedBy(other))
+        .containsExactly(abandoned);
+    assertThat(accepted.after(old, newer).after(newer, other).abandonedBy(other)).isEmpty();
+    assertThat(afterReleasedNode(accepted, newer).after(newer, other).abandonedBy(other)).isEmpty();
   }
 
   @Test

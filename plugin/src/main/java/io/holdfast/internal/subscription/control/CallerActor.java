@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
-import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.HandledMessage;
 import io.holdfast.internal.subscription.LocalSubscription;
@@ -11,11 +10,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
@@ -28,10 +25,6 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  * instances run.
  */
 final class CallerActor extends LoopActor implements WaitingCalls.Sender {
-  /** Begins a call. */
-  record Begin(AwaitedEvents events, Duration timeout, CompletableFuture<Void> result)
-      implements Message, NoSerializationVerificationNeeded {}
-
   /** The subscription has another number of instances. */
   record Rescaled(int instances) implements Message, NoSerializationVerificationNeeded {}
 
@@ -48,7 +41,6 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
   }
 
   private final String name;
-  private int instances;
   private final SubscriptionRegistry registry;
   private final WaitingCalls calls;
   private final ActorRef<Receptionist.Listing> listings;
@@ -63,9 +55,8 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
       SubscriptionRegistry registry) {
     super(context, timers);
     this.name = local.name();
-    this.instances = local.definition().instances();
     this.registry = registry;
-    this.calls = new WaitingCalls(name, this, this);
+    this.calls = new WaitingCalls(name, local.definition().instances(), this, this);
     this.listings = context.messageAdapter(Receptionist.Listing.class, Found::new);
   }
 
@@ -77,28 +68,13 @@ final class CallerActor extends LoopActor implements WaitingCalls.Sender {
   @Override
   public Receive<Message> createReceive() {
     return receiveCallbacks()
-        .onMessage(Begin.class, begin -> run(() -> begin(begin)))
-        .onMessage(Rescaled.class, rescaled -> run(() -> rescaled(rescaled.instances())))
+        .onMessage(WaitingCalls.Call.class, call -> run(() -> calls.add(call)))
+        .onMessage(Rescaled.class, rescaled -> run(() -> calls.rescaled(rescaled.instances())))
         .onMessage(
             HandledMessage.Answer.class,
             answer -> run(() -> calls.answered(answer.number(), answer.answer())))
         .onMessage(Found.class, found -> run(() -> found(found.listing())))
-        .onSignal(PostStop.class, signal -> run(calls::end))
         .build();
-  }
-
-  private void begin(Begin call) {
-    int instance = instanceOf(call.events().streamId());
-    calls.add(new WaitingCalls.Call(instance, call.events(), call.timeout(), call.result()));
-  }
-
-  private int instanceOf(String stream) {
-    return InstanceSlices.instanceOf(stream, instances);
-  }
-
-  private void rescaled(int number) {
-    instances = number;
-    calls.rescaled(this::instanceOf);
   }
 
   @Override

@@ -45,7 +45,7 @@ final class HandledCalls {
   /** The filter for appended events, with the types that upcasters may turn into wanted ones. */
   private final FeedFilter storedTypes;
 
-  private final CompletionStage<Consumer<CallerActor.Begin>> caller;
+  private final CompletionStage<Consumer<WaitingCalls.Call>> caller;
 
   /** See {@link AwaitedEvents#generation}. */
   private volatile @Nullable UUID generation;
@@ -59,7 +59,7 @@ final class HandledCalls {
    */
   HandledCalls(
       EventConsumer consumer,
-      CompletionStage<Consumer<CallerActor.Begin>> caller,
+      CompletionStage<Consumer<WaitingCalls.Call>> caller,
       Clocks clocks,
       CompletableFuture<?> ended) {
     this.clocks = clocks;
@@ -68,7 +68,6 @@ final class HandledCalls {
     FeedFilter filter = consumer.filter();
     this.storedTypes = TypeSelection.of(consumer.store().typeChanges(), filter).stored(filter);
     this.caller = caller;
-    // The actor ends a little earlier, and does not get the calls that come after that.
     var unused = ended.thenRun(() -> waiting.forEach(Runnable::run));
   }
 
@@ -173,10 +172,10 @@ final class HandledCalls {
       AwaitedEvents events,
       Duration timeout,
       boolean isStored,
-      Consumer<CallerActor.Begin> actor,
+      Consumer<WaitingCalls.Call> actor,
       CompletableFuture<Void> result) {
     if (isStored) {
-      actor.accept(new CallerActor.Begin(events, timeout, result));
+      actor.accept(new WaitingCalls.Call(events, timeout, result));
     } else {
       result.completeExceptionally(
           failure(Reason.NOT_STORED, events, "the stream has no such event yet", null));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -93,7 +92,7 @@ final class Replay {
   private void check(Subscription now) {
     lease.check();
     if (!local.build().countsIn(now)) {
-      Build.Stored stored = Build.Stored.parse(requireNonNull(now.build()));
+      Build.Stored stored = local.storedBuild(now).orElseThrow();
       if (!local.build().covers(stored.build())) {
         throw lease.unavailable(
             "nodes of another build run it, such as %s; replay there, or after the deployment"

@@ -53,7 +53,7 @@ public record StatusReader(LocalSubscription local) {
             place ->
                 EventsAhead.read(reads, place.offset())
                     .thenApply(EventsAhead::lag)
-                    .exceptionallyCompose(StatusReader::lagAtDamage)
+                    .exceptionallyCompose(failure -> uncounted(place, failure))
                     .thenCombine(
                         local.parked(subscription).count(instance),
                         (lag, parked) ->
@@ -100,9 +100,9 @@ public record StatusReader(LocalSubscription local) {
                     Optional.of("its offset cannot be read: " + FailureText.of(failure))));
   }
 
-  /** The status is needed most when damage stops an instance: its error names the damage. */
-  private static CompletionStage<Lag> lagAtDamage(Throwable failure) {
-    return DamageException.in(failure).isPresent()
+  /** The status is needed most when the feed stops an instance: its error names the cause. */
+  private static CompletionStage<Lag> uncounted(Place place, Throwable failure) {
+    return place.state() == State.RETRYING || DamageException.in(failure).isPresent()
         ? completedFuture(new Lag(1, true, Duration.ZERO))
         : failedFuture(failure);
   }

@@ -84,7 +84,9 @@ public final class Succession {
               first = before;
               boolean isRenewed = !Objects.equals(now.build(), before.build());
               return decide(
-                  now, evidence -> rule().atStart(row(now), isRenewed, evidence), Evidence.NONE);
+                  now,
+                  evidence -> rule().atStart(local.storedBuild(now), isRenewed, evidence),
+                  Evidence.NONE);
             })
         .thenCompose(isDone -> isDone ? completedFuture(null) : start());
   }
@@ -97,7 +99,8 @@ public final class Succession {
       }
     }
     boolean isDue = clocks.remaining(heartbeat, stored).isZero();
-    return row(now)
+    return local
+        .storedBuild(now)
         .filter(any -> !local.isNodeStopping())
         .map(row -> decide(now, evidence -> rule().atPoll(row, isDue, evidence), Evidence.NONE))
         .orElse(completedFuture(true));
@@ -109,14 +112,11 @@ public final class Succession {
         .read()
         .thenCompose(
             now ->
-                row(now)
+                local
+                    .storedBuild(now)
                     .map(
                         row -> decide(now, evidence -> rule().atStop(row, evidence), Evidence.NONE))
                     .orElse(completedFuture(true)));
-  }
-
-  private static Optional<Stored> row(Subscription in) {
-    return Optional.ofNullable(in.build()).map(Stored::parse);
   }
 
   /** Returns false if the row has changed meanwhile. */
@@ -124,7 +124,7 @@ public final class Succession {
       Subscription now, Function<Evidence, Decision> rule, Evidence evidence) {
     Decision decision = rule.apply(evidence);
     if (decision instanceof HostingRule.FindOut missing) {
-      return findOut(missing.fact(), row(now).orElseThrow(), evidence)
+      return findOut(missing.fact(), local.storedBuild(now).orElseThrow(), evidence)
           .thenCompose(more -> decide(now, rule, more));
     } else if (decision instanceof HostingRule.Store store) {
       return store(now, store.phase());
@@ -133,7 +133,7 @@ public final class Succession {
     } else if (decision instanceof HostingRule.Postpone postponed) {
       return failedFuture(new IllegalStateException(postponed.reason()));
     } else if (decision instanceof HostingRule.Refuse) {
-      return failedFuture(refusal(row(now).orElseThrow()));
+      return failedFuture(refusal(local.storedBuild(now).orElseThrow()));
     }
     return completedFuture(true);
   }
@@ -209,7 +209,8 @@ public final class Succession {
             members.view().self(),
             phase,
             local.node().ids().get(),
-            row(before)
+            local
+                .storedBuild(before)
                 .map(last -> last.lineage().after(last.build(), own))
                 .orElseGet(() -> Lineage.beginningWith(own)),
             local.progress().listsParked());

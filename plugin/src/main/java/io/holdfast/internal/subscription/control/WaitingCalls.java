@@ -5,16 +5,17 @@ import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.HandledAnswer;
+import io.holdfast.internal.subscription.LoopActor;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ToIntFunction;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +36,13 @@ final class WaitingCalls {
   /**
    * A call.
    *
-   * @param instance the number of the instance that handles the stream
    * @param result completes when the events are handled; fails with {@link NotHandledException}
    */
-  record Call(
-      int instance, AwaitedEvents events, Duration timeout, CompletableFuture<Void> result) {}
+  record Call(AwaitedEvents events, Duration timeout, CompletableFuture<Void> result)
+      implements LoopActor.Message, NoSerializationVerificationNeeded {}
 
   private static final class Waiting {
-    Call call;
+    final Call call;
     EventLoop.@Nullable Timer deadline;
     EventLoop.@Nullable Timer next;
     HandledAnswer.@Nullable Behind lastReport;
@@ -56,10 +56,12 @@ final class WaitingCalls {
   private final EventLoop loop;
   private final Sender sender;
   private final Map<Long, Waiting> calls = new HashMap<>();
+  private int instances;
   private long lastNumber;
 
-  WaitingCalls(String subscription, EventLoop loop, Sender sender) {
+  WaitingCalls(String subscription, int instances, EventLoop loop, Sender sender) {
     this.subscription = subscription;
+    this.instances = instances;
     this.loop = loop;
     this.sender = sender;
   }
@@ -82,7 +84,7 @@ final class WaitingCalls {
   private void ask(long number, Waiting waiting) {
     Call call = waiting.call;
     Duration waitTime = call.timeout().compareTo(INTERVAL) < 0 ? call.timeout() : INTERVAL;
-    sender.ask(call.instance(), number, call.events(), waitTime);
+    sender.ask(instanceOf(waiting), number, call.events(), waitTime);
     waiting.next = loop.after(INTERVAL, () -> ask(number, waiting));
   }
 
@@ -100,21 +102,22 @@ final class WaitingCalls {
   void moved(int instance) {
     calls.forEach(
         (number, waiting) -> {
-          if (waiting.call.instance() == instance) {
+          if (instanceOf(waiting) == instance) {
             sender.ask(instance, number, waiting.call.events(), INTERVAL);
           }
         });
   }
 
   /** Other instances have the streams now. */
-  void rescaled(ToIntFunction<String> instanceOf) {
+  void rescaled(int next) {
+    instances = next;
     calls.forEach(
-        (number, waiting) -> {
-          Call old = waiting.call;
-          int instance = instanceOf.applyAsInt(old.events().streamId());
-          waiting.call = new Call(instance, old.events(), old.timeout(), old.result());
-          sender.ask(instance, number, old.events(), INTERVAL);
-        });
+        (number, waiting) ->
+            sender.ask(instanceOf(waiting), number, waiting.call.events(), INTERVAL));
+  }
+
+  private int instanceOf(Waiting waiting) {
+    return InstanceSlices.instanceOf(waiting.call.events().streamId(), instances);
   }
 
   /** An instance has answered a query, perhaps one that nobody asks any more. */
@@ -132,26 +135,6 @@ final class WaitingCalls {
       waiting.call.result().completeExceptionally(parked(waiting.call.events(), parked));
     } else {
       waiting.call.result().complete(null);
-    }
-  }
-
-  /** Fails all calls, because the actor system ends. */
-  void end() {
-    List<Waiting> left = List.copyOf(calls.values());
-    calls.clear();
-    for (Waiting waiting : left) {
-      AwaitedEvents events = waiting.call.events();
-      waiting
-          .call
-          .result()
-          .completeExceptionally(
-              new NotHandledException(
-                  Reason.UNAVAILABLE,
-                  events.streamId(),
-                  events.toVersion(),
-                  "it is not known whether subscription '%s' has handled event %s of stream '%s': the actor system ends"
-                      .formatted(subscription, events.toVersion(), events.streamId()),
-                  null));
     }
   }
 
@@ -174,7 +157,7 @@ final class WaitingCalls {
         report == null ? State.UNKNOWN : report.state(),
         report == null ? null : report.lag(),
         "instance %s %s"
-            .formatted(waiting.call.instance(), report == null ? "gave no answer" : text(report)));
+            .formatted(instanceOf(waiting), report == null ? "gave no answer" : text(report)));
   }
 
   static String text(HandledAnswer.Behind report) {

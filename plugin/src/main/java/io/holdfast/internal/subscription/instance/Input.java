@@ -6,6 +6,7 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.Pulse;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -48,6 +49,13 @@ sealed interface Input {
   record Opened(FeedOffset offset) implements Input {}
 
   record Delivered(List<Delivery> deliveries) implements Input {}
+
+  /**
+   * The feed is open, but held up.
+   *
+   * @param interval the delay before it tries again, and repeats a cause that lasts
+   */
+  record FeedWaits(String cause, Duration interval) implements Input {}
 
   /**
    * The reading has ended by itself.

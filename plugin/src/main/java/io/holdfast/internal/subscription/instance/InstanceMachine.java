@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +134,8 @@ record InstanceMachine(
         defined(defined.orders());
       } else if (input instanceof Input.Delivered delivered) {
         changeBacklog(empty -> Backlog.of(delivered.deliveries()));
+      } else if (input instanceof Input.FeedWaits waits) {
+        heldUp(waits);
       } else if (input instanceof Input.FeedEnded ended) {
         close();
         reading = new Broken(ended.error());
@@ -189,9 +192,34 @@ record InstanceMachine(
       isInspectionDue = false; // Otherwise slow inspections would leave no turn to events.
       boolean isSteady =
           !(reading instanceof Following following) || !now.isBefore(following.steadyAt());
-      if (isSteady && state().isWaiting()) {
-        progress = progress.in(usual());
+      if (isSteady && reading instanceof Following following) {
+        reading = new Following(following.backlog(), following.steadyAt(), Optional.empty());
       }
+      if ((isSteady || obstacle().isPresent()) && state().isWaiting()) {
+        progress = withoutFailure(progress);
+      }
+    }
+
+    /** The next inspection shows the cause, so a feed cannot cause more than a report a poll. */
+    private void heldUp(Input.FeedWaits waits) {
+      if (reading instanceof Following following) {
+        reading =
+            new Following(
+                following.backlog(), steadyAt().plus(waits.interval()), Optional.of(waits.cause()));
+      }
+    }
+
+    private Instant steadyAt() {
+      return now.plus(settings.heartbeatInterval().multipliedBy(STEADY_HEARTBEATS));
+    }
+
+    private Optional<String> obstacle() {
+      return reading instanceof Following following ? following.obstacle() : Optional.empty();
+    }
+
+    /** The feed may be held up in one log, and still deliver the events of others. */
+    private InstanceProgress withoutFailure(InstanceProgress reached) {
+      return obstacle().isPresent() ? reached.retrying(0, obstacle().get()) : reached.in(usual());
     }
 
     private void defined(Orders orders) {
@@ -285,14 +313,13 @@ record InstanceMachine(
       if (orders.definition().paused()) {
         reading = new Placed();
       } else {
-        Instant steadyAt = now.plus(settings.heartbeatInterval().multipliedBy(STEADY_HEARTBEATS));
-        reading = new Following(Backlog.EMPTY, steadyAt);
+        reading = new Following(Backlog.EMPTY, steadyAt(), Optional.empty());
         effects.add(new Effect.Follow(orders, offset));
       }
     }
 
     private void passed(Input.Passed passed) {
-      progress = progress.after(passed.events(), !machine.storesOffsets).in(usual());
+      progress = withoutFailure(progress.after(passed.events(), !machine.storesOffsets));
       movedAt = now;
       maxEvents = Math.min(machine.maxEvents, maxEvents + 1 + maxEvents / 16);
 
@@ -324,7 +351,9 @@ record InstanceMachine(
 
     private void changeBacklog(UnaryOperator<Backlog> change) {
       if (reading instanceof Following following) {
-        reading = new Following(change.apply(following.backlog()), following.steadyAt());
+        reading =
+            new Following(
+                change.apply(following.backlog()), following.steadyAt(), following.obstacle());
       }
     }
 

@@ -9,9 +9,11 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.AwaitedEvents;
+import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.EventsAhead;
 import io.holdfast.internal.subscription.FailureText;
+import io.holdfast.internal.subscription.FeedReader;
 import io.holdfast.internal.subscription.HandledAnswer;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.RangeReads;
@@ -54,9 +56,40 @@ public final class InstanceRunner {
   private volatile @Nullable UUID pulse;
 
   /** One reading of the feed. */
-  private static final class FeedRun {
+  private final class FeedRun implements FeedReader.Follower {
     Runnable cancel = () -> {};
     CompletableFuture<Void> demand = new CompletableFuture<>();
+
+    @Override
+    public CompletionStage<?> deliver(List<Delivery> deliveries) {
+      CompletableFuture<Void> next = new CompletableFuture<>();
+      whileOpen(
+          () -> {
+            demand = next;
+            accept(new Input.Delivered(deliveries));
+          });
+      return next;
+    }
+
+    @Override
+    public void waits(String cause, Duration interval) {
+      whileOpen(() -> accept(new Input.FeedWaits(FailureText.of(cause), interval)));
+    }
+
+    @Override
+    public void ended(Optional<Throwable> failure) {
+      whileOpen(
+          () -> accept(new Input.FeedEnded(failure.map(Stages::unwrap).map(FailureText::of))));
+    }
+
+    private void whileOpen(Runnable action) {
+      loop.execute(
+          () -> {
+            if (equals(feed)) {
+              action.run();
+            }
+          });
+    }
   }
 
   /**
@@ -232,41 +265,11 @@ public final class InstanceRunner {
   private void follow(Effect.Follow order) {
     FeedRun run = new FeedRun();
     feed = run;
-    Consumer<Optional<Throwable>> onFeedEnd =
-        failure ->
-            during(
-                run,
-                () ->
-                    accept(new Input.FeedEnded(failure.map(Stages::unwrap).map(FailureText::of))));
     try {
-      run.cancel =
-          local
-              .reads(order.orders().definition(), number)
-              .follow(
-                  order.from(),
-                  deliveries -> {
-                    CompletableFuture<Void> demand = new CompletableFuture<>();
-                    during(
-                        run,
-                        () -> {
-                          run.demand = demand;
-                          accept(new Input.Delivered(deliveries));
-                        });
-                    return demand;
-                  },
-                  onFeedEnd);
+      run.cancel = local.reads(order.orders().definition(), number).follow(order.from(), run);
     } catch (RuntimeException e) {
-      onFeedEnd.accept(Optional.of(e));
+      run.ended(Optional.of(e));
     }
-  }
-
-  private void during(FeedRun run, Runnable action) {
-    loop.execute(
-        () -> {
-          if (run.equals(feed)) {
-            action.run();
-          }
-        });
   }
 
   private void unfollow() {

@@ -62,8 +62,10 @@ record InstanceState(
    * The feed is open.
    *
    * @param steadyAt from then on, its silence shows that earlier failures are over
+   * @param obstacle why the feed is held up, as it has said before {@code steadyAt}
    */
-  record Following(Backlog backlog, Instant steadyAt) implements Reading {}
+  record Following(Backlog backlog, Instant steadyAt, Optional<String> obstacle)
+      implements Reading {}
 
   /** The feed has no event before a later offset, to which the instance moves next. */
   record Skipping(FeedOffset later) implements Reading {}

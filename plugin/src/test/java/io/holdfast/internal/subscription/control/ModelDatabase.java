@@ -219,7 +219,8 @@ final class ModelDatabase {
     if (isDown) {
       throw outage("the database is down");
     }
-    Map<String, Set<Long>> parked = new HashMap<>(tables.copy().parked());
+    // A transaction changes only its copy of the tables.
+    Map<String, Set<Long>> parked = new HashMap<>(tables.parked());
     parked.values().removeIf(list -> list.isEmpty() || bug == PlantedBug.IGNORES_LEDGER);
     return new Contents(
         Map.copyOf(

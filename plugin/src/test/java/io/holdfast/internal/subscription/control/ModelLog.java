@@ -2,6 +2,7 @@
 package io.holdfast.internal.subscription.control;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
@@ -21,6 +22,7 @@ import io.holdfast.internal.subscription.EventHandling;
 import io.holdfast.internal.subscription.FeedReader;
 import io.holdfast.internal.subscription.InTurn;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,8 @@ final class ModelLog {
 
   static final String OTHER = "Other";
   static final String NEW = "New";
+
+  static final String STALL = "a row of the log cannot be read";
 
   /** The class of the payloads that a handler takes. */
   record Wanted() {}
@@ -83,6 +87,9 @@ final class ModelLog {
   private final List<Event> events = new ArrayList<>();
   private final Map<String, List<Event>> streams = new HashMap<>();
   private final List<Runnable> idleReaders = new ArrayList<>();
+
+  /** Whether readers that are behind cannot advance. */
+  boolean isStuck;
 
   /** When a rollback was last accepted. */
   long acceptedAt = -1;
@@ -167,12 +174,14 @@ final class ModelLog {
   FeedReader reader(World.Machine machine, boolean isNewBuild) {
     return new FeedReader() {
       @Override
-      public Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower) {
+      public Runnable follow(
+          FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
         Reading reading =
             new Reading(
                 machine,
                 (first, end) -> read(filter, from, first, end, isNewBuild),
                 maxEvents,
+                sieve,
                 follower);
         reading.next();
         return () -> reading.isClosed = true;
@@ -189,12 +198,14 @@ final class ModelLog {
             .request(() -> read(filter, from, 0, entries.size() - missed, isNewBuild))
             .thenCompose(
                 found ->
-                    InTurn.each(
-                        found,
-                        event ->
-                            goesOn.get()
-                                ? reader.apply(event).thenAccept(goesOn::set)
-                                : completedFuture(null)));
+                    isStuck && !found.isEmpty()
+                        ? failedFuture(new IllegalStateException(STALL))
+                        : InTurn.each(
+                            found,
+                            event ->
+                                goesOn.get()
+                                    ? reader.apply(event).thenAccept(goesOn::set)
+                                    : completedFuture(null)));
       }
     };
   }
@@ -203,6 +214,7 @@ final class ModelLog {
     private final World.Machine machine;
     private final BiFunction<Integer, Integer, List<List<Delivery>>> read;
     private final int maxEvents;
+    private final FeedReader.Sieve sieve;
     private final FeedReader.Follower follower;
     private int next;
     private boolean isClosed;
@@ -211,10 +223,12 @@ final class ModelLog {
         World.Machine machine,
         BiFunction<Integer, Integer, List<List<Delivery>>> read,
         int maxEvents,
+        FeedReader.Sieve sieve,
         FeedReader.Follower follower) {
       this.machine = machine;
       this.read = read;
       this.maxEvents = maxEvents == EventHandling.ONE_BY_ONE ? Integer.MAX_VALUE : maxEvents;
+      this.sieve = sieve;
       this.follower = follower;
     }
 
@@ -223,6 +237,12 @@ final class ModelLog {
         return;
       } else if (next == entries.size()) {
         idleReaders.add(() -> machine.execute(this::next));
+        return;
+      } else if (isStuck) {
+        if (bug != PlantedBug.MISSES_STALL) {
+          follower.waits(STALL, Duration.ofSeconds(1));
+        }
+        machine.later(1_000, this::next);
         return;
       }
       machine
@@ -233,7 +253,7 @@ final class ModelLog {
                 return read.apply(first, next);
               })
           .thenCompose(
-              found -> found.isEmpty() ? completedFuture(Optional.of(found)) : follower.sift(found))
+              found -> found.isEmpty() ? completedFuture(Optional.of(found)) : sieve.sift(found))
           .thenCompose(
               sifted ->
                   sifted.isEmpty()

@@ -24,12 +24,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The subscription's rows, which nodes reach by requests. Each request is atomic. */
 final class ModelRows {
   static final String NAME = "test";
+
+  private static final Set<String> UNTRACED =
+      Set.of("read", "readEach", "progress", "parked", "hasPulses", "beat", "isOwner");
 
   private final World world;
   private final ModelLog log;
@@ -116,8 +120,7 @@ final class ModelRows {
   }
 
   private void note(World.Machine machine, String name, Object[] values, @Nullable Object result) {
-    if (!List.of("read", "readEach", "progress", "parked", "hasPulses", "beat", "isOwner")
-        .contains(name)) {
+    if (!UNTRACED.contains(name)) {
       world.trace(() -> "%s %s -> %s".formatted(name, Arrays.toString(values), result));
     }
     if (name.equals("take")) {

@@ -32,6 +32,8 @@ enum PlantedBug {
   HIDES_FAILURES(Rule.CATCHES_UP_OR_SAYS_WHY),
   /** An instance does not learn that its feed has failed. */
   MISSES_END_OF_FEED(Rule.CATCHES_UP_OR_SAYS_WHY),
+  /** An instance does not learn that its feed is held up. */
+  MISSES_STALL(Rule.CATCHES_UP_OR_SAYS_WHY),
   /** A node knows only the removals that it has seen as a member. */
   MISSES_EARLIER_REMOVALS(Rule.WAITS_FOR_LOST_NODES),
   /** Reading the offsets applies a lost replay. */

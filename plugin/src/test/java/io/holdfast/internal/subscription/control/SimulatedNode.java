@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Retrying;
-import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.Build;
@@ -70,7 +69,6 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
   private final Map<Integer, Long> reserved = new TreeMap<>();
 
   private @Nullable Hosting hosting;
-  private int instances;
   private boolean isStopping;
   private Membership membership = Membership.REACHABLE;
   private long lostAt = Long.MAX_VALUE;
@@ -115,13 +113,12 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
             history.log.reader(machine, isNewBuild),
             () -> new SubscriptionMeters("store", ModelRows.NAME),
             history.rows.definition());
-    this.instances = local.definition().instances();
     this.succession = new Succession(local, this);
-    this.waiting = new WaitingCalls(ModelRows.NAME, machine, this);
+    this.waiting = new WaitingCalls(ModelRows.NAME, local.definition().instances(), machine, this);
     this.calls =
         new HandledCalls(
             consumer,
-            completedFuture(call -> machine.execute(() -> begin(call))),
+            completedFuture(call -> machine.execute(() -> waiting.add(call))),
             machine.clocks,
             new CompletableFuture<>());
   }
@@ -306,17 +303,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
 
   @Override
   public void counted(int number) {
-    instances = number;
-    waiting.rescaled(stream -> InstanceSlices.instanceOf(stream, number));
-  }
-
-  private void begin(CallerActor.Begin call) {
-    waiting.add(
-        new WaitingCalls.Call(
-            InstanceSlices.instanceOf(call.events().streamId(), instances),
-            call.events(),
-            call.timeout(),
-            call.result()));
+    waiting.rescaled(number);
   }
 
   @Override

@@ -69,6 +69,9 @@ final class SubscriptionHistory {
   /** The builds differ in their filters, or else only in the types that they know. */
   private final boolean hasFilters;
 
+  /** From this step on, the feed is held up. Most histories end earlier. */
+  private final int stuckFrom;
+
   private final SubscriptionStore tool;
   private boolean rollsOut;
   private long backedUpAt;
@@ -77,6 +80,7 @@ final class SubscriptionHistory {
   SubscriptionHistory(long seed, PlantedBug bug) {
     this.world = new World(seed);
     this.bug = bug;
+    this.stuckFrom = Math.floorMod(seed * 37, 10 * STEPS);
     Kind kind =
         world.any(
             List.of(Kind.ONE_BY_ONE, Kind.BATCHES, Kind.TRANSACTIONS, Kind.LEDGER, Kind.LEDGER));
@@ -110,6 +114,7 @@ final class SubscriptionHistory {
     world.run(2_000);
     world.faultRate = world.any(List.of(0, 30, 100));
     for (int i = 0; i < STEPS; i++) {
+      log.isStuck = i >= stuckFrom;
       step();
       world.run(world.random.nextInt(world.oneIn(3) ? 2_000 : 100));
     }
@@ -323,7 +328,7 @@ final class SubscriptionHistory {
     return Arrays.stream(latest).filter(node -> node.isNewBuild).findFirst().orElse(latest[0]);
   }
 
-  /** The faults have stopped. Bad events and calls that hang are still there. */
+  /** The faults have stopped. Bad events, calls that hang and a stuck feed are still there. */
   private void catchUpOrSayWhy() {
     tool.setPaused(ModelRows.NAME, false);
     restartAll(rollsOut);
@@ -352,15 +357,20 @@ final class SubscriptionHistory {
         instance ->
             instance.state() == State.RETRYING
                 && instance.error().orElse("").contains(" of stream '");
+    Predicate<InstanceStatus> namesStall =
+        instance ->
+            instance.state() == State.RETRYING
+                && instance.error().equals(Optional.of(ModelLog.STALL));
     return rows.definition().isRescaling()
         ? status.instances().stream().anyMatch(namesEvent)
         : status.instances().stream()
-            .allMatch(namesEvent.or(instance -> instance.lag().events() == 0));
+            .allMatch(namesEvent.or(namesStall).or(instance -> instance.lag().events() == 0));
   }
 
-  /** The operator corrects the handler, deploys the new build, and replays. */
+  /** The operator corrects handler and feed, deploys the new build, and replays. */
   private void repair() {
     log.events().forEach(event -> event.isPoison = false);
+    log.isStuck = false;
     if (Arrays.stream(latest).noneMatch(node -> node.isNewBuild)) {
       latest[0].stop();
     }

@@ -3,6 +3,8 @@ package io.holdfast.internal.subscription.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -14,12 +16,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Runs the production classes of durable subscriptions on one thread, with a virtual clock. Three
  * nodes of two builds crash, freeze, lose the cluster and are replaced. Requests are delayed or
- * lose their answers, the feed repeats events, handlers fail and hang, and their database is
- * restored. Meanwhile an operator calls every operation. {@link World.Rule} lists what must hold.
+ * lose their answers, the feed repeats events and is held up, handlers fail and hang, and their
+ * database is restored. Meanwhile an operator calls every operation. {@link World.Rule} lists what
+ * must hold.
  *
  * <p>Actors, Pekko streams and CQL are not part of it; live tests cover them.
  *
- * <p>More seeds: {@code -Dholdfast.test.seeds}. To see one history, set {@code
+ * <p>More seeds: {@code -Dholdfast.test.seeds}, faster with {@code
+ * -Dsearch.jvm.compiler=-XX:-StackTraceInThrowable}. To see one history, set {@code
  * -Dholdfast.test.seed}, {@code -Dholdfast.test.seeds=1} and {@code -Dholdfast.test.trace}.
  */
 class SubscriptionSimulationTest {
@@ -34,20 +38,35 @@ class SubscriptionSimulationTest {
     }
   }
 
+  /** Histories share nothing, so they run on all cores. */
+  private static List<String> failuresOf(LongStream seeds) {
+    return seeds
+        .parallel()
+        .mapToObj(SubscriptionSimulationTest::failureOf)
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<String> failureOf(long seed) {
+    Optional<?> failure;
+    try {
+      failure = new SubscriptionHistory(seed, PlantedBug.NONE).run();
+    } catch (RuntimeException | AssertionError e) {
+      failure = Optional.of(e + " " + Arrays.toString(e.getStackTrace()));
+    }
+    return failure.map(found -> "-Dholdfast.test.seed=%s: %s%n".formatted(seed, found));
+  }
+
   @Test
   void keepsAllRules() {
     System.out.println("Subscriptions: %s seeds from %s".formatted(SEEDS, FIRST));
-    assertThat(
-            LongStream.range(FIRST, FIRST + SEEDS)
-                .boxed()
-                .flatMap(
-                    seed ->
-                        run(seed, PlantedBug.NONE)
-                            .map(broken -> "-Dholdfast.test.seed=%s: %s".formatted(seed, broken))
-                            .stream())
-                .limit(10)
-                .toList())
-        .isEmpty();
+    assertThat(failuresOf(LongStream.range(FIRST, FIRST + SEEDS))).isEmpty();
+  }
+
+  /** A change of the model or of the requests gives these seeds other histories. */
+  @Test
+  void keepsAllRulesWithSeedsThatHaveFoundBugs() {
+    assertThat(failuresOf(LongStream.of(3_531))).isEmpty();
   }
 
   @ParameterizedTest

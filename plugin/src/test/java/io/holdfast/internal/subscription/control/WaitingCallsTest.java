@@ -7,6 +7,7 @@ import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.HandledAnswer;
 import io.holdfast.internal.subscription.ManualLoop;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Calls of {@code awaitHandled} whose questions and answers may get lost. */
@@ -25,13 +27,22 @@ class WaitingCallsTest {
   private final WaitingCalls calls =
       new WaitingCalls(
           "orders",
+          8,
           loop,
           (instance, number, events, waitTime) -> asked.add(new Asked(instance, number)));
+
+  private static String streamOf(int instance) {
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> "Order|" + i)
+        .filter(stream -> InstanceSlices.instanceOf(stream, 8) == instance)
+        .findFirst()
+        .orElseThrow();
+  }
 
   private CompletableFuture<Void> call(int instance, Duration timeout) {
     CompletableFuture<Void> result = new CompletableFuture<>();
     calls.add(
-        new WaitingCalls.Call(instance, new AwaitedEvents("Order|17", 8, 9, 0), timeout, result));
+        new WaitingCalls.Call(new AwaitedEvents(streamOf(instance), 8, 9, 0), timeout, result));
     return result;
   }
 
@@ -76,9 +87,10 @@ class WaitingCallsTest {
     assertThat(timedOut.lag()).contains(lag);
     assertThat(timedOut)
         .hasMessage(
-            "subscription 'orders' has not handled event 9 of stream 'Order|17' within 5,000 ms:"
+            "subscription 'orders' has not handled event 9 of stream '%s' within 5,000 ms:"
                 + " instance 3 is RETRYING, with at least 1,203 events ahead, the first 12,000 ms"
-                + " old: no table");
+                + " old: no table",
+            streamOf(3));
   }
 
   @Test
@@ -109,12 +121,5 @@ class WaitingCallsTest {
     assertThat(failure(call).reason()).isEqualTo(Reason.PARKED);
     assertThat(failure(call).version()).isEqualTo(8);
     assertThat(failure(call)).hasMessageContainingAll("event 8", "replayParked", "no table");
-  }
-
-  @Test
-  void failWhenTheActorSystemEnds() {
-    CompletableFuture<Void> call = call(3, Duration.ofSeconds(60));
-    calls.end();
-    assertThat(failure(call).reason()).isEqualTo(Reason.UNAVAILABLE);
   }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
@@ -15,6 +17,7 @@ import io.holdfast.internal.subscription.FeedReader;
 import io.holdfast.internal.subscription.InTurn;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -146,6 +149,11 @@ public final class MemoryFeed implements FeedReader {
     }
   }
 
+  /** Says that the present reading is held up, and tries again after a second. */
+  void waits(String cause) {
+    requireNonNull(reading).follower.waits(cause, Duration.ofSeconds(1));
+  }
+
   /** How often the feed was opened. */
   int openings() {
     return openings;
@@ -156,7 +164,8 @@ public final class MemoryFeed implements FeedReader {
   }
 
   @Override
-  public Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower) {
+  public Runnable follow(
+      FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
     if (reading != null) {
       throw new AssertionError("the feed is open already");
     }

@@ -108,6 +108,27 @@ class SubscriptionInstanceTest {
     assertThat(store.last().state()).isEqualTo("RUNNING");
   }
 
+  /** The other logs deliver events meanwhile. */
+  @Test
+  void doesNotReportThatItRunsWhileItsFeedWaits() {
+    TestInstance instance = start();
+    feed.waits("row 7 cannot be read");
+    instance.pass(SECOND);
+    int before = store.written().size() - 1;
+    for (int i = 0; i < 30; i++) {
+      feed.waits("row 7 cannot be read");
+      feed.append(i % 2);
+      instance.pass(SECOND);
+    }
+    assertThat(instance.handled()).hasSize(15);
+    assertThat(
+            store.written().stream().skip(before).map(last -> last.state() + ": " + last.error()))
+        .containsOnly("RETRYING: row 7 cannot be read");
+
+    instance.pass(SECOND.multipliedBy(11));
+    assertThat(store.last().state()).isEqualTo("RUNNING");
+  }
+
   @Test
   void handlesNoMoreEventsThanItsSettingWhileNoOffsetCanBeStored() {
     TestInstance instance = start();

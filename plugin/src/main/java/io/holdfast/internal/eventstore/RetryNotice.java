@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import io.holdfast.internal.feed.WaitListener;
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+
+/** Passes everything on, and tells the {@link WaitListener} of a failure that a retry will hide. */
+final class RetryNotice<T> extends GraphStage<FlowShape<T, T>> {
+  private final Inlet<T> in = Inlet.create("RetryNotice.in");
+  private final Outlet<T> out = Outlet.create("RetryNotice.out");
+  private final FlowShape<T, T> shape = FlowShape.of(in, out);
+  private final Predicate<Throwable> holdsUp;
+  private final Duration backoff;
+
+  RetryNotice(Predicate<Throwable> holdsUp, Duration backoff) {
+    this.holdsUp = holdsUp;
+    this.backoff = backoff;
+  }
+
+  @Override
+  public FlowShape<T, T> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new GraphStageLogic(shape) {
+      {
+        setHandlers(
+            in,
+            out,
+            new AbstractInOutHandler() {
+              @Override
+              public void onPush() {
+                push(out, grab(in));
+              }
+
+              @Override
+              public void onPull() {
+                pull(in);
+              }
+
+              @Override
+              public void onUpstreamFailure(Throwable failure) {
+                if (holdsUp.test(failure)) {
+                  WaitListener.in(attributes)
+                      .waits("the feed cannot be read: " + failure.getMessage(), backoff);
+                }
+                failStage(failure);
+              }
+            });
+      }
+    };
+  }
+}
