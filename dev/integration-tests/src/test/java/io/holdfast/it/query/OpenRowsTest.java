@@ -10,6 +10,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.Feed;
+import io.holdfast.internal.feed.WaitListener;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.WriterList;
@@ -37,6 +38,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.persistence.query.typed.EventEnvelope;
+import org.apache.pekko.stream.Attributes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -217,9 +219,17 @@ class OpenRowsTest {
             Map.of("Order|s", get(storage.readOwnership("Order|s")).orElseThrow().epoch())));
     readerGate.refuse(CqlRequest.REVOCATION.of("Order|s"));
     List<EventEnvelope<TestEvent>> followed = new CopyOnWriteArrayList<>();
-    reader.follow(reader.journal().allEvents(ALL, FeedOffset.streamsFirst()), followed);
+    CompletableFuture<String> cause = new CompletableFuture<>();
+    WaitListener waits = (text, interval) -> cause.complete(text);
+    reader.follow(
+        reader
+            .journal()
+            .<TestEvent>allEvents(ALL, FeedOffset.streamsFirst())
+            .addAttributes(Attributes.none().and(waits)),
+        followed);
     await()
         .until(() -> Measurements.get(reading.system()).recentProblems().containsKey("feed-stuck"));
+    assertThat(get(cause)).contains("stream 'Order|s' has been claimed");
 
     readerGate.refuse(request -> false);
     reading.replay("Order|s");

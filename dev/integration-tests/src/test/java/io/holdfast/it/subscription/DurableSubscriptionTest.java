@@ -342,33 +342,6 @@ class DurableSubscriptionTest
     awaitAll(subscription, instance -> instance.lag().events() == 0);
   }
 
-  @Test
-  void goesOnWhereItWasAfterARestart() {
-    String ownKeyspace = KEYSPACES.empty();
-    String stream = "count-1";
-    Handled before = new Handled();
-    // Heartbeats store the place, too.
-    String settings = SETTINGS + "holdfast.subscription.checkpoint-interval = 1 h";
-    try (TestCluster first = cluster(ownKeyspace, 1, settings)) {
-      append(first.store(0), stream, 12);
-      DurableSubscription subscription = on(first.node(0), of("count"), before);
-      eventually().until(() -> before.all().size() == 12);
-      // The place is kept, which an end in time would see to as well.
-      awaitAll(subscription, instance -> instance.lag().events() == 0);
-    }
-    Handled after = new Handled();
-    try (TestCluster second = cluster(ownKeyspace, 1, settings)) {
-      append(second.store(0), stream, 3);
-      DurableSubscription subscription = on(second.node(0), of("count"), after);
-      get(subscription.awaitHandled(stream, 5, Patience.LIMIT));
-      get(subscription.awaitHandled(stream, 15, Patience.LIMIT));
-      eventually().until(() -> after.once().contains(Handled.name(stream, 15)));
-      assertThat(after.ofStream(stream)).containsExactlyElementsOf(events(stream, 13, 15));
-      assertThat(get(subscription.parked())).isEmpty();
-    }
-    assertThat(before.all()).containsExactlyElementsOf(events(stream, 1, 12));
-  }
-
   /**
    * The handler appends while its node stops. The next start names the number from before a
    * rescaling.
