@@ -30,7 +30,8 @@ public interface FeedReader {
   /**
    * Reads all events after an offset, without an end.
    *
-   * @param maxEvents the most events of a delivery, or {@link EventHandling#ONE_BY_ONE}
+   * @param maxEvents the most events of a batch, or {@link EventHandling#ONE_BY_ONE}. A delivery
+   *     may have several batches
    * @return stops reading; can be repeated
    */
   Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower);

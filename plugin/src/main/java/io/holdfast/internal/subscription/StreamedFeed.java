@@ -32,6 +32,9 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
   private static final long MAX_BATCH_BYTES = 8 << 20;
 
+  /** A delivery has as many whole batches as fit into this number, and at least one. */
+  private static final int EVENTS_OF_A_DELIVERY = 4_000;
+
   /** The most bytes that are sifted together, and the least that an event counts. */
   private static final long MAX_GROUP_BYTES = 512 << 10;
 
@@ -63,9 +66,13 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
         ::shutdown;
   }
 
-  /** Collects the events that arrive while the instance is busy. */
+  /**
+   * Collects the events that arrive while the instance is busy. Several batches travel together, so
+   * that the instance need not ask the stream between them.
+   */
   private static Source<List<List<Delivery>>, NotUsed> inBatches(
-      Source<List<List<Delivery>>, NotUsed> groups, int maxEvents) {
+      Source<List<List<Delivery>>, NotUsed> groups, int batchSize) {
+    int maxEvents = batchSize * Math.max(1, EVENTS_OF_A_DELIVERY / batchSize);
     long share = Math.max(1, MAX_BATCH_BYTES / maxEvents);
     return grouped(
         groups.via(new MapConcat<List<List<Delivery>>, List<Delivery>>(all -> all)),
