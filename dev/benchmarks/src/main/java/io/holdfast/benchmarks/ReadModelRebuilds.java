@@ -2,6 +2,7 @@
 package io.holdfast.benchmarks;
 
 import io.holdfast.benchmarks.report.Results;
+import io.holdfast.benchmarks.report.Statistics;
 import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
@@ -15,11 +16,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.ObjDoubleConsumer;
 import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -63,6 +68,36 @@ final class ReadModelRebuilds {
     }
   }
 
+  private record Call(long beganNanos, long endedNanos) {}
+
+  /** One fill of the table, and the calls of its handler in the order of their ends. */
+  private record Run(long beganNanos, long endedNanos, int events, List<Call> calls) {
+    void addTo(Results results, Case measured, String subject) {
+      ObjDoubleConsumer<String> figures =
+          (figure, value) -> results.add(measured.scenario, figure, subject, value);
+      figures.accept("events/s", events * 1e9 / (endedNanos - beganNanos));
+      if (measured != Case.SHARED_ROWS) {
+        long first = calls.get(0).beganNanos;
+        long inHandler = calls.stream().mapToLong(call -> call.endedNanos - call.beganNanos).sum();
+        figures.accept("calls", calls.size());
+        figures.accept("start, ms", (first - beganNanos) / 1e6);
+        figures.accept("a call, ms", inHandler / 1e6 / calls.size());
+        figures.accept("mean gap, ms", (endedNanos - first - inHandler) / 1e6 / calls.size());
+        figures.accept("median gap, ms", Statistics.median(gapsMillis()));
+      }
+    }
+
+    /** The time from each call to the next one, or to the end. It includes the commit. */
+    private List<Double> gapsMillis() {
+      List<Double> gaps = new ArrayList<>();
+      for (int i = 1; i <= calls.size(); i++) {
+        long next = i < calls.size() ? calls.get(i).beganNanos : endedNanos;
+        gaps.add((next - calls.get(i - 1).endedNanos) / 1e6);
+      }
+      return gaps;
+    }
+  }
+
   static final String SETTINGS =
       """
 
@@ -74,13 +109,13 @@ final class ReadModelRebuilds {
 
   private static final String SQL =
       "INSERT INTO balances VALUES (?, ?) ON CONFLICT (account) DO UPDATE SET cents = balances.cents + excluded.cents";
-  private static final String RATE = "events/s";
 
   private final ActorSystem<?> system;
   private final DataSource pool;
   private final TypedStreams<Paid> accounts;
   private final int events;
   private final Semaphore written = new Semaphore(0);
+  private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
   private int runs;
 
   ReadModelRebuilds(ActorSystem<?> system, DataSource pool, TypedStreams<Paid> accounts, int events)
@@ -102,18 +137,16 @@ final class ReadModelRebuilds {
    */
   void measure(Case measured, boolean isReversed, Results results) throws Exception {
     boolean isShared = measured == Case.SHARED_ROWS;
-    Callable<Double> other = () -> isShared ? holdfast(measured, 1) : projection(measured);
-    double before = isReversed ? other.call() : 0;
-    double own = holdfast(measured, isShared ? 8 : 1);
-    results.add(measured.scenario, RATE, isShared ? "8 instances" : "holdfast-jdbc", own);
-    results.add(
-        measured.scenario,
-        RATE,
-        isShared ? "1 instance" : "projection",
-        isReversed ? before : other.call());
+    Callable<Run> own = () -> holdfast(measured, isShared ? 8 : 1);
+    Callable<Run> other = () -> isShared ? holdfast(measured, 1) : projection(measured);
+    Run first = (isReversed ? other : own).call();
+    Run second = (isReversed ? own : other).call();
+    (isReversed ? second : first)
+        .addTo(results, measured, isShared ? "8 instances" : "holdfast-jdbc");
+    (isReversed ? first : second).addTo(results, measured, isShared ? "1 instance" : "projection");
   }
 
-  private double holdfast(Case measured, int instances) throws Exception {
+  private Run holdfast(Case measured, int instances) throws Exception {
     long began = begin();
     JdbcReadModel model =
         JdbcReadModel.builder(pool, "run-" + runs)
@@ -121,12 +154,12 @@ final class ReadModelRebuilds {
             .batchSize(measured.group)
             .buildInBatches(accounts, (connection, batch) -> write(connection, batch, measured))
             .start(system);
-    double rate = awaitRate(began);
+    Run run = awaitEnd(began);
     Blocking.await(model.subscription().pause());
-    return rate;
+    return run;
   }
 
-  private double projection(Case measured) throws Exception {
+  private Run projection(Case measured) throws Exception {
     long began = begin();
     JdbcHandler<List<EventEnvelope<StreamDomainEvent<Paid>>>, Session> handler =
         new JdbcHandler<>() {
@@ -153,13 +186,14 @@ final class ReadModelRebuilds {
                     .withGroup(measured.group, Duration.ofMillis(100))),
             "run-" + runs,
             Props.empty());
-    double rate = awaitRate(began);
+    Run run = awaitEnd(began);
     running.tell(ProjectionBehavior.stopMessage());
-    return rate;
+    return run;
   }
 
   private void write(Connection connection, List<StreamDomainEvent<Paid>> batch, Case measured)
       throws SQLException {
+    long began = System.nanoTime();
     try (PreparedStatement statement = connection.prepareStatement(SQL)) {
       for (StreamDomainEvent<Paid> event : batch) {
         statement.setString(1, measured.row(event.streamId()));
@@ -172,6 +206,7 @@ final class ReadModelRebuilds {
       }
       statement.executeBatch();
     }
+    calls.add(new Call(began, System.nanoTime()));
     written.release(batch.size());
   }
 
@@ -179,16 +214,17 @@ final class ReadModelRebuilds {
     runs++;
     execute("TRUNCATE balances, holdfast_streams, holdfast_batches");
     written.drainPermits();
+    calls.clear();
     return System.nanoTime();
   }
 
-  private double awaitRate(long began) throws Exception {
+  private Run awaitEnd(long began) throws Exception {
     if (!written.tryAcquire(events, 30, TimeUnit.MINUTES)) {
       throw new TimeoutException(
           "only %s of %s events were written".formatted(written.availablePermits(), events));
     }
     execute("BEGIN; LOCK balances; COMMIT"); // Waits for the last commit.
-    double rate = events * 1e9 / (System.nanoTime() - began);
+    long ended = System.nanoTime();
     try (Connection connection = pool.getConnection();
         Statement statement = connection.createStatement();
         ResultSet sum = statement.executeQuery("SELECT SUM(cents) FROM balances")) {
@@ -197,7 +233,7 @@ final class ReadModelRebuilds {
             "the table has %s of %s events".formatted(sum.getLong(1), events));
       }
     }
-    return rate;
+    return new Run(began, ended, events, List.copyOf(calls));
   }
 
   private void execute(String sql) throws SQLException {
