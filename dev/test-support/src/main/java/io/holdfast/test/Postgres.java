@@ -129,10 +129,10 @@ public final class Postgres implements AutoCloseable {
   }
 
   /** Restores the last {@link #dump} into the running server, with {@code pg_restore --clean}. */
-  public void restoreDump() {
+  public void restoreDump(int jobs) {
     run(
         programs.resolve("pg_restore"),
-        "-U test -h 127.0.0.1 -p %s --clean -d postgres dump".formatted(port));
+        "-U test -h 127.0.0.1 -p %s --clean --jobs %s -d postgres dump".formatted(port, jobs));
   }
 
   private void run(Path program, String arguments) {

@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -33,6 +35,10 @@ final class Database {
   private final Transaction.Binding binding;
   private final OffsetMemory memory;
   private final Turns turns = new Turns();
+  private final AtomicReference<String> wholeTables = new AtomicReference<>("");
+
+  /** The instances whose last batch has ended with a cancelled statement of the handler. */
+  private final Set<Integer> cancelled = ConcurrentHashMap.newKeySet();
 
   Database(
       Definition definition,
@@ -63,6 +69,12 @@ final class Database {
    */
   void prepare(boolean mayBegin) throws Exception {
     if (mayBegin && definition.createsTables() && !hasTables()) {
+      write(
+          transaction -> {
+            if (transaction.ledger().dialect().hasRestoreSession()) {
+              throw LedgerSchema.restoring();
+            }
+          });
       Optional<Failure> refusal =
           attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.create(t.ledger()));
       // Another instance may have created them at the same time.
@@ -102,8 +114,34 @@ final class Database {
     memory.remember();
   }
 
-  /** Runs a transaction that replaces the offset of one of some instances. */
+  /**
+   * Runs a transaction that replaces the offset of one of some instances.
+   *
+   * <p>A statement that times out is either too slow for its event, or has waited for a lock. So
+   * the next attempt waits for no lock, and only a timeout in such an attempt counts.
+   */
   void batch(OffsetChange change, int instances, Work work) throws Exception {
+    boolean isTrial = cancelled.remove(change.instance());
+    try {
+      besideOthers(
+          change,
+          instances,
+          transaction -> {
+            if (isTrial) {
+              transaction.ledger().dialect().waitForNoLock();
+            }
+            work.run(transaction);
+          });
+    } catch (Exception e) {
+      if (e instanceof OutageException || !SqlFailures.isCancelled(e)) {
+        throw e;
+      }
+      cancelled.add(change.instance());
+      throw isTrial ? e : new OutageException(e.toString(), e);
+    }
+  }
+
+  private void besideOthers(OffsetChange change, int instances, Work work) throws Exception {
     Limits limits = Limits.ofBatch(definition.handlerTimeout());
     if (instances == 1) {
       run(runner, limits, advancing(change, work));
@@ -200,7 +238,7 @@ final class Database {
   }
 
   private Optional<Failure> attempt(TransactionRunner through, Limits limits, Work work) {
-    Transaction transaction = new Transaction(definition, binding, limits, work);
+    Transaction transaction = new Transaction(definition, binding, wholeTables, limits, work);
     Optional<Failure> failure = transaction.runWith(through);
     if (failure.isPresent() && failure.get().culprit() == Culprit.APPLICATION) {
       // A mark that stays would look like a restore, and the failure would never count.

@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 
 /**
@@ -15,16 +16,24 @@ import javax.sql.DataSource;
  * databases, which keep their own limits and whose tables are not checked.
  */
 class Dialect {
-  final Connection connection;
+  final Pipeline pipeline;
 
   Dialect(Connection connection) {
-    this.connection = connection;
+    this(new Pipeline(connection, false));
   }
 
-  static Dialect of(Connection connection) throws SQLException {
+  Dialect(Pipeline pipeline) {
+    this.pipeline = pipeline;
+  }
+
+  /**
+   * @param wholeTables identifies the tables that this node has last found outside a restore
+   */
+  static Dialect of(Connection connection, AtomicReference<String> wholeTables)
+      throws SQLException {
     DatabaseMetaData database = connection.getMetaData();
     return switch (database.getDatabaseProductName()) {
-      case "PostgreSQL" -> new PostgresDialect(connection);
+      case "PostgreSQL" -> new PostgresDialect(connection, wholeTables);
       case "H2" -> new H2Dialect(connection);
       default ->
           // MySQL's driver gives its own name to each server.
@@ -32,6 +41,10 @@ class Dialect {
               ? new MariaDbDialect(connection)
               : new Dialect(connection);
     };
+  }
+
+  final Connection connection() throws SQLException {
+    return pipeline.connection();
   }
 
   /** Whether a transaction must lower its isolation level to see what its locks have waited for. */
@@ -48,13 +61,21 @@ class Dialect {
   /** Lets the remaining statements fail soon if they wait for another instance in a cycle. */
   void noticeDeadlocksEarly() throws SQLException {}
 
+  /** Lets the remaining statements fail if they would wait for a lock. */
+  void waitForNoLock() throws SQLException {}
+
   /** The statements that the ledger's tables need before they can work. */
   List<String> repairs() throws SQLException {
     return List.of();
   }
 
-  /** Whether the tables look as they do while a restore fills them. They then need repairs. */
+  /** Whether a restore may still be filling the tables of the ledger or of the application. */
   boolean isBeingRestored() throws SQLException {
+    return false;
+  }
+
+  /** Whether a tool for restores is connected to the database. */
+  boolean hasRestoreSession() throws SQLException {
     return false;
   }
 

@@ -2,6 +2,7 @@
 package io.holdfast.jdbc;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
@@ -18,8 +19,13 @@ final class H2Dialect extends Dialect {
           OR LOWER(column_name) = text_column AND character_maximum_length <= %s)"""
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
 
+  private static final String SET_TIMEOUT = "SET LOCK_TIMEOUT ?";
+
   private volatile String session = "";
-  private String formerTimeout = "";
+  private volatile String formerTimeout = "";
+
+  /** Guarded by this object, so that no limit is set after an abort has reset it. */
+  private boolean isAborted;
 
   H2Dialect(Connection connection) {
     super(connection);
@@ -27,28 +33,56 @@ final class H2Dialect extends Dialect {
 
   @Override
   void begin(String name, Limits limits) throws SQLException {
-    session = run(connection, "SELECT SESSION_ID()").get(0);
-    formerTimeout = run(connection, "SELECT LOCK_TIMEOUT()").get(0);
-    run(connection, "SET LOCK_TIMEOUT ?", Limits.millis(limits.lock()));
+    session = run(connection(), "SELECT SESSION_ID()").get(0);
+    formerTimeout = run(connection(), "SELECT LOCK_TIMEOUT()").get(0);
+    limitLockWaits(Limits.millis(limits.lock()));
+  }
+
+  @Override
+  void waitForNoLock() throws SQLException {
+    limitLockWaits(1);
+  }
+
+  private void limitLockWaits(int millis) throws SQLException {
+    try (PreparedStatement statement = connection().prepareStatement(SET_TIMEOUT)) {
+      statement.setInt(1, millis);
+      synchronized (this) {
+        if (!isAborted) {
+          statement.execute();
+        }
+      }
+    }
   }
 
   @Override
   void end() throws SQLException {
+    resetTimeout(connection());
+  }
+
+  private void resetTimeout(Connection own) throws SQLException {
     if (!formerTimeout.isEmpty()) {
-      run(connection, "SET LOCK_TIMEOUT ?", formerTimeout);
+      run(own, SET_TIMEOUT, formerTimeout);
     }
   }
 
   @Override
   List<String> repairs() throws SQLException {
-    return run(connection, UNFIT_COLUMNS);
+    return run(connection(), UNFIT_COLUMNS);
   }
 
-  /** Its driver ignores {@link Connection#abort}. Closing the connection then rolls back. */
+  /**
+   * Its driver ignores {@link Connection#abort}. Closing the connection then rolls back, and its
+   * pool lends it again.
+   */
   @Override
   void abort(Connection own, DataSource others) throws SQLException {
+    synchronized (this) {
+      isAborted = true;
+    }
     try (Connection other = others.getConnection()) {
       run(other, "SELECT CANCEL_SESSION(?)", session);
+    } finally {
+      resetTimeout(own);
     }
   }
 }

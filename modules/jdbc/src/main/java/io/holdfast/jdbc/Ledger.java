@@ -6,11 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
+import io.holdfast.jdbc.Pipeline.RowReader;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
@@ -38,8 +37,9 @@ record Ledger(Dialect dialect, String name) {
       "SELECT feed_offset FROM holdfast_offsets WHERE read_model = ? AND instance_nr = ? FOR UPDATE";
   private static final String UPDATE_OFFSET =
       "UPDATE holdfast_offsets SET feed_offset = ? WHERE read_model = ? AND instance_nr = ?";
-  private static final String IS_RESTORED =
-      " AND NOT EXISTS (" + PostgresDialect.MISSING_KEYS + ")";
+  private static final String REPLACE_OFFSET = UPDATE_OFFSET + " AND feed_offset = ?";
+  private static final String REPLACE_OFFSET_IN_TABLES =
+      REPLACE_OFFSET + " AND " + PostgresDialect.TABLES + " = ?";
   private static final String VERSIONS =
       "SELECT stream_key, version FROM holdfast_streams WHERE read_model = ? AND stream_key ";
   private static final String INSERT_VERSIONS =
@@ -62,12 +62,12 @@ record Ledger(Dialect dialect, String name) {
    */
   record Summary(int batches, long lastId, boolean hasParked) {}
 
-  private interface RowReader {
-    void read(ResultSet row) throws SQLException;
+  interface Outcome {
+    void accept(boolean isStored);
   }
 
-  Connection connection() {
-    return dialect.connection;
+  Connection connection() throws SQLException {
+    return dialect.connection();
   }
 
   /** One statement reads both, so they belong together. */
@@ -122,33 +122,37 @@ record Ledger(Dialect dialect, String name) {
       return true;
     }
     if (isPostgres()) {
-      return replaceIf(change, "");
+      List<?> values = List.of(change.after(), name, change.instance(), change.before().get());
+      return dialect.pipeline.update(REPLACE_OFFSET, values) == 1;
     }
     // Other databases may compare long strings without their case, or not at all.
     boolean isExpected = lockOffset(change.instance()).equals(change.before());
     if (isExpected) {
-      execute(UPDATE_OFFSET, List.of(List.of(change.after(), name, change.instance())));
+      dialect.pipeline.update(UPDATE_OFFSET, List.of(change.after(), name, change.instance()));
     }
     return isExpected;
   }
 
-  /** Like {@link #storeOffset}, but fails while a restore fills the tables. */
-  boolean storeOffsetUnlessRestoring(OffsetChange change) throws SQLException {
-    if (isPostgres() && change.before().isPresent() && replaceIf(change, IS_RESTORED)) {
-      return true; // The usual case takes one round trip.
+  /**
+   * Like {@link #storeOffset}, but not while a restore fills the tables. The outcome may come only
+   * with the next statement.
+   */
+  void storeOffsetUnlessRestoring(OffsetChange change, Outcome outcome) throws SQLException {
+    if (dialect instanceof PostgresDialect postgres && change.before().isPresent()) {
+      dialect.pipeline.updateLater(
+          REPLACE_OFFSET_IN_TABLES,
+          List.of(
+              change.after(),
+              name,
+              change.instance(),
+              change.before().get(),
+              postgres.wholeTables()),
+          rows -> outcome.accept(rows == 1));
+      return;
     }
     boolean isStored = storeOffset(change);
     LedgerSchema.requireRestored(this);
-    return isStored;
-  }
-
-  private boolean replaceIf(OffsetChange change, String condition) throws SQLException {
-    String before = change.before().orElseThrow();
-    try (PreparedStatement statement =
-        connection().prepareStatement(UPDATE_OFFSET + " AND feed_offset = ?" + condition)) {
-      bind(statement, List.of(change.after(), name, change.instance(), before));
-      return statement.executeUpdate() == 1;
-    }
+    outcome.accept(isStored);
   }
 
   /**
@@ -183,13 +187,12 @@ record Ledger(Dialect dialect, String name) {
     return found.get(0);
   }
 
+  /** May wait for the next statement. */
   void addBatch(Share share, long id, String versions) throws SQLException {
-    update(
+    dialect.pipeline.updateLater(
         "INSERT INTO holdfast_batches (read_model, id, instance_nr, instances, versions) VALUES (?, ?, ?, ?, ?)",
-        id,
-        share.instance(),
-        share.instances(),
-        versions);
+        List.of(name, id, share.instance(), share.instances(), versions),
+        rows -> {});
   }
 
   /**
@@ -216,9 +219,12 @@ record Ledger(Dialect dialect, String name) {
   }
 
   void deleteBatches(Stream<Long> ids) throws SQLException {
-    execute(
-        "DELETE FROM holdfast_batches WHERE read_model = ? AND id = ?",
-        ids.<List<?>>map(id -> List.of(name, id)).toList());
+    String sql = "DELETE FROM holdfast_batches WHERE read_model = ? AND id = ";
+    if (isPostgres()) {
+      update(sql + "ANY (?)", connection().createArrayOf("int8", ids.toArray(Long[]::new)));
+    } else {
+      dialect.pipeline.updateEach(sql + "?", ids.<List<?>>map(id -> List.of(name, id)).toList());
+    }
   }
 
   /** The versions in {@code holdfast_streams}, by the keys of streams. */
@@ -261,9 +267,9 @@ record Ledger(Dialect dialect, String name) {
             added.add(List.of(name, stream, version));
           }
         });
-    execute(
+    dialect.pipeline.updateEach(
         "UPDATE holdfast_streams SET version = ? WHERE read_model = ? AND stream_key = ?", changed);
-    execute(INSERT_VERSIONS + "VALUES (?, ?, ?)", added);
+    dialect.pipeline.updateEach(INSERT_VERSIONS + "VALUES (?, ?, ?)", added);
   }
 
   /** There, one statement can replace several. */
@@ -314,45 +320,14 @@ record Ledger(Dialect dialect, String name) {
   }
 
   private void query(String sql, RowReader reader, Object... afterName) throws SQLException {
-    try (PreparedStatement statement = connection().prepareStatement(sql)) {
-      bind(statement, withName(afterName));
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          reader.read(rows);
-        }
-      }
-    }
+    dialect.pipeline.query(sql, withName(afterName), reader);
   }
 
   private void update(String sql, Object... afterName) throws SQLException {
-    execute(sql, List.of(withName(afterName)));
+    dialect.pipeline.update(sql, withName(afterName));
   }
 
   private List<Object> withName(Object... values) {
     return Stream.concat(Stream.of(name), Stream.of(values)).toList();
-  }
-
-  private void execute(String sql, List<List<?>> rows) throws SQLException {
-    if (rows.isEmpty()) {
-      return;
-    }
-    try (PreparedStatement statement = connection().prepareStatement(sql)) {
-      if (rows.size() == 1) {
-        bind(statement, rows.get(0));
-        statement.executeUpdate();
-        return;
-      }
-      for (List<?> row : rows) {
-        bind(statement, row);
-        statement.addBatch();
-      }
-      statement.executeBatch();
-    }
-  }
-
-  private static void bind(PreparedStatement statement, List<?> values) throws SQLException {
-    for (int i = 0; i < values.size(); i++) {
-      statement.setObject(i + 1, values.get(i));
-    }
   }
 }

@@ -121,7 +121,14 @@ final class LedgerSchema {
   static void requireRestored(Ledger ledger) throws SQLException {
     if (ledger.dialect().isBeingRestored()) {
       requireFit(ledger);
+      throw restoring();
     }
+  }
+
+  static OutageException restoring() {
+    return new OutageException(
+        "pg_restore is connected to the database, and may not have filled all tables yet. The read model waits until it has ended",
+        null);
   }
 
   private static OutageException unfit(List<String> repairs) {

@@ -150,6 +150,7 @@ final class LedgerTransactions implements LedgerStore {
         transaction -> {
           Ledger ledger = transaction.ledger();
           ledger.lockOffsets();
+          LedgerSchema.requireRestored(ledger);
           List<String> offsets = Blocking.await(host.beginnings(from));
           for (int instance = 0; instance < offsets.size(); instance++) {
             ledger.overwriteOffset(instance, offsets.get(instance));

@@ -47,25 +47,30 @@ final class MariaDbDialect extends Dialect {
    */
   @Override
   boolean needsReadCommitted() throws SQLException {
-    return connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ;
+    return connection().getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ;
   }
 
   @Override
   void begin(String name, Limits limits) throws SQLException {
     int lock = Limits.seconds(limits.lock());
-    run(connection, BEGIN, lock, lock, Limits.seconds(limits.silence()));
+    run(connection(), BEGIN, lock, lock, Limits.seconds(limits.silence()));
     hasBegun = true;
   }
 
   @Override
   void end() throws SQLException {
     if (hasBegun) {
-      run(connection, END);
+      run(connection(), END);
     }
   }
 
   @Override
+  void waitForNoLock() throws SQLException {
+    run(connection(), "SET innodb_lock_wait_timeout = 0, lock_wait_timeout = 0");
+  }
+
+  @Override
   List<String> repairs() throws SQLException {
-    return run(connection, UNFIT_TABLES);
+    return run(connection(), UNFIT_TABLES);
   }
 }

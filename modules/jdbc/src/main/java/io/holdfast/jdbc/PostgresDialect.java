@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import static java.util.Objects.requireNonNull;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 
 /**
@@ -12,6 +15,10 @@ import javax.sql.DataSource;
  *
  * <p>Its own timeout for idle transactions misses a node that freezes in the middle of a batch of
  * statements. So the node that waits for an offset ends a silent holder.
+ *
+ * <p>A restore creates new tables. A node uses them only after it has found them whole: they have
+ * their keys, and no {@code pg_restore} is connected, whose jobs may fill other tables after them.
+ * So a transaction needs to check only that the tables are still the same.
  */
 final class PostgresDialect extends Dialect {
   private static final String IDENTITY = "%s || '/' || extract(epoch FROM %s)";
@@ -27,11 +34,22 @@ final class PostgresDialect extends Dialect {
           .formatted(IDENTITY.formatted("pg_backend_pid()", "now()"));
 
   /** {@code pg_restore} drops all keys first, and adds them when it has filled all tables. */
-  static final String MISSING_KEYS =
+  private static final String MISSING_KEYS =
       """
       SELECT 'ALTER TABLE ' || name || ' ADD PRIMARY KEY (' || key_columns || ')' FROM (%s) tables
       WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass(name) AND indisunique)"""
           .formatted(LedgerSchema.TABLES_AS_ROWS);
+
+  /** Identifies the tables. Another server may have given its tables the same number. */
+  static final String TABLES =
+      "concat(to_regclass('holdfast_offsets')::oid, '/', extract(epoch FROM pg_postmaster_start_time()))";
+
+  private static final String RESTORE_SESSIONS =
+      "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'pg_restore'";
+
+  private static final String WHOLE_TABLES =
+      "SELECT %1$s WHERE NOT EXISTS (%2$s) AND (%1$s = ? OR NOT EXISTS (%3$s))"
+          .formatted(TABLES, MISSING_KEYS, RESTORE_SESSIONS);
 
   private static final String SHORT_TEXTS =
       """
@@ -56,38 +74,64 @@ final class PostgresDialect extends Dialect {
   /** PostgreSQL itself looks for each deadlock only after a second. */
   private static final int DEADLOCK_MILLIS = 200;
 
+  private final AtomicReference<String> wholeTables;
   private volatile String identity = "";
 
-  PostgresDialect(Connection connection) {
-    super(connection);
+  PostgresDialect(Connection connection, AtomicReference<String> wholeTables) {
+    super(new Pipeline(connection, true));
+    this.wholeTables = wholeTables;
+  }
+
+  /** The value of {@link #TABLES} when they were last found whole. */
+  String wholeTables() {
+    return requireNonNull(wholeTables.get());
   }
 
   @Override
   void begin(String name, Limits limits) throws SQLException {
-    identity = run(connection, BEGIN, Limits.millis(limits.lock()) + "ms", name.hashCode()).get(0);
+    pipeline.queryLater(
+        BEGIN,
+        List.of(Limits.millis(limits.lock()) + "ms", name.hashCode()),
+        row -> identity = row.getString(1));
   }
 
   @Override
   void noticeDeadlocksEarly() throws SQLException {
-    run(connection, "SET LOCAL lock_timeout = " + DEADLOCK_MILLIS);
+    limitLockWaits(DEADLOCK_MILLIS);
+  }
+
+  @Override
+  void waitForNoLock() throws SQLException {
+    limitLockWaits(1);
+  }
+
+  private void limitLockWaits(int millis) throws SQLException {
+    pipeline.updateLater("SET LOCAL lock_timeout = " + millis, List.of(), rows -> {});
   }
 
   @Override
   List<String> repairs() throws SQLException {
-    List<String> repairs = new ArrayList<>(run(connection, MISSING_KEYS));
-    repairs.addAll(run(connection, SHORT_TEXTS));
+    List<String> repairs = new ArrayList<>(run(connection(), MISSING_KEYS));
+    repairs.addAll(run(connection(), SHORT_TEXTS));
     return repairs;
   }
 
   @Override
   boolean isBeingRestored() throws SQLException {
-    return !run(connection, MISSING_KEYS).isEmpty();
+    List<String> whole = run(connection(), WHOLE_TABLES, wholeTables());
+    whole.forEach(wholeTables::set);
+    return whole.isEmpty();
+  }
+
+  @Override
+  boolean hasRestoreSession() throws SQLException {
+    return !run(connection(), RESTORE_SESSIONS).isEmpty();
   }
 
   @Override
   List<String> confrontHolders(String name, Limits limits) throws SQLException {
     return run(
-        connection,
+        connection(),
         HOLDERS,
         name.hashCode(),
         Limits.millis(limits.silence()),

@@ -47,6 +47,17 @@ final class SqlFailures {
     return any(failure, sql -> has(sql, MISSING_TABLE));
   }
 
+  /** Whether a statement has timed out or was cancelled, and its session has lived on. */
+  static boolean isCancelled(Throwable failure) {
+    return any(failure, SqlFailures::isCancellation);
+  }
+
+  private static boolean isCancellation(SQLException failure) {
+    return "57014".equals(failure.getSQLState())
+        || ("70100".equals(failure.getSQLState())
+            && (failure.getErrorCode() == 1317 || failure.getErrorCode() == 1969));
+  }
+
   /** Whether the database names a cause outside the events, although its connection may work. */
   static boolean isOutage(Throwable failure) {
     return isConflict(failure)
@@ -54,7 +65,7 @@ final class SqlFailures {
         || any(
             failure,
             sql ->
-                has(sql, ENVIRONMENT)
+                (has(sql, ENVIRONMENT) && !isCancellation(sql))
                     || ENVIRONMENT_CODES.contains(mariaDbCode(sql))
                     || sql instanceof SQLNonTransientConnectionException
                     || sql instanceof SQLRecoverableException

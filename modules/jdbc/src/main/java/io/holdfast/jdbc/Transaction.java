@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,7 @@ final class Transaction implements TransactionRunner.Participant {
 
   private final Definition definition;
   private final Binding binding;
+  private final AtomicReference<String> wholeTables;
   private final Limits limits;
   private final Work work;
 
@@ -68,14 +70,21 @@ final class Transaction implements TransactionRunner.Participant {
   private @Nullable Ledger ledger;
   private @Nullable OffsetChange fromMark;
   private String unmarked = "";
+  private boolean hasOffset;
   private boolean hasCalled;
   private boolean isCommitting;
   private Culprit culprit = Culprit.DATABASE;
   private @Nullable Exception firstFailure;
 
-  Transaction(Definition definition, Binding binding, Limits limits, Work work) {
+  Transaction(
+      Definition definition,
+      Binding binding,
+      AtomicReference<String> wholeTables,
+      Limits limits,
+      Work work) {
     this.definition = definition;
     this.binding = binding;
+    this.wholeTables = wholeTables;
     this.limits = limits;
     this.work = work;
   }
@@ -91,8 +100,7 @@ final class Transaction implements TransactionRunner.Participant {
     } catch (Exception e) {
       // A failure of the rollback may have replaced the first one.
       Exception cause = firstFailure == null ? e : firstFailure;
-      return Optional.of(
-          new Failure(cause, culprit, connection != null, fromMark != null, isCommitting));
+      return Optional.of(new Failure(cause, culprit, connection != null, hasOffset, isCommitting));
     }
   }
 
@@ -100,16 +108,26 @@ final class Transaction implements TransactionRunner.Participant {
     return requireNonNull(ledger);
   }
 
-  /** Locks an offset if it is the expected one, and replaces it at the end of the transaction. */
+  /**
+   * Locks an offset, and replaces it at the end of the transaction. If it is not the expected one,
+   * this call or the next statement fails.
+   */
   void advance(OffsetChange change) throws SQLException {
     // The mark is a valid offset, because a statement such as CREATE TABLE may commit it.
     String mark =
         change.before().map(Transaction::marked).orElseGet(() -> beginningLike(change.after()));
-    if (!ledger()
-        .storeOffsetUnlessRestoring(new OffsetChange(change.instance(), change.before(), mark))) {
-      throw new OutageException(
-          "the offset of instance %s has changed".formatted(change.instance()), null);
-    }
+    ledger()
+        .storeOffsetUnlessRestoring(
+            new OffsetChange(change.instance(), change.before(), mark),
+            isStored -> {
+              if (!isStored) {
+                throw new OutageException(
+                    "the offset of instance %s has changed, or a restore or restart has intervened"
+                        .formatted(change.instance()),
+                    null);
+              }
+              hasOffset = true;
+            });
     fromMark = new OffsetChange(change.instance(), Optional.of(mark), change.after());
     unmarked = change.before().orElse(mark);
   }
@@ -135,9 +153,10 @@ final class Transaction implements TransactionRunner.Participant {
       Map.Entry<Integer, String> any = ledger().lockOffsets().entrySet().iterator().next();
       advance(new OffsetChange(any.getKey(), Optional.of(any.getValue()), any.getValue()));
     }
+    Connection marked = ledger().connection();
     hasCalled = true;
     culprit = Culprit.APPLICATION;
-    binding.run(ledger().connection(), code);
+    binding.run(marked, code);
     culprit = Culprit.DATABASE;
   }
 
@@ -154,7 +173,7 @@ final class Transaction implements TransactionRunner.Participant {
   private void begin(Connection given) throws SQLException {
     Cancellation cancellation = new Cancellation(given);
     Connection guarded = GuardedConnection.of(given, cancellation::add);
-    Dialect dialect = Dialect.of(guarded);
+    Dialect dialect = Dialect.of(guarded, wholeTables);
     ledger = new Ledger(dialect, LedgerSchema.key(definition.name()));
     limitAnswers(given);
     if (limits.isExclusive() || dialect.needsReadCommitted()) {
@@ -189,6 +208,7 @@ final class Transaction implements TransactionRunner.Participant {
                 "the transaction was rolled back while the application's code ran, perhaps after a deadlock. That code should not catch such a failure",
                 "40001");
           }
+          ledger().dialect().pipeline.flush();
         });
     isCommitting = true;
   }
@@ -203,7 +223,11 @@ final class Transaction implements TransactionRunner.Participant {
       firstFailure = e;
       boolean mayBeOfApplication =
           culprit == Culprit.APPLICATION || (hasCalled && SqlFailures.isAborted(e));
-      culprit = mayBeOfApplication && isAlive(used) ? Culprit.APPLICATION : Culprit.DATABASE;
+      // A pool may close a connection after a timeout, although the server has just answered.
+      culprit =
+          mayBeOfApplication && (SqlFailures.isCancelled(e) || isAlive(used))
+              ? Culprit.APPLICATION
+              : Culprit.DATABASE;
       throw e;
     }
     culprit = hasCalled ? Culprit.APPLICATION : Culprit.DATABASE;

@@ -1,34 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.readmodel;
 
-import com.typesafe.config.ConfigFactory;
-import io.holdfast.eventstore.EventStore;
-import io.holdfast.it.fixtures.Stages;
-import io.holdfast.it.fixtures.TestConfig;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
-import io.holdfast.testkit.InMemoryEventStore;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.junit.jupiter.api.AfterEach;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-class H2ReadModelTest extends ReadModelContract {
-  private final ActorSystem<Void> system =
-      ActorSystem.create(
-          Behaviors.empty(),
-          "memory",
-          ConfigFactory.parseString(SETTINGS + "pekko.actor.provider = local")
-              .withFallback(TestConfig.PATIENT)
-              .withFallback(ConfigFactory.load()));
-  private final EventStore store = configured(InMemoryEventStore.builder()).start();
-
-  @AfterEach
-  void stop() {
-    Stages.end(system);
-  }
-
+class H2ReadModelTest extends InMemoryStoreContract {
   @Test
   @Tag("slow")
   void refusesKeysThatIgnoreCaseAndShortOffsets() {
@@ -39,14 +24,23 @@ class H2ReadModelTest extends ReadModelContract {
     assertRefusesUntilMended("ALTER TABLE holdfast_streams", "ALTER TABLE holdfast_offsets");
   }
 
-  @Override
-  ActorSystem<?> system() {
-    return system;
+  @Test
+  @Tag("slow")
+  void aTimeoutLeavesTheSettingsOfItsConnectionAsTheyWere() throws SQLException {
+    freesTheConnectionOfAHandlerThatIgnoresItsTimeout();
+    try (Connection first = pool.getConnection();
+        Connection second = pool.getConnection()) {
+      for (Connection connection : List.of(first, second)) {
+        JdbcTemplate session = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+        assertThat(session.queryForObject("SELECT LOCK_TIMEOUT()", Long.class))
+            .isEqualTo(Patience.LIMIT.toMillis());
+      }
+    }
   }
 
   @Override
-  EventStore store() {
-    return store;
+  String endlessQuery() {
+    return "SELECT SUM(RAND()) FROM SYSTEM_RANGE(1, 1000000000000)";
   }
 
   @Override

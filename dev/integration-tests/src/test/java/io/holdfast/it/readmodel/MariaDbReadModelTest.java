@@ -5,24 +5,16 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigFactory;
-import io.holdfast.eventstore.EventStore;
-import io.holdfast.it.fixtures.Stages;
-import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.readmodel.Booking.Booked;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.MariaDb;
-import io.holdfast.testkit.InMemoryEventStore;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,26 +25,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The contract on MariaDB, with the events in memory. */
 @Tag("slow")
 @EnabledIf("io.holdfast.test.MariaDb#canTest")
-class MariaDbReadModelTest extends ReadModelContract {
+class MariaDbReadModelTest extends InMemoryStoreContract {
   private static MariaDb server;
-
-  private final ActorSystem<Void> system =
-      ActorSystem.create(
-          Behaviors.empty(),
-          "memory",
-          ConfigFactory.parseString(SETTINGS + "pekko.actor.provider = local")
-              .withFallback(TestConfig.PATIENT)
-              .withFallback(ConfigFactory.load()));
-  private final EventStore store = configured(InMemoryEventStore.builder()).start();
 
   @BeforeAll
   static void startServer() throws IOException {
     server = new MariaDb();
-  }
-
-  @AfterEach
-  void stop() {
-    Stages.end(system);
   }
 
   @AfterAll
@@ -64,6 +42,11 @@ class MariaDbReadModelTest extends ReadModelContract {
   @ValueSource(booleans = {false, true})
   void aTimeoutEndsAStatementThatHangs(boolean isOfFramework) {
     assertATimeoutEnds("SELECT SLEEP(3600)", isOfFramework);
+  }
+
+  @Test
+  void aLockParksNothingIfTheHandlersOwnTimeoutEndsTheWait() throws SQLException {
+    assertALockParksNothing();
   }
 
   /** MariaDB rolls back the whole of the smaller transaction, and then begins another one. */
@@ -135,13 +118,8 @@ class MariaDbReadModelTest extends ReadModelContract {
   }
 
   @Override
-  ActorSystem<?> system() {
-    return system;
-  }
-
-  @Override
-  EventStore store() {
-    return store;
+  String endlessQuery() {
+    return "SELECT SUM(RAND()) FROM seq_1_to_1000000000000";
   }
 
   @Override

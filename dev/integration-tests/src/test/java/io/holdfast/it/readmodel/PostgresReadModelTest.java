@@ -72,7 +72,12 @@ class PostgresReadModelTest extends ReadModelContract {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aTimeoutEndsAStatementThatHangs(boolean isOfFramework) {
-    assertATimeoutEnds("SELECT pg_sleep(3600)", isOfFramework);
+    assertATimeoutEnds(endlessQuery(), isOfFramework);
+  }
+
+  @Test
+  void aLockParksNothingIfTheHandlersOwnTimeoutEndsTheWait() throws SQLException {
+    assertALockParksNothing();
   }
 
   @Test
@@ -116,13 +121,40 @@ class PostgresReadModelTest extends ReadModelContract {
   @ParameterizedTest
   @ValueSource(strings = {"guests", "rooms"})
   void waitsForTheEndOfPgRestore(String stalling) throws SQLException {
+    createStallingTable(stalling, 1);
+    assertWaitsForPgRestore(1, "Unless a restore is still filling them");
+  }
+
+  /**
+   * Jobs take the largest tables first. One stalls at once. The other fills Holdfast's tables, adds
+   * their keys, and stalls before the totals.
+   */
+  @Test
+  void waitsForTheEndOfAParallelPgRestore() throws SQLException {
+    createStallingTable("guests", 10_000);
+    createStallingTable("rooms", 2);
+    log.execute(JdbcReadModel.schema());
     log.execute(
         """
-        CREATE FUNCTION gate() RETURNS BOOLEAN AS 'SELECT pg_advisory_xact_lock(7) IS NOT NULL' LANGUAGE SQL;
-        CREATE TABLE %1$s (nr INT CHECK (gate()));
-        INSERT INTO %1$s VALUES (1);
-        CREATE TABLE totals AS SELECT 0 AS total"""
-            .formatted(stalling));
+        INSERT INTO holdfast_offsets SELECT 'other', nr, text FROM %1$s;
+        INSERT INTO holdfast_streams SELECT 'other', text, nr FROM %1$s;
+        INSERT INTO holdfast_batches SELECT 'other', nr, 0, 1, text FROM %1$s;
+        INSERT INTO holdfast_parked SELECT 'other', text, nr, text FROM %1$s"""
+            .formatted("guests WHERE nr < 100"));
+    assertWaitsForPgRestore(2, "pg_restore is connected");
+  }
+
+  private void createStallingTable(String table, int rows) {
+    log.execute(
+        """
+        CREATE OR REPLACE FUNCTION gate() RETURNS BOOLEAN AS 'SELECT pg_advisory_xact_lock(7) IS NOT NULL' LANGUAGE SQL;
+        CREATE TABLE %1$s (nr INT CHECK (gate()), text TEXT);
+        INSERT INTO %1$s SELECT nr, md5(nr::text) FROM generate_series(1, %2$s) nr"""
+            .formatted(table, rows));
+  }
+
+  private void assertWaitsForPgRestore(int jobs, String error) throws SQLException {
+    log.execute("CREATE TABLE totals AS SELECT 0 AS total");
     then =
         (connection, event) -> EffectLog.execute(connection, "UPDATE totals SET total = total + 1");
     appendBookings(100);
@@ -135,10 +167,10 @@ class PostgresReadModelTest extends ReadModelContract {
     CompletionStage<Void> restored;
     try (Connection gate = DriverManager.getConnection(postgres.url())) {
       EffectLog.execute(gate, "SELECT pg_advisory_lock(7)");
-      restored =
-          CompletableFuture.runAsync(postgres::restoreDump, task -> new Thread(task).start());
-      await().until(() -> log.count("pg_locks WHERE locktype = 'advisory' AND NOT granted") > 0);
-      awaitError(model, "restore");
+      restored = restoreDump(jobs);
+      await()
+          .until(() -> log.count("pg_locks WHERE locktype = 'advisory' AND NOT granted") == jobs);
+      awaitError(model, error);
       failure(model.subscription().awaitCaughtUp(Duration.ofSeconds(1)), NotHandledException.class);
       assertThat(calls).hasValue(150);
     }
@@ -146,6 +178,34 @@ class PostgresReadModelTest extends ReadModelContract {
     assertComplete(model);
     assertThat(log.count("effects")).isEqualTo(150);
     assertThat(log.count("totals WHERE total = 150")).isEqualTo(1);
+  }
+
+  /** The restore has dropped Holdfast's tables, and stalls before it drops the last other one. */
+  @Test
+  void aNodeThatStartsDuringPgRestoreCreatesNoTable() throws SQLException {
+    log.execute(JdbcReadModel.schema() + "CREATE TABLE agents (nr INT)");
+    postgres.dump(name);
+    append("a", new Booked(1));
+
+    CompletionStage<Void> restored;
+    JdbcReadModel model;
+    try (Connection gate = pool.getConnection()) {
+      gate.setAutoCommit(false);
+      EffectLog.execute(gate, "SELECT * FROM agents");
+      restored = restoreDump(1);
+      await().until(() -> log.count(blockedSessions()) > 0);
+      model = start();
+      awaitError(model, "pg_restore is connected");
+      assertThat(log.count("pg_tables WHERE schemaname = '" + name + "'")).isEqualTo(1);
+      gate.rollback();
+    }
+    get(restored);
+    assertComplete(model);
+  }
+
+  private static CompletionStage<Void> restoreDump(int jobs) {
+    return CompletableFuture.runAsync(
+        () -> postgres.restoreDump(jobs), task -> new Thread(task).start());
   }
 
   /** Each upgrade stands for an order, which is appended after the booking of its customer. */
@@ -190,6 +250,11 @@ class PostgresReadModelTest extends ReadModelContract {
   @Override
   EventStore store() {
     return cluster.store(0);
+  }
+
+  @Override
+  String endlessQuery() {
+    return "SELECT pg_sleep(3600)";
   }
 
   @Override

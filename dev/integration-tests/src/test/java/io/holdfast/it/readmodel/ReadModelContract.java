@@ -46,6 +46,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
@@ -728,6 +729,40 @@ abstract class ReadModelContract {
           throw new SQLException("no such customer");
         },
         "no such customer");
+  }
+
+  abstract String endlessQuery();
+
+  private static void executeWithinASecond(Connection connection, String sql) {
+    try (Statement statement = connection.createStatement()) {
+      statement.setQueryTimeout(1);
+      statement.execute(sql);
+    } catch (SQLException e) {
+      throw new IllegalStateException("too slow", e);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void parksAnEventWhoseStatementAlwaysTimesOut() {
+    assertParks(connection -> executeWithinASecond(connection, endlessQuery()), "too slow");
+  }
+
+  /** The database reports the same failure as for a slow statement. */
+  void assertALockParksNothing() throws SQLException {
+    log.execute("CREATE TABLE totals AS SELECT 0 AS total");
+    String add = "UPDATE totals SET total = total + 1";
+    then = (connection, event) -> executeWithinASecond(connection, add);
+    append("a", new Booked(1));
+    JdbcReadModel model;
+    try (Connection other = pool.getConnection()) {
+      other.setAutoCommit(false);
+      EffectLog.execute(other, add);
+      model = start();
+      awaitRetries(model);
+      other.rollback();
+    }
+    assertComplete(model);
   }
 
   /** On MariaDB and H2, the statement commits the transaction. */
