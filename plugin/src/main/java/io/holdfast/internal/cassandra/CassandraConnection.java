@@ -29,6 +29,7 @@ import io.holdfast.internal.cassandra.session.CommitLogSyncCheck;
 import io.holdfast.internal.cassandra.session.ContactPoints;
 import io.holdfast.internal.cassandra.session.DriverDefaults;
 import io.holdfast.internal.cassandra.session.Failures;
+import io.holdfast.internal.cassandra.session.InLimits;
 import io.holdfast.internal.cassandra.session.ReadBudget;
 import io.holdfast.internal.cassandra.session.Reconnection;
 import io.holdfast.internal.cassandra.session.Requests;
@@ -422,9 +423,10 @@ final class CassandraConnection {
             opened.closeAsync();
           }
         };
+    SchemaSetup setup = new SchemaSetup(opened, settings, demands, replication);
     return commitLogSync
         .atStart(opened)
-        .thenCompose(allowed -> new SchemaSetup(opened, settings, demands, replication).run())
+        .thenCompose(allowed -> setup.run())
         .thenCompose(stored -> replication.verify(opened).thenApply(done -> stored))
         .thenCompose(
             stored ->
@@ -433,7 +435,13 @@ final class CassandraConnection {
                         reconnection(opened, ended),
                         (statements, reconnection) -> {
                           var unused = ended.thenRun(NodeRecord.keep(system, opened, statements));
-                          return tables(opened, replication, reconnection, statements, stored);
+                          return tables(
+                              opened,
+                              setup.inLimits(),
+                              replication,
+                              reconnection,
+                              statements,
+                              stored);
                         }))
         .whenComplete(
             (ready, failure) -> {
@@ -464,6 +472,7 @@ final class CassandraConnection {
    */
   private Tables tables(
       CqlSession opened,
+      InLimits inLimits,
       ReplicationWatch replication,
       Reconnection reconnection,
       Statements statements,
@@ -472,6 +481,7 @@ final class CassandraConnection {
         new Requests(
             opened,
             settings,
+            inLimits,
             replication::check,
             reconnection::admission,
             this::waitsForDisk,

@@ -20,6 +20,13 @@ public record Revocation(UUID id, Map<String, Long> streams) {
    */
   public static final Duration RETENTION = Duration.ofDays(14);
 
+  /**
+   * A writer removes fewer revocations than this, because it is replaced once it has received so
+   * many. Each removed one is a tombstone for hours, and every fence read passes over it. This
+   * costs some microseconds each, and Cassandra warns of a read that passes more than 1,000.
+   */
+  public static final int MAX_REMOVED = 1_000;
+
   public Revocation {
     requireNonNull(id, "id");
     streams = Map.copyOf(streams);

@@ -19,13 +19,6 @@ import java.util.concurrent.CompletionStage;
  * this time; otherwise it would treat as settled what that claim is about to clear. Thread-safe.
  */
 final class RevocationInbox {
-  /**
-   * The number of received revocations at which an inbox is too long. Each removed revocation is a
-   * tombstone for hours, and every fence read passes over it. This costs some microseconds each,
-   * and Cassandra refuses the read at 100,000.
-   */
-  static final int MAX_RECEIVED = 2_000;
-
   private final FenceStorage<?> storage;
   private final UUID writer;
   private final StreamCache cache;
@@ -88,17 +81,18 @@ final class RevocationInbox {
 
   /** Whether so many revocations have arrived that the writer should get another inbox. */
   synchronized boolean isFull() {
-    return received >= MAX_RECEIVED;
+    return received >= Revocation.MAX_REMOVED;
   }
 
   /**
    * Checks which claims are complete, and removes the revocations that are no longer needed. After
-   * a failure, the next call tries again.
+   * a failure, the next call tries again. A full inbox stays as it is, so that its tombstones are
+   * bounded however many revocations arrive at once.
    */
   CompletionStage<Void> cleanUp() {
     List<UUID> revocations;
     synchronized (this) {
-      revocations = List.copyOf(open.keySet());
+      revocations = isFull() ? List.of() : List.copyOf(open.keySet());
     }
     CompletionStage<Void> all = completedFuture(null);
     for (UUID revocation : revocations) {

@@ -5,11 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Proxy;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -21,12 +21,21 @@ class RevocationInboxTest {
   private StreamOwnership row =
       StreamOwnership.afterBids(null, Stream.of(CREATOR, OTHER).sorted().map(Bid::birth).toList());
 
+  private int stored = 1;
+  private int deleted;
+
   private CompletionStage<?> answer(String request) {
     return switch (request) {
       case "readRevocations" ->
-          completedFuture(List.of(new Revocation(new UUID(0, 3), Map.of("s", CREATOR.epoch()))));
+          completedFuture(
+              IntStream.range(deleted, stored)
+                  .mapToObj(id -> new Revocation(new UUID(1, id), Map.of("s", CREATOR.epoch())))
+                  .toList());
       case "readOwnership" -> completedFuture(Optional.of(row));
-      case "deleteRevocation" -> completedFuture(null);
+      case "deleteRevocation" -> {
+        deleted++;
+        yield completedFuture(null);
+      }
       default -> throw new AssertionError(request);
     };
   }
@@ -56,6 +65,21 @@ class RevocationInboxTest {
     row = row.takenBy(OTHER.writer(), 13, 0);
     cleanUp();
     assertThat(inbox.openRevocations()).isEmpty();
+  }
+
+  /** Cassandra warns of a read that passes more than 1,000 tombstones. */
+  @Test
+  void leavesFewTombstonesHoweverManyRevocationsArriveAtOnce() {
+    row = row.takenBy(OTHER.writer(), 13, 0);
+    stored = 999;
+    cleanUp();
+    assertThat(deleted).isEqualTo(999);
+    assertThat(inbox.isFull()).isFalse();
+
+    stored = 3_000;
+    cleanUp();
+    assertThat(deleted).isEqualTo(999);
+    assertThat(inbox.isFull()).isTrue();
   }
 
   private void letAStreamBeInDoubt() {

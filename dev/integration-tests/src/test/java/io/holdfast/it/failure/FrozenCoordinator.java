@@ -17,6 +17,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.embedded.EmbeddedCassandraCluster;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.InLimits;
 import io.holdfast.internal.cassandra.session.Requests;
 import java.util.Queue;
 import java.util.Set;
@@ -81,6 +82,7 @@ final class FrozenCoordinator {
           new Requests(
               session,
               settings,
+              InLimits.USUAL,
               () -> {},
               () -> completedFuture(null),
               () -> false,

@@ -26,8 +26,8 @@ class OtherServersTest {
             EmbeddedCassandra.builder()
                 .heap("400m")
                 .disposable()
-                .setting("tombstone_failure_threshold", "4999")
-                .setting("partition_keys_in_select_fail_threshold", "9")
+                .setting("tombstone_failure_threshold", "999")
+                .setting("user_timestamps_enabled", "false")
                 .start();
         CqlSession session =
             CqlSession.builder()
@@ -37,9 +37,10 @@ class OtherServersTest {
                     TestConfig.driver(
                         "datastax-java-driver.advanced.metadata.schema.enabled = off"))
                 .build()) {
+      // Without authentication, Cassandra applies no guardrails.
       assertThat(refusal(node))
-          .hasMessageContainingAll(
-              "tombstone_failure_threshold = 4999", "partition_keys_in_select_fail_threshold = 9");
+          .hasMessageContainingAll("tombstone_failure_threshold = 999", "Raise it to 1,000")
+          .hasMessageNotContaining("user_timestamps_enabled");
       session.execute(
           "UPDATE system.local SET cluster_name = 'Amazon Keyspaces', release_version = '3.11.2'"
               + " WHERE key = 'local'");

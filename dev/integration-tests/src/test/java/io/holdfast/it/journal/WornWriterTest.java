@@ -30,7 +30,7 @@ class WornWriterTest {
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
   /** The number of revocations after which a writer is replaced. */
-  private static final int REVOCATIONS = 2_000;
+  private static final int REVOCATIONS = 1_000;
 
   private final String keyspace = KEYSPACES.empty();
   private JournalSystem journal;

@@ -149,17 +149,21 @@ public final class BatchReads {
   /** Cassandra orders several partitions only if the limit is not above the size of a page. */
   private CompletionStage<List<StoredBatch>> readLastBatches(
       long partitionNr, Map<String, StreamOwnership> streams) {
-    int count = streams.size();
     long deletedTo =
         streams.values().stream().mapToLong(StreamOwnership::deletedTo).min().orElse(0);
     return table
-        .read(
-            "find the ends of %s streams".formatted(count),
-            count * table.largestRow(),
-            statements
-                .get(EventsTable.SELECT_LAST_ROWS)
-                .bind(List.copyOf(streams.keySet()), partitionNr, deletedTo, count)
-                .setPageSize(Integer.MAX_VALUE))
+        .requests()
+        .inLimits()
+        .readPartitions(
+            List.copyOf(streams.keySet()),
+            ids ->
+                table.read(
+                    "find the ends of %s streams".formatted(ids.size()),
+                    ids.size() * table.largestRow(),
+                    statements
+                        .get(EventsTable.SELECT_LAST_ROWS)
+                        .bind(ids, partitionNr, deletedTo, ids.size())
+                        .setPageSize(Integer.MAX_VALUE)))
         .thenApply(
             rows ->
                 rows.stream()

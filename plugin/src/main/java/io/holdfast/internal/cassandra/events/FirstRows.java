@@ -66,9 +66,10 @@ public final class FirstRows {
     this.use = use;
   }
 
-  /** How many streams probably fit into one result. */
+  /** How many streams probably fit into one result. One query may name all of them. */
   public synchronized int streamsAtOnce() {
-    return (int) Math.max(FEW_STREAMS, MAX_BYTES / (1 + 2 * streamBytes));
+    int fitting = (int) Math.max(FEW_STREAMS, MAX_BYTES / (1 + 2 * streamBytes));
+    return Math.min(fitting, table.requests().inLimits().partitions());
   }
 
   private synchronized double streamRows() {

@@ -236,9 +236,16 @@ public final class EventCopiesTable {
     for (CopyPlace place : places) {
       wanted.computeIfAbsent(Partition.of(place), first -> new ArrayList<>()).add(place.position());
     }
+    List<Map.Entry<Partition, List<Long>>> parts = new ArrayList<>();
+    wanted.forEach(
+        (partition, all) ->
+            requests
+                .inLimits()
+                .splitRows(all)
+                .forEach(some -> parts.add(Map.entry(partition, some))));
     Map<CopyPlace, StoredCopies> found = new ConcurrentHashMap<>();
     return forEach(
-            wanted.entrySet(),
+            parts,
             part ->
                 requests
                     .readAll(

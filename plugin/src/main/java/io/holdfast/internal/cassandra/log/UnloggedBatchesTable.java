@@ -113,14 +113,15 @@ public final class UnloggedBatchesTable {
 
   /** The streams among these that have a row. */
   public CompletionStage<Set<String>> among(Set<String> persistenceIds) {
-    int streams = persistenceIds.size();
     return requests
-        .readAll(
-            statements
-                .get(SELECT_SEVERAL)
-                .bind(List.copyOf(persistenceIds), streams)
-                .setPageSize(streams),
-            () -> "read whether the batches of %s streams are logged".formatted(streams))
+        .inLimits()
+        .readPartitions(
+            List.copyOf(persistenceIds),
+            ids ->
+                requests.readAll(
+                    statements.get(SELECT_SEVERAL).bind(ids, ids.size()).setPageSize(ids.size()),
+                    () ->
+                        "read whether the batches of %s streams are logged".formatted(ids.size())))
         .thenApply(
             rows ->
                 rows.stream()

@@ -332,7 +332,7 @@ public final class WritersTable {
     return Math.max(now, 1 + Math.max(row.getLong("entered"), row.getLong("writetime(heartbeat)")));
   }
 
-  /** One request for each partition and each thousand numbers, in ascending order. */
+  /** In ascending order. A request names one partition, and at most a thousand numbers. */
   public CompletionStage<List<RegisteredWriter>> readEntries(Set<Long> numbers) {
     return readEntries(new TreeSet<>(numbers), new ArrayList<>());
   }
@@ -346,7 +346,7 @@ public final class WritersTable {
     List<Long> first =
         numbers.stream()
             .takeWhile(number -> number / BUCKET_SIZE == bucket)
-            .limit(MAX_NAMED)
+            .limit(Math.min(MAX_NAMED, requests.inLimits().rows()))
             .toList();
     return requests
         .readAll(

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.schema;
 
-import io.holdfast.internal.cassandra.log.CommitLogTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.session.Replication.Change;
+import io.holdfast.internal.cassandra.session.ServerSettings;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -38,40 +38,6 @@ public final class SchemaCheck {
    */
   static final Set<String> DELETED_FROM =
       Set.of("events", "event_copies", "streams", "snapshots", "stream_snapshots", "parked_events");
-
-  /** The rows of {@code system_views.settings} that {@link #limits} uses. */
-  static final List<String> LIMITS =
-      List.of(
-          "batch_size_fail_threshold",
-          "collection_size_fail_threshold",
-          "column_value_size_fail_threshold",
-          "coordinator_read_size_fail_threshold",
-          "items_per_collection_fail_threshold",
-          "local_read_size_fail_threshold",
-          "max_mutation_size",
-          "maximum_timestamp_fail_threshold",
-          "minimum_timestamp_fail_threshold",
-          "page_size_fail_threshold",
-          "partition_keys_in_select_fail_threshold",
-          "read_consistency_levels_disallowed",
-          "read_thresholds_enabled",
-          "tombstone_failure_threshold",
-          "user_timestamps_enabled",
-          "write_consistency_levels_disallowed");
-
-  private static final String MAPS =
-      "tables of Holdfast have maps that grow with what is written or moves at once";
-
-  /**
-   * A writer is replaced when it has received 2,000 revocations. Each of them leaves a tombstone
-   * that every fence read passes over, and more revocations may arrive meanwhile.
-   */
-  private static final int LEAST_TOMBSTONES = 5_000;
-
-  /** The most items of a map in the tables: the logs that a row of the writer log names. */
-  private static final int MAX_ITEMS = 1_000;
-
-  private static final Pattern BYTES = Pattern.compile("([0-9]+)(B|KiB|MiB|GiB)?");
 
   private static final Pattern ACCORD =
       Pattern.compile("(?m)^ *AND (transactional_mode|transactional_migration_from) = '([a-z_]+)'");
@@ -242,142 +208,15 @@ public final class SchemaCheck {
         .formatted(settings.keyspace(), replication.cql());
   }
 
-  /**
-   * @param limits the rows of {@code system_views.settings}; a limit that the version of Cassandra
-   *     does not have is missing
-   */
-  void limits(Map<String, String> limits, StorageDemands demands) {
-    if ("false".equals(limits.get("user_timestamps_enabled"))) {
-      refuseLimit(
-          limits,
-          "user_timestamps_enabled",
-          "epochs are write times, so no event could be written. Set it to true");
+  /** Checks the limits of Cassandra's nodes. Nodes with the same limit share a message. */
+  void limits(List<ServerSettings> servers, StorageDemands demands) {
+    Map<LimitsCheck.Finding, List<String>> found = new LinkedHashMap<>();
+    for (ServerSettings server : servers) {
+      for (LimitsCheck.Finding finding : LimitsCheck.run(server, settings, demands)) {
+        found.computeIfAbsent(finding, first -> new ArrayList<>()).add(server.address());
+      }
     }
-    if (isSet(limits.get("minimum_timestamp_fail_threshold"))) {
-      refuseLimit(
-          limits,
-          "minimum_timestamp_fail_threshold",
-          "rows of logs, revocations and snapshots have the write times 1 and 2, so none could be"
-              + " written. Unset it");
-    }
-    if (isSet(limits.get("maximum_timestamp_fail_threshold"))) {
-      warnLimit(
-          limits,
-          "maximum_timestamp_fail_threshold",
-          "a stream whose epoch is further ahead, after a claim by a node whose clock was, could"
-              + " not be written. Unset it");
-    }
-    needs(
-        limits,
-        "tombstone_failure_threshold",
-        LEAST_TOMBSTONES,
-        "a node from which many streams are taken could write nothing for hours, since its fence"
-            + " reads pass a tombstone for each revocation");
-    needs(
-        limits,
-        "items_per_collection_fail_threshold",
-        MAX_ITEMS,
-        "the writer log of a node could not go on after it takes streams of many writers over");
-    needs(
-        limits,
-        "partition_keys_in_select_fail_threshold",
-        settings.maxRequestPartitions(),
-        "recoveries of %s streams are read together, and would fail"
-            .formatted(settings.path("advanced.write-groups.max-streams")));
-    disallowed(limits, "read_consistency_levels_disallowed", Set.of(level()));
-    disallowed(limits, "write_consistency_levels_disallowed", Set.of(level(), serial()));
-    String batch =
-        "%s, %s or %s allows more"
-            .formatted(
-                settings.path("journal.max-batch-bytes"),
-                settings.path("snapshot-store.chunk-size"),
-                settings.path("durable-state-store.max-bytes"));
-    atLeast(limits, "max_mutation_size", demands.valueBytes(), batch);
-    atLeast(limits, "column_value_size_fail_threshold", demands.valueBytes(), batch);
-    atLeast(limits, "collection_size_fail_threshold", 1 << 20, MAPS);
-    atLeast(
-        limits,
-        "batch_size_fail_threshold",
-        demands.groupBytes(),
-        settings.path("advanced.write-groups.max-bytes")
-            + " allows more, and each larger request is refused and sent again in parts");
-    atLeast(
-        limits,
-        "page_size_fail_threshold",
-        demands.pageRows(),
-        "pages of Holdfast and of datastax-java-driver.basic.request.page-size have more rows");
-    if ("true".equals(limits.get("read_thresholds_enabled"))) {
-      int page = Math.max(demands.valueBytes(), CommitLogTable.MAX_PAGE_BYTES);
-      String pages = "pages of the writer log may have more, or " + batch;
-      atLeast(limits, "coordinator_read_size_fail_threshold", page, pages);
-      atLeast(limits, "local_read_size_fail_threshold", page, pages);
-    }
-  }
-
-  private String level() {
-    return settings.consistency().level.name();
-  }
-
-  private String serial() {
-    return settings.consistency().serial.name();
-  }
-
-  private void disallowed(Map<String, String> limits, String name, Set<String> needed) {
-    String value = limits.getOrDefault(name, "");
-    if (List.of(value.split("[^A-Z_]+", -1)).stream().anyMatch(needed::contains)) {
-      refuseLimit(limits, name, "Holdfast uses " + level() + " and " + serial() + ". Allow them");
-    }
-  }
-
-  private void needs(Map<String, String> limits, String name, long least, String why) {
-    if (isBelow(limits.get(name), least)) {
-      refuseLimit(
-          limits, name, String.format(Locale.ROOT, "%s. Raise it to %,d or more", why, least));
-    }
-  }
-
-  private void atLeast(Map<String, String> limits, String name, long least, String why) {
-    if (isBelow(limits.get(name), least)) {
-      warnLimit(
-          limits,
-          name,
-          String.format(
-              Locale.ROOT,
-              "%s, so that it would refuse some. Raise it to %,d or more",
-              why,
-              least));
-    }
-  }
-
-  private static boolean isBelow(@Nullable String value, long least) {
-    return isSet(value) && bytes(value) < least;
-  }
-
-  private static boolean isSet(@Nullable String value) {
-    return value != null && !value.equals("null") && !value.startsWith("-");
-  }
-
-  /** The value of a limit in bytes. A value that is not a number is treated as an unknown limit. */
-  private static long bytes(@Nullable String value) {
-    Matcher matcher = BYTES.matcher(String.valueOf(value));
-    if (!matcher.matches()) {
-      return Long.MAX_VALUE;
-    }
-    String unit = String.valueOf(matcher.group(2));
-    int shift = "BKMG".indexOf(unit.charAt(0));
-    return Long.parseLong(matcher.group(1)) << (10 * Math.max(0, shift));
-  }
-
-  private void refuseLimit(Map<String, String> limits, String name, String why) {
-    refusals.add(limit(limits, name, why));
-  }
-
-  private void warnLimit(Map<String, String> limits, String name, String why) {
-    warnings.add(limit(limits, name, why));
-  }
-
-  private static String limit(Map<String, String> limits, String name, String why) {
-    return "Cassandra has %s = %s: %s in cassandra.yaml of all Cassandra nodes"
-        .formatted(name, limits.get(name), why);
+    found.forEach(
+        (finding, nodes) -> (finding.refuses() ? refusals : warnings).add(finding.text(nodes)));
   }
 }

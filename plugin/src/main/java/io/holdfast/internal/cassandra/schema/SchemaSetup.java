@@ -9,14 +9,15 @@ import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
-import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.api.core.servererrors.SyntaxError;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.DriverCheck;
+import io.holdfast.internal.cassandra.session.InLimits;
 import io.holdfast.internal.cassandra.session.Replication;
+import io.holdfast.internal.cassandra.session.ServerSettings;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import java.util.HashMap;
 import java.util.List;
@@ -52,6 +53,7 @@ public final class SchemaSetup {
   private final Schema schema;
   private final SetupRequests requests;
   private final StoredSettings stored;
+  private volatile InLimits inLimits = InLimits.USUAL;
 
   public SchemaSetup(
       CqlSession session,
@@ -363,35 +365,26 @@ public final class SchemaSetup {
         .thenCompose(done -> checkLimits(check));
   }
 
-  /** Checks the limits of the node that answers. The other nodes should have the same limits. */
   private CompletionStage<Void> checkLimits(SchemaCheck check) {
-    // For each page of a scan, Cassandra makes all of its several hundred rows.
-    String all = "SELECT name, value FROM system_views.settings";
-    return requests
-        .rows("%s WHERE name IN ('%s')".formatted(all, String.join("', '", SchemaCheck.LIMITS)))
-        // One of the limits may forbid so many keys.
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof InvalidQueryException
-                    ? requests.rows(all)
-                    : failedFuture(failure))
+    return ServerSettings.readAll(session, settings)
         .thenAccept(
-            rows -> {
-              Map<String, String> limits = new HashMap<>();
-              rows.forEach(
-                  row ->
-                      limits.put(
-                          String.valueOf(row.getString("name")),
-                          String.valueOf(row.getString("value"))));
-              check.limits(limits, demands);
-            })
-        .exceptionally(
-            failure -> {
-              LOG.info(
-                  "Cassandra's limits are not checked, since system_views.settings cannot be read: {}",
-                  Stages.unwrap(failure).toString());
-              return null;
+            servers -> {
+              for (ServerSettings server : servers) {
+                if (!server.isKnown()) {
+                  LOG.info(
+                      "The limits of Cassandra node {} are not checked, since its system_views.settings cannot be read: {}",
+                      server.address(),
+                      server.failure().orElseThrow());
+                }
+              }
+              check.limits(servers, demands);
+              inLimits = InLimits.of(servers);
             });
+  }
+
+  /** The limits that {@link #run} has found. */
+  public InLimits inLimits() {
+    return inLimits;
   }
 
   private void report(SchemaCheck check) {

@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
@@ -16,7 +17,8 @@ import org.slf4j.event.Level;
 
 /**
  * Warns of Cassandra nodes that acknowledge writes before they are on disk, or refuses a start with
- * them. A node that cannot be asked never fails a start. Thread-safe.
+ * them. A node that cannot be asked never fails a start, or no start would survive the loss of a
+ * replica. It is logged, and asked again. Thread-safe.
  */
 public final class CommitLogSyncCheck {
   private static final Logger LOG = LoggerFactory.getLogger(CommitLogSyncCheck.class);
@@ -33,6 +35,9 @@ public final class CommitLogSyncCheck {
   private final ActorSystem system;
   private final CassandraSettings settings;
   private volatile Sync sync = Sync.NOT_ASKED;
+
+  /** The nodes that could not be asked the last time. Guarded by this object. */
+  private List<String> unchecked = List.of();
 
   public CommitLogSyncCheck(ActorSystem system, CassandraSettings settings) {
     this.system = system;
@@ -64,7 +69,7 @@ public final class CommitLogSyncCheck {
   }
 
   private CompletionStage<CommitLogSyncModes> look(CqlSession session) {
-    return CommitLogSyncModes.read(session, settings.consistency()).thenApply(this::report);
+    return CommitLogSyncModes.read(session, settings).thenApply(this::report);
   }
 
   /** Whether the nodes have been asked, and none is known to acknowledge writes before a sync. */
@@ -85,12 +90,13 @@ public final class CommitLogSyncCheck {
         LOG.warn(problem);
       }
     }
-    if (before == Sync.NOT_ASKED && !modes.unknown().isEmpty()) {
+    if (!unchecked.containsAll(modes.unknown())) {
       LOG.atLevel(settings.requireCommitLogSync() ? Level.WARN : Level.INFO)
           .log(
               "commitlog_sync is not checked on the Cassandra nodes {}: they do not answer, or this role must not read system_views.settings",
               modes.unknown());
     }
+    unchecked = modes.unknown();
     return modes;
   }
 }

@@ -49,7 +49,8 @@ public final class GroupedReads {
   public GroupedReads(Requests requests, PreparedStatement select, CassandraSettings settings) {
     this.requests = requests;
     this.select = select;
-    this.groups = new RequestGroups<>(settings, this::send);
+    int most = Math.min(settings.maxRequestPartitions(), requests.inLimits().partitions());
+    this.groups = new RequestGroups<>(settings, () -> most, this::send);
   }
 
   /** Reads one row. The read begins after this call. */

@@ -115,6 +115,12 @@ public record Replication(TreeMap<String, String> options) {
     return counted(datacenter).values().stream().mapToInt(Integer::intValue).sum();
   }
 
+  /** Whether nodes of this data centre may have replicas. */
+  boolean hasReplicasIn(String datacenter) {
+    return !NETWORK_TOPOLOGY.equals(options.get(CLASS))
+        || !options.getOrDefault(datacenter, options.getOrDefault(FACTOR, "0")).equals("0");
+  }
+
   /**
    * The replicas of a keyspace that is created now.
    *

@@ -58,10 +58,6 @@ final class RequestGroups<T> {
   private final Request<T> request;
   private final Map<Set<Node>, Lane<T>> lanes = new ConcurrentHashMap<>();
 
-  RequestGroups(CassandraSettings settings, Request<T> request) {
-    this(settings, settings::maxRequestPartitions, request);
-  }
-
   /**
    * @param maxItems the number of items that fill a request at present
    */

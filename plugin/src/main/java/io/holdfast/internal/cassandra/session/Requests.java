@@ -47,6 +47,7 @@ public final class Requests {
   private final Runnable keyspaceCheck;
   private final Supplier<CompletionStage<Void>> admission;
   private final BooleanSupplier waitsForDisk;
+  private final InLimits inLimits;
 
   /**
    * Whether the driver may send an idempotent statement to a second node while the first one has
@@ -63,12 +64,14 @@ public final class Requests {
   public Requests(
       CqlSession session,
       CassandraSettings settings,
+      InLimits inLimits,
       Runnable keyspaceCheck,
       boolean isShared,
       BiConsumer<Problem, String> problems) {
     this(
         session,
         settings,
+        inLimits,
         keyspaceCheck,
         () -> CompletableFuture.completedFuture(null),
         () -> false,
@@ -86,6 +89,7 @@ public final class Requests {
   public Requests(
       CqlSession session,
       CassandraSettings settings,
+      InLimits inLimits,
       Runnable keyspaceCheck,
       Supplier<CompletionStage<Void>> admission,
       BooleanSupplier waitsForDisk,
@@ -93,6 +97,7 @@ public final class Requests {
       BiConsumer<Problem, String> problems,
       Runnable onHedge) {
     this.session = session;
+    this.inLimits = inLimits;
     this.keyspaceCheck = keyspaceCheck;
     this.admission = admission;
     this.waitsForDisk = waitsForDisk;
@@ -115,6 +120,11 @@ public final class Requests {
                     session, direct, settings.driverProfile(), settings.hedgeDelay().get(), onHedge)
                 ::send
             : (statement, sent) -> direct.apply(statement);
+  }
+
+  /** The limits that each query with a list of keys must keep. */
+  public InLimits inLimits() {
+    return inLimits;
   }
 
   /** See {@link CommitLogSyncCheck#waitsForDisk}. */

@@ -146,7 +146,7 @@ public final class SetupRequests {
     return execute(cql).thenCompose(page -> rows(new ArrayList<>(), page));
   }
 
-  private static CompletionStage<List<Row>> rows(List<Row> before, AsyncResultSet page) {
+  static CompletionStage<List<Row>> rows(List<Row> before, AsyncResultSet page) {
     page.currentPage().forEach(before::add);
     return page.hasMorePages()
         ? page.fetchNextPage().thenCompose(next -> rows(before, next))

@@ -15,6 +15,7 @@ import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -110,7 +111,19 @@ public final class SubscriptionsTable {
 
   /** Some subscriptions, by name. */
   public CompletionStage<SortedMap<String, SubscriptionRow>> read(List<String> names) {
-    return byName(statements.get(SELECT_SOME).bind(names));
+    return requests
+        .inLimits()
+        .readPartitions(
+            names,
+            some -> byName(statements.get(SELECT_SOME).bind(some)).thenApply(part -> List.of(part)))
+        .thenApply(
+            parts -> {
+              SortedMap<String, SubscriptionRow> all = new TreeMap<>();
+              for (Map<String, SubscriptionRow> part : parts) {
+                all.putAll(part);
+              }
+              return all;
+            });
   }
 
   /** All subscriptions, by name. */

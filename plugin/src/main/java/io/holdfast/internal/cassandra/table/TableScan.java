@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads rows page by page. Not thread-safe. */
 public final class TableScan<T> {
-  private static final int MAX_LONG_PAGE_ROWS = 2_000;
+  /** A row of {@code streams} may have a tombstone, and Cassandra warns of more than 1,000. */
+  private static final int MAX_LONG_PAGE_ROWS = 1_000;
 
   private final Requests requests;
   private final LargestLately largestRow;

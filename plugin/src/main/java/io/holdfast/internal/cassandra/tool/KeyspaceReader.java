@@ -22,8 +22,10 @@ import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.CommitLogSyncModes;
 import io.holdfast.internal.cassandra.session.Consistency;
+import io.holdfast.internal.cassandra.session.InLimits;
 import io.holdfast.internal.cassandra.session.ReadBudget;
 import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.session.ServerSettings;
 import io.holdfast.internal.cassandra.snapshots.SnapshotChunksTable;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotsTable;
@@ -84,10 +86,14 @@ public final class KeyspaceReader implements AutoCloseable {
     CassandraSettings settings = keyspace.settings();
     Statements statements = keyspace.statements();
     this.keyspace = keyspace;
+    // The requests have a timeout.
+    List<ServerSettings> servers =
+        ServerSettings.readAll(keyspace.session(), settings).toCompletableFuture().join();
     this.requests =
         new Requests(
             keyspace.session(),
             settings,
+            InLimits.of(servers),
             new ReplicationWatch(settings)::check,
             false,
             (problem, text) -> {});
@@ -160,9 +166,9 @@ public final class KeyspaceReader implements AutoCloseable {
     return Optional.ofNullable(settings().get(Schema.STORE_ID));
   }
 
-  /** Asks each Cassandra node. Never fails. */
+  /** Asks each Cassandra node that takes part in requests. Never fails. */
   public CompletionStage<CommitLogSyncModes> readCommitLogSync() {
-    return CommitLogSyncModes.read(keyspace.session(), keyspace.settings().consistency());
+    return CommitLogSyncModes.read(keyspace.session(), keyspace.settings());
   }
 
   /** Whether nodes with this configuration refuse to start on {@code commitlog_sync: periodic}. */

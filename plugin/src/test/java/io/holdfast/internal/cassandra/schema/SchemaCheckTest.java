@@ -7,10 +7,13 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Replication;
+import io.holdfast.internal.cassandra.session.ServerSettings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,9 +22,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SchemaCheckTest {
   private static final Config DEFAULTS = ConfigFactory.load();
 
-  /** As Cassandra 5.0.9 has them. */
+  /** As Cassandra 5.0.9 has them, with authentication. */
   private static final Map<String, String> LIMITS =
       Map.ofEntries(
+          Map.entry("authenticator", "PasswordAuthenticator"),
+          Map.entry("tombstone_warn_threshold", "1000"),
+          Map.entry("batch_size_warn_threshold", "5KiB"),
+          Map.entry("unlogged_batch_across_partitions_warn_threshold", "10"),
           Map.entry("user_timestamps_enabled", "true"),
           Map.entry("minimum_timestamp_fail_threshold", "null"),
           Map.entry("maximum_timestamp_fail_threshold", "null"),
@@ -81,8 +88,7 @@ class SchemaCheckTest {
 
   @Test
   void findsNothingWithCassandrasDefaults() {
-    check.limits(LIMITS, StorageDemands.of(DEFAULTS, SETTINGS));
-    check.limits(Map.of(), StorageDemands.of(DEFAULTS, SETTINGS));
+    checkAll(server("a", true, LIMITS), server("b", true, Map.of()));
     assertThat(check.refusals()).isEmpty();
     assertThat(check.warnings()).isEmpty();
   }
@@ -96,8 +102,7 @@ class SchemaCheckTest {
         "read_consistency_levels_disallowed  | [ANY, LOCAL_QUORUM]",
         "write_consistency_levels_disallowed | [LOCAL_QUORUM]",
         "write_consistency_levels_disallowed | [LOCAL_SERIAL, ALL]",
-        "partition_keys_in_select_fail_threshold | 9",
-        "tombstone_failure_threshold         | 4999",
+        "tombstone_failure_threshold         | 999",
         "items_per_collection_fail_threshold | 999"
       })
   void refusesLimitsThatStopANode(String name, String value) {
@@ -113,9 +118,20 @@ class SchemaCheckTest {
     "column_value_size_fail_threshold, 1MiB",
     "collection_size_fail_threshold, 64KiB",
     "batch_size_fail_threshold, 1KiB",
-    "page_size_fail_threshold, 10000"
+    "page_size_fail_threshold, 10000",
+    "in_select_cartesian_product_fail_threshold, 1",
+    "minimum_timestamp_warn_threshold, 3650d",
+    "tombstone_warn_threshold, 999",
+    "batch_size_warn_threshold, 4KiB",
+    "unlogged_batch_across_partitions_warn_threshold, 9",
+    "items_per_collection_warn_threshold, 20",
+    "collection_size_warn_threshold, 64KiB",
+    "column_value_size_warn_threshold, 1MiB",
+    "page_size_warn_threshold, 10000",
+    "read_consistency_levels_warned, [LOCAL_QUORUM]",
+    "write_consistency_levels_warned, [LOCAL_SERIAL]"
   })
-  void warnsOfLimitsThatFailSomeRequests(String name, String value) {
+  void warnsOfLimitsThatSomeRequestsExceed(String name, String value) {
     checkWith(name, value);
     assertThat(check.refusals()).isEmpty();
     assertThat(check.warnings()).singleElement().asString().contains(name + " = " + value);
@@ -126,8 +142,10 @@ class SchemaCheckTest {
     "column_value_size_fail_threshold, 16MiB",
     "collection_size_fail_threshold, 1GiB",
     "page_size_fail_threshold, 10001",
-    "partition_keys_in_select_fail_threshold, 10",
-    "tombstone_failure_threshold, 5000",
+    "partition_keys_in_select_fail_threshold, 1",
+    "in_select_cartesian_product_fail_threshold, 25",
+    "maximum_timestamp_warn_threshold, 1d",
+    "tombstone_failure_threshold, 1000",
     "items_per_collection_fail_threshold, 1000",
     "read_consistency_levels_disallowed, '[ONE, QUORUM]'"
   })
@@ -146,8 +164,40 @@ class SchemaCheckTest {
   private void checkWith(String name, String value) {
     Map<String, String> limits = new HashMap<>(LIMITS);
     limits.put(name, value);
-    assertThat(SchemaCheck.LIMITS).as("the limits that a start reads").containsAll(limits.keySet());
-    check.limits(limits, StorageDemands.of(DEFAULTS, SETTINGS));
+    checkAll(server("a", true, limits));
+  }
+
+  private void checkAll(ServerSettings... servers) {
+    check.limits(List.of(servers), StorageDemands.of(DEFAULTS, SETTINGS));
+  }
+
+  private static ServerSettings server(
+      String address, boolean coordinates, Map<String, String> values) {
+    return new ServerSettings(address, coordinates, values, Optional.empty());
+  }
+
+  @Test
+  void namesTheNodesThatHaveALimit() {
+    Map<String, String> low = Map.of("tombstone_failure_threshold", "999");
+    checkAll(server("a", true, low), server("b", true, LIMITS), server("c", false, low));
+    assertThat(check.refusals()).singleElement().asString().contains("= 999 on a, c: ");
+  }
+
+  @Test
+  void onlyWarnsOfTheGuardrailsOfAReplicaThatCoordinatesNothing() {
+    checkAll(server("remote", false, Map.of("user_timestamps_enabled", "false")));
+    assertThat(check.refusals()).isEmpty();
+    assertThat(check.warnings()).singleElement().asString().contains("= false on remote: once");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"null", "AllowAllAuthenticator", "org.apache.cassandra.auth.AllowAllAuthenticator"})
+  void ignoresGuardrailsWithoutAuthentication(String authenticator) {
+    checkAll(
+        server(
+            "a", true, Map.of("authenticator", authenticator, "user_timestamps_enabled", "false")));
+    assertThat(check.refusals()).isEmpty();
+    assertThat(check.warnings()).isEmpty();
   }
 
   @Test

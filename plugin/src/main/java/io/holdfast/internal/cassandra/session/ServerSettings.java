@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.session;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.internal.core.adminrequest.AdminRequestHandler;
+import com.datastax.oss.driver.internal.core.adminrequest.AdminRow;
+import com.datastax.oss.driver.internal.core.channel.DriverChannelOptions;
+import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The settings of one Cassandra node, from its table {@code system_views.settings}.
+ *
+ * <p>A node tells only its own settings. So each of the {@link QuorumNodes} is asked, all at the
+ * same time. If the driver ignores a node, it gets a connection for this one query; the driver has
+ * no public API for that.
+ *
+ * @param address the node's own address, since several nodes may be behind one proxy
+ * @param coordinates whether the driver sends requests to it
+ * @param values by name; {@code null} as a string if unset, and missing if this version of
+ *     Cassandra has no such setting
+ * @param failure why the node could not be asked; then there are no values
+ */
+public record ServerSettings(
+    String address, boolean coordinates, Map<String, String> values, Optional<String> failure) {
+  private static final String SELECT = "SELECT name, value FROM system_views.settings";
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
+  private static final int ONE_PAGE = -1;
+
+  /**
+   * Reads all settings, since a list of names could itself exceed a guardrail. If no node answers,
+   * they are asked once more, with more time. Never fails.
+   */
+  public static CompletionStage<List<ServerSettings>> readAll(
+      CqlSession session, CassandraSettings settings) {
+    return read(session, settings, SELECT, TIMEOUT)
+        .thenCompose(
+            servers ->
+                servers.stream().anyMatch(ServerSettings::isKnown)
+                    ? completedFuture(servers)
+                    : read(session, settings, SELECT, LONG_TIMEOUT));
+  }
+
+  /** Reads one setting. Never fails. */
+  static CompletionStage<List<ServerSettings>> readOne(
+      CqlSession session, CassandraSettings settings, String name) {
+    return read(session, settings, "%s WHERE name = '%s'".formatted(SELECT, name), TIMEOUT);
+  }
+
+  private static CompletionStage<List<ServerSettings>> read(
+      CqlSession session, CassandraSettings settings, String cql, Duration timeout) {
+    // For each page, Cassandra would make all of its several hundred rows.
+    SimpleStatement select =
+        SimpleStatement.newInstance(cql)
+            .setConsistencyLevel(settings.consistency().level)
+            .setPageSize(Integer.MAX_VALUE)
+            .setTimeout(timeout);
+    List<CompletableFuture<ServerSettings>> answers =
+        QuorumNodes.of(session, settings).stream()
+            .sorted(Comparator.comparing(ServerSettings::addressOf))
+            .map(node -> ask(session, node, select, timeout))
+            .toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+  }
+
+  private static CompletableFuture<ServerSettings> ask(
+      CqlSession session, Node node, SimpleStatement select, Duration timeout) {
+    String address = addressOf(node);
+    boolean coordinates = QuorumNodes.coordinates(node);
+    CompletableFuture<Map<String, String>> values =
+        completedFuture(node)
+            .thenCompose(
+                asked ->
+                    coordinates
+                        ? askConnected(session, select.setNode(asked))
+                        : askIgnored(session, asked, select.getQuery(), timeout));
+    return Stages.limited(timeout, values, SharedThreads.workers())
+        .thenApply(found -> new ServerSettings(address, coordinates, found, Optional.empty()))
+        .exceptionally(
+            failure ->
+                new ServerSettings(
+                    address,
+                    coordinates,
+                    Map.of(),
+                    Optional.of(Stages.unwrap(failure).toString())));
+  }
+
+  private static CompletionStage<Map<String, String>> askConnected(
+      CqlSession session, SimpleStatement select) {
+    return session
+        .executeAsync(select)
+        .thenCompose(page -> SetupRequests.rows(new ArrayList<>(), page))
+        .thenApply(
+            rows -> {
+              Map<String, String> values = new HashMap<>();
+              for (Row row : rows) {
+                values.put(String.valueOf(row.getString(0)), String.valueOf(row.getString(1)));
+              }
+              return values;
+            });
+  }
+
+  private static CompletionStage<Map<String, String>> askIgnored(
+      CqlSession session, Node node, String cql, Duration timeout) {
+    return ((InternalDriverContext) session.getContext())
+        .getChannelFactory()
+        .connect(node, DriverChannelOptions.DEFAULT)
+        .thenCompose(
+            channel ->
+                AdminRequestHandler.query(channel, cql, timeout, ONE_PAGE, session.getName())
+                    .start()
+                    .whenComplete(
+                        (rows, failure) -> {
+                          var unused = channel.forceClose();
+                        }))
+        .thenApply(
+            rows -> {
+              Map<String, String> values = new HashMap<>();
+              for (AdminRow row : rows) {
+                values.put(
+                    String.valueOf(row.getString("name")), String.valueOf(row.getString("value")));
+              }
+              return values;
+            });
+  }
+
+  private static String addressOf(Node node) {
+    return node.getBroadcastRpcAddress()
+        .map(address -> address.getHostString() + ":" + address.getPort())
+        .orElseGet(() -> node.getEndPoint().toString());
+  }
+
+  public boolean isKnown() {
+    return failure.isEmpty();
+  }
+
+  /**
+   * The settings in which to look up guardrails. They are empty without authentication: then all
+   * clients are superusers, whom Cassandra exempts.
+   */
+  public Map<String, String> guardrails() {
+    String authenticator = values.getOrDefault("authenticator", "");
+    return authenticator.equals("null") || authenticator.contains("AllowAllAuthenticator")
+        ? Map.of()
+        : values;
+  }
+}
