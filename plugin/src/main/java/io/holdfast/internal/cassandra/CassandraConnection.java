@@ -33,6 +33,7 @@ import io.holdfast.internal.cassandra.session.CommitLogSyncCheck;
 import io.holdfast.internal.cassandra.session.ContactPoints;
 import io.holdfast.internal.cassandra.session.DriverDefaults;
 import io.holdfast.internal.cassandra.session.Failures;
+import io.holdfast.internal.cassandra.session.InLimits;
 import io.holdfast.internal.cassandra.session.ReadBudget;
 import io.holdfast.internal.cassandra.session.Reconnection;
 import io.holdfast.internal.cassandra.session.Requests;
@@ -439,10 +440,11 @@ final class CassandraConnection {
             opened.closeAsync();
           }
         };
+    SchemaSetup setup = new SchemaSetup(opened, settings, demands, replication);
     return commitLogSync
         .atStart(opened)
         .thenCompose(
-            allowed -> new SchemaSetup(opened, settings, demands, replication).run(heldLock()))
+            allowed -> setup.run(heldLock()))
         .thenCompose(found -> replication.verify(opened).thenApply(done -> found))
         .thenCompose(
             found ->
@@ -450,7 +452,7 @@ final class CassandraConnection {
                     .thenCombine(
                         reconnection(opened, ended),
                         (statements, reconnection) ->
-                            enter(opened, replication, reconnection, statements, found, ended)))
+                            enter(opened, setup.inLimits(), replication, reconnection, statements, found, ended)))
         .thenCompose(entered -> entered)
         .whenComplete(
             (ready, failure) -> {
@@ -482,6 +484,7 @@ final class CassandraConnection {
 
   private CompletionStage<Tables> enter(
       CqlSession opened,
+      InLimits inLimits,
       ReplicationWatch replication,
       Reconnection reconnection,
       Statements statements,
@@ -492,6 +495,7 @@ final class CassandraConnection {
         new Requests(
             opened,
             settings,
+            inLimits,
             replication::check,
             reconnection::admission,
             this::waitsForDisk,
