@@ -60,6 +60,7 @@ final class Fingerprints {
         && listed.has(Fact.IMPORTED)
         && listed.has(Fact.FINGERPRINT)
         && listed.hasEqualSnapshots()
+        && listed.hasLastEventInTarget()
         && listed.rows().equals(listed.comparedRows())
         && listed.comparedState() == state(table, listed.deletedTo(), listed.owner());
   }

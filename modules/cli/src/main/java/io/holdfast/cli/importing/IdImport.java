@@ -354,16 +354,7 @@ final class IdImport {
   /** An import makes the change, a verification reports it, and a dry run expects it. */
   private void change(String news, Consumer<StreamWrites> change) {
     if (choices.mode() == Mode.VERIFY) {
-      boolean isLost = requireNonNull(target).fingerprints().isUnchanged(original.listed());
-      findings.problem(
-          Kind.BEHIND,
-          news
-              + "; run the import again"
-              + (isLost
-                  ? ", and if this finding stays, truncate the table "
-                      + FingerprintsTable.NAME
-                      + " first"
-                  : ""));
+      findings.problem(Kind.BEHIND, news + "; run the import again");
     }
     write(change);
   }

@@ -40,7 +40,9 @@ final class IdListing implements AutoCloseable {
     /** A fingerprint of an earlier run, with its {@link RowSum} and its state. */
     FINGERPRINT,
     /** A snapshot of the target, with its sequence number and timestamp. */
-    TARGET_SNAPSHOT
+    TARGET_SNAPSHOT,
+    /** A partition of the target's events, with its highest sequence number. */
+    TARGET_PARTITION
   }
 
   private static final List<Fact> FACTS = List.of(Fact.values());

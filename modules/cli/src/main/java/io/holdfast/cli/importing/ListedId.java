@@ -66,6 +66,12 @@ final class ListedId {
     return all(Fact.SNAPSHOT).equals(all(Fact.TARGET_SNAPSHOT));
   }
 
+  /** Whether the target has a row at the source's last event, unless that is deleted. */
+  boolean hasLastEventInTarget() {
+    long last = rows().highest();
+    return last <= deletedTo() || all(Fact.TARGET_PARTITION).ceilingKey(last) != null;
+  }
+
   long deletedTo() {
     return has(Fact.DELETION) ? Math.max(0, all(Fact.DELETION).lastKey()) : 0;
   }

@@ -144,6 +144,10 @@ final class Target implements AutoCloseable {
   void list(TokenRange range, IdListing listing) {
     fingerprints.list(range, listing);
     reads.forEachPage(
+        reads.keyspace().scanPartitionEnds(range).inLongPages(),
+        page ->
+            page.forEach(end -> listing.add(end.getKey(), Fact.TARGET_PARTITION, end.getValue(), 0)));
+    reads.forEachPage(
         reads.keyspace().scanStreams(range).inLongPages(),
         page -> {
           for (StoredStream stream : page) {

@@ -15,6 +15,9 @@ class JpaReadModels {
         database,
         "receipts",
         store.streams("Order", OrderPaid.class),
-        (connection, event) -> receipts.save(new Receipt(event.id(), event.payload().cents())));
+        (connection, event) -> {
+          String key = event.streamId() + "/" + event.id(); // Ids are unique only within a stream.
+          receipts.save(new Receipt(key, event.payload().cents()));
+        });
   }
 }

@@ -141,6 +141,15 @@ public final class EventsTable {
           SCAN
               + " WHERE token(persistence_id, partition_nr) > ?"
               + " AND token(persistence_id, partition_nr) <= ?");
+
+  /** Only for a read from one replica, because a quorum would repair the keys without the rows. */
+  public static final TableStatement SCAN_ENDS =
+      DEFINITION.scan(
+          "SELECT persistence_id, max(seq_nr) FROM %s.events"
+              + " WHERE token(persistence_id, partition_nr) > ?"
+              + " AND token(persistence_id, partition_nr) <= ?"
+              + " GROUP BY persistence_id, partition_nr");
+
   public static final TableStatement SCAN_PARTITION =
       DEFINITION.scan(SCAN + PARTITION + " AND seq_nr >= ? AND seq_nr <= ?");
   public static final TableStatement SCAN_LAST =

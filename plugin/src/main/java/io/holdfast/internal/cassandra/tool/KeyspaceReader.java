@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import com.typesafe.config.Config;
@@ -211,6 +212,23 @@ public final class KeyspaceReader implements AutoCloseable {
         StoredEvent::of,
         range.after(),
         range.upTo());
+  }
+
+  /**
+   * For each partition of events in a range, its persistence id and its highest sequence number.
+   * Only one replica answers, which may lack events.
+   */
+  public TableScan<Map.Entry<String, Long>> scanPartitionEnds(TokenRange range) {
+    return new TableScan<>(
+        requests,
+        new LargestLately(),
+        keyspace
+            .statements()
+            .get(EventsTable.SCAN_ENDS)
+            .bind(range.after(), range.upTo())
+            .setConsistencyLevel(ConsistencyLevel.LOCAL_ONE),
+        "scan the keys of events",
+        row -> Map.entry(String.valueOf(row.getString(0)), row.getLong(1)));
   }
 
   /** The rows of a partition between two sequence numbers, both inclusive. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.schema;
 
+import io.holdfast.internal.cassandra.events.EventsTable;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -126,6 +127,7 @@ class SchemaTest {
    */
   private static boolean mayReadInPart(String cql) {
     return cql.contains("count(*)")
+        || cql.equals(EventsTable.SCAN_ENDS.cql())
         || cql.contains("lane_entries[?..?]")
         || cql.contains("lane_copies[?..?]")
         || cql.startsWith("SELECT summary FROM")
