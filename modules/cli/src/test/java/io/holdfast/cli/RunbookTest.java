@@ -27,6 +27,7 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.test.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -183,7 +184,7 @@ class RunbookTest {
                         KEYSPACE)
                     .setNode(node))
             .forEach(table -> ids.put(table.getString(0), table.getUuid(1)));
-        assertThat(ids).hasSize(18);
+        assertThat(ids).hasSameSizeAs(Schema.TABLES);
         schemas.add(ids);
       }
     }
@@ -340,7 +341,7 @@ class RunbookTest {
         copies.forEach(copy -> folders.add(copy.resolve(table).toString()));
         folders.removeIf(
             folder ->
-                Set.of("stream_snapshots", "event_copies").contains(table)
+                Set.of("stream_snapshots", "event_copies", "nodes", "store_lock").contains(table)
                     || !Files.exists(Path.of(folder)));
         if (!folders.isEmpty()) {
           nodetool.importFiles(node, KEYSPACE, table, folders);

@@ -17,6 +17,7 @@ import java.util.function.ToLongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SourceShape;
@@ -32,21 +33,26 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
   private static final long MAX_BATCH_BYTES = 8 << 20;
 
+  /** A delivery has as many whole batches as fit into this number, and at least one. */
+  private static final int EVENTS_OF_A_DELIVERY = 4_000;
+
   /** The most bytes that are sifted together, and the least that an event counts. */
   private static final long MAX_GROUP_BYTES = 512 << 10;
 
   private static final long MIN_EVENT_BYTES = 256;
 
   @Override
-  public Runnable follow(FeedFilter filter, FeedOffset from, int maxEvents, Follower follower) {
+  public Runnable follow(
+      FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
+    Attributes waits = Attributes.none().and(follower);
     // A confirmation or a message for each event would cost more than many handlers do.
     Source<List<List<Delivery>>, NotUsed> sifted =
         failingInTurn(
             grouped(
-                    events(offset -> store.subscribeAll(filter, offset), from),
+                    events(offset -> store.subscribeAll(filter, offset).addAttributes(waits), from),
                     MAX_GROUP_BYTES,
                     event -> Math.max(MIN_EVENT_BYTES, storedBytes(event)))
-                .mapAsync(1, follower::sift)
+                .mapAsync(1, sieve::sift)
                 .takeWhile(Optional::isPresent)
                 .map(Optional::orElseThrow)
                 .filterNot(List::isEmpty));
@@ -63,9 +69,13 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
         ::shutdown;
   }
 
-  /** Collects the events that arrive while the instance is busy. */
+  /**
+   * Collects the events that arrive while the instance is busy. Several batches travel together, so
+   * that the instance need not ask the stream between them.
+   */
   private static Source<List<List<Delivery>>, NotUsed> inBatches(
-      Source<List<List<Delivery>>, NotUsed> groups, int maxEvents) {
+      Source<List<List<Delivery>>, NotUsed> groups, int batchSize) {
+    int maxEvents = batchSize * Math.max(1, EVENTS_OF_A_DELIVERY / batchSize);
     long share = Math.max(1, MAX_BATCH_BYTES / maxEvents);
     return grouped(
         groups.via(new MapConcat<List<List<Delivery>>, List<Delivery>>(all -> all)),

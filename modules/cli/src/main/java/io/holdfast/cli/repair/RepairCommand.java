@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
-import java.util.function.ToIntFunction;
-import java.util.function.IntSupplier;
-import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.GracefulEnd;
@@ -12,13 +9,17 @@ import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.repair.Planner.Plan;
+import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.Report;
 import io.holdfast.cli.verify.VerifyOptions;
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -106,11 +107,8 @@ public final class RepairCommand extends KeyspaceCommand {
     Plan plan = new Planner(reads, found, stopped || restored, restored, consent).plan();
     Report left = found.with(plan.left());
     try (ChangeRecord changes = new ChangeRecord(keyspace.keyspace(), apply ? record : null)) {
-      List<DerivedTable> derived = restored ? DerivedTable.withRows(reads) : List.of();
-      derived.forEach(
-          table -> tell("With --apply, the table %s is emptied.".formatted(table.name())));
-      Repair repair = new Repair(reads, plan.mends(), changes, derived);
-      int places = plan.mends().size() + derived.size();
+      Repair repair = new Repair(reads, plan.mends(), changes);
+      int places = plan.mends().size();
       if (!apply || places == 0) {
         return print(new RepairReport(repair.results(), left));
       }
@@ -120,12 +118,10 @@ public final class RepairCommand extends KeyspaceCommand {
   }
 
   private void confirm(Repair repair, int places) {
-    repair
-        .results()
-        .forEach(
-            planned ->
-                tell(
-                    "%s: %s".formatted(planned.mend().findings().get(0), planned.mend().change())));
+    for (Result planned : repair.results()) {
+      List<Finding> findings = planned.mend().findings();
+      tell((findings.isEmpty() ? "" : findings.get(0) + ": ") + planned.mend().change());
+    }
     confirmation.require(
         "The keyspace is changed in %s.".formatted(Plural.of(places, "place")), this::tell);
   }
@@ -145,5 +141,4 @@ public final class RepairCommand extends KeyspaceCommand {
     print(report.toJson(), report::print);
     return report.leavesDamage() ? ExitCode.NEGATIVE : ExitCode.FINE;
   }
-
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
+import static java.util.Objects.requireNonNull;
+
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
@@ -11,14 +13,12 @@ import com.typesafe.config.Config;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.cassandra.log.WriterRow;
-import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.DriverCheck;
+import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -101,16 +101,32 @@ public final class AllReplicas implements AutoCloseable {
     return explaining(() -> session.execute(statement).all());
   }
 
-  /** Runs the statement, and waits until the Cassandra nodes agree on the schema. */
+  /** Runs the statement, and waits until all replicas have the new schema. */
   void changeSchema(String cql) {
+    beginSchemaChange(cql);
+    awaitSchema();
+  }
+
+  /** Runs the statement on one Cassandra node. Call {@link #awaitSchema} after the last one. */
+  void beginSchemaChange(String cql) {
     SetupRequests requests = new SetupRequests(session, settings);
     // The requests have a timeout.
     explaining(() -> requests.runAll(List.of(cql)).toCompletableFuture().join());
-    if (!explaining(session::checkSchemaAgreement)) {
-      throw new StorageException(
-          "The Cassandra nodes do not agree on the schema. Run the command again when `nodetool describecluster` shows one version",
-          Effect.UNKNOWN);
+  }
+
+  void awaitSchema() {
+    new SchemaAgreement(this).await();
+  }
+
+  Replication replication() {
+    List<Row> rows =
+        execute(
+            "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", keyspace());
+    if (rows.isEmpty()) {
+      throw new IllegalArgumentException("there is no keyspace '%s'".formatted(keyspace()));
     }
+    return Replication.of(
+        requireNonNull(rows.get(0).getMap(0, String.class, String.class), "replication"));
   }
 
   /** Runs requests of the session, and translates their failures. */

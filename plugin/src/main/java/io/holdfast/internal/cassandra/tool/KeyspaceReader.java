@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
-import org.jspecify.annotations.Nullable;
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import com.typesafe.config.Config;
@@ -23,8 +23,10 @@ import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.CommitLogSyncModes;
 import io.holdfast.internal.cassandra.session.Consistency;
+import io.holdfast.internal.cassandra.session.InLimits;
 import io.holdfast.internal.cassandra.session.ReadBudget;
 import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.session.ServerSettings;
 import io.holdfast.internal.cassandra.snapshots.SnapshotChunksTable;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotsTable;
@@ -64,6 +66,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the tables of a store for the command-line tool. It needs no actor system, and changes
@@ -86,10 +89,14 @@ public final class KeyspaceReader implements AutoCloseable {
     CassandraSettings settings = keyspace.settings();
     Statements statements = keyspace.statements();
     this.keyspace = keyspace;
+    // The requests have a timeout.
+    List<ServerSettings> servers =
+        ServerSettings.readAll(keyspace.session(), settings).toCompletableFuture().join();
     this.requests =
         new Requests(
             keyspace.session(),
             settings,
+            InLimits.of(servers),
             new ReplicationWatch(settings)::check,
             false,
             (problem, text) -> {});
@@ -154,12 +161,12 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /**
    * Whether a node has stored all the settings that only nodes can know. The first node that
-   * connects would store them.
+   * connects would store them. The store's id is not one of them: it is random, and operators
+   * delete it to get a new one.
    */
   public boolean isInUse() {
-    return settings().containsKey(Schema.STORE_ID)
-        && (keyspace.settings().consistency() == Consistency.QUORUM
-            || settings().containsKey(Schema.LOCAL_DATACENTER));
+    return keyspace.settings().consistency() == Consistency.QUORUM
+        || settings().containsKey(Schema.LOCAL_DATACENTER);
   }
 
   /** Whether nodes log their writes, so that there is a feed. */
@@ -172,9 +179,9 @@ public final class KeyspaceReader implements AutoCloseable {
     return Optional.ofNullable(settings().get(Schema.STORE_ID));
   }
 
-  /** Asks each Cassandra node. Never fails. */
+  /** Asks each Cassandra node that takes part in requests. Never fails. */
   public CompletionStage<CommitLogSyncModes> readCommitLogSync() {
-    return CommitLogSyncModes.read(keyspace.session(), keyspace.settings().consistency());
+    return CommitLogSyncModes.read(keyspace.session(), keyspace.settings());
   }
 
   /** Whether nodes with this configuration refuse to start on {@code commitlog_sync: periodic}. */
@@ -205,6 +212,23 @@ public final class KeyspaceReader implements AutoCloseable {
         StoredEvent::of,
         range.after(),
         range.upTo());
+  }
+
+  /**
+   * For each partition of events in a range, its persistence id and its highest sequence number.
+   * Only one replica answers, which may lack events.
+   */
+  public TableScan<Map.Entry<String, Long>> scanPartitionEnds(TokenRange range) {
+    return new TableScan<>(
+        requests,
+        new LargestLately(),
+        keyspace
+            .statements()
+            .get(EventsTable.SCAN_ENDS)
+            .bind(range.after(), range.upTo())
+            .setConsistencyLevel(ConsistencyLevel.LOCAL_ONE),
+        "scan the keys of events",
+        row -> Map.entry(String.valueOf(row.getString(0)), row.getLong(1)));
   }
 
   /** The rows of a partition between two sequence numbers, both inclusive. */
