@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli;
 
-import io.holdfast.cli.store.UnlockCommand;
 import io.holdfast.cli.common.ConnectionOptions;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
@@ -12,6 +11,7 @@ import io.holdfast.cli.store.PrepareRestoreCommand;
 import io.holdfast.cli.store.SchemaCommands;
 import io.holdfast.cli.store.SettingsCommands;
 import io.holdfast.cli.store.SwitchDatacenterCommand;
+import io.holdfast.cli.store.UnlockCommand;
 import io.holdfast.cli.store.WritersCommands;
 import io.holdfast.cli.stream.StreamCommands;
 import io.holdfast.cli.stream.StreamsCommands;

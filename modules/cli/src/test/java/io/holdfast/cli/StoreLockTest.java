@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli;
 
-import com.datastax.oss.driver.api.core.cql.Row;
 import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.common.ExitCode;
@@ -22,6 +23,7 @@ import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Tag;
@@ -67,15 +69,16 @@ class StoreLockTest {
   @Tag("slow")
   void anUnseenOwnerAcknowledgesNothing(String feed) throws Exception {
     config = ConfigFactory.parseString("holdfast.journal.feed = " + feed).withFallback(config);
+    CompletableFuture<?> late;
     try (Application owner = start()) {
       owner.append("Order|1", 2);
       UnseenNodes.hide(CASSANDRA.session(), tool.keyspace());
       assertDone(run(REPAIR));
-      for (String stream : List.of("Order|1", "Order|1", "Order|2")) {
-        assertThatThrownBy(() -> get(append(owner, stream))).isInstanceOf(ExecutionException.class);
-      }
-      assertShutOut(owner, SHUT_OUT);
+      late = appendUntilShutOut(owner, SHUT_OUT);
+      assertThatThrownBy(() -> get(append(owner, "Order|2")))
+          .hasCauseInstanceOf(UnavailableException.class);
     }
+    assertNotAcknowledged(late);
     try (Application next = start()) {
       assertThat(next.append("Order|1", 1)).isBetween(3L, 4L);
       assertThat(get(next.store().streamExists("Order|2"))).isFalse();
@@ -135,6 +138,7 @@ class StoreLockTest {
   @Test
   @Tag("slow")
   void aNewSchemaVersionShutsOutOnlyWritersThatDoNotSupportIt() throws Exception {
+    CompletableFuture<?> late;
     try (Application fit = start();
         Application unfit = start()) {
       unfit.append("Order|1", 1);
@@ -153,13 +157,10 @@ class StoreLockTest {
       execute(
           "UPDATE %s.store_lock SET schema_version = ? WHERE node_id = ? AND writer_id = ? IF EXISTS",
           Schema.VERSION + 1, StoreLockTable.STATE, StoreLockTable.STATE);
-      for (int i = 0; i < 2; i++) {
-        assertThatThrownBy(() -> get(append(unfit, "Order|1")))
-            .isInstanceOf(ExecutionException.class);
-      }
-      assertShutOut(unfit, "Replace it with a later build");
+      late = appendUntilShutOut(unfit, "Replace it with a later build");
       assertStartRefused("Replace it with a later build");
     }
+    assertNotAcknowledged(late);
     assertThat(run("unlock --yes").out()).contains("is unlocked");
     start().close();
   }
@@ -190,6 +191,17 @@ class StoreLockTest {
   private static CompletionStage<?> append(Application node, String stream) {
     return node.store()
         .appendBatch(AppendBatchInput.of(stream, List.of(NewEvent.of("Counted", "one"))));
+  }
+
+  /** The outcome is unknown, so the node retries for as long as an append may take. */
+  private static CompletableFuture<?> appendUntilShutOut(Application owner, String reason) {
+    CompletableFuture<?> late = append(owner, "Order|1").toCompletableFuture();
+    await().untilAsserted(() -> assertShutOut(owner, reason));
+    return late;
+  }
+
+  private static void assertNotAcknowledged(CompletableFuture<?> ofEndedNode) {
+    assertThatThrownBy(() -> get(ofEndedNode)).isInstanceOf(ExecutionException.class);
   }
 
   private static void assertShutOut(Application node, String reason) {

@@ -3,8 +3,10 @@ package io.holdfast.cli;
 
 import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.servererrors.ReadFailureException;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.embedded.EmbeddedCassandra;
@@ -28,15 +30,14 @@ class SwitchRaceTest {
   @Test
   void theNodeIsSeenOrElseLosesEveryRace() throws Exception {
     try (EmbeddedCassandraCluster cluster =
-            EmbeddedCassandraCluster.builder()
-                .datacenters("west", "east")
-                .heap("512m")
-                .start();
+            EmbeddedCassandraCluster.builder().datacenters("west", "east").heap("512m").start();
         Application west = start(cluster.node(0))) {
       Tool tool = new Tool(cluster.node(1).contactPoint(), KEYSPACE);
       try (CqlSession session = RunbookTest.connect(cluster.node(0))) {
-        // In place of a repair: this read brings the settings to "east".
-        UnseenNodes.execute(session, "SELECT * FROM shop.settings");
+        // In place of a repair: this read brings the settings to "east", once it knows the table.
+        await()
+            .ignoreExceptionsInstanceOf(ReadFailureException.class)
+            .until(() -> !UnseenNodes.execute(session, "SELECT * FROM shop.settings").isEmpty());
         Tool.Result refused = tool.run("switch-datacenter", "--yes");
         assertThat(refused.err()).contains("was still running");
         assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);

@@ -2,9 +2,7 @@
 package io.holdfast.internal.cassandra;
 
 import static java.util.Objects.requireNonNull;
-import java.util.function.Function;
-import java.util.UUID;
-import io.holdfast.internal.lock.NodeAdmission;
+
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.InvalidKeyspaceException;
@@ -20,7 +18,6 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.WriteSignals;
 import io.holdfast.internal.cassandra.log.LogSignals;
-import io.holdfast.internal.cassandra.schema.NodeRecord;
 import io.holdfast.internal.cassandra.schema.ReplicationWatch;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaSetup;
@@ -39,15 +36,18 @@ import io.holdfast.internal.cassandra.session.Reconnection;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import io.holdfast.internal.cassandra.table.Statements;
+import io.holdfast.internal.lock.NodeAdmission;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.metrics.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
@@ -443,8 +443,7 @@ final class CassandraConnection {
     SchemaSetup setup = new SchemaSetup(opened, settings, demands, replication);
     return commitLogSync
         .atStart(opened)
-        .thenCompose(
-            allowed -> setup.run(heldLock()))
+        .thenCompose(allowed -> setup.run(heldLock()))
         .thenCompose(found -> replication.verify(opened).thenApply(done -> found))
         .thenCompose(
             found ->
@@ -452,7 +451,14 @@ final class CassandraConnection {
                     .thenCombine(
                         reconnection(opened, ended),
                         (statements, reconnection) ->
-                            enter(opened, setup.inLimits(), replication, reconnection, statements, found, ended)))
+                            enter(
+                                opened,
+                                setup.inLimits(),
+                                replication,
+                                reconnection,
+                                statements,
+                                found,
+                                ended)))
         .thenCompose(entered -> entered)
         .whenComplete(
             (ready, failure) -> {

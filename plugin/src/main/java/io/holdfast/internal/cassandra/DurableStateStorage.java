@@ -98,8 +98,7 @@ public final class DurableStateStorage {
           DurableStateWrite write =
               new DurableStateWrite(
                   row,
-                  id ->
-                      connection.guarded(tables -> tables.durableStates().write(row, id)),
+                  id -> connection.guarded(tables -> tables.durableStates().write(row, id)),
                   connection::isClosed,
                   Clocks.system(),
                   timeout);

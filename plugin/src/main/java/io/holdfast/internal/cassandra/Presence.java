@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
-import org.jspecify.annotations.Nullable;
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.internal.cassandra.schema.NodeRecord;
 import io.holdfast.internal.cassandra.schema.Schema;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shows a connected node to the commands that need the store for themselves, and shuts the node out

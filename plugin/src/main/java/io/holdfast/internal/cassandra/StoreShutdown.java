@@ -48,7 +48,11 @@ public final class StoreShutdown {
    * @param isConnected whether anything can have been sent to Cassandra
    * @param close closes the connection; may be called twice
    */
-  StoreShutdown(ActorSystem system, String store, BooleanSupplier isConnected, Supplier<CompletionStage<Void>> close) {
+  StoreShutdown(
+      ActorSystem system,
+      String store,
+      BooleanSupplier isConnected,
+      Supplier<CompletionStage<Void>> close) {
     this.system = system;
     this.isConnected = isConnected;
     this.close = close;

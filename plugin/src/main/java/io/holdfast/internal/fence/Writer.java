@@ -199,8 +199,7 @@ public final class Writer<R> {
       return completedFuture(null);
     }
     CompletionStage<Void> written =
-        loadedForBatch(stream)
-            .thenCompose(known -> batchWrite.run(known, batches.get(next)));
+        loadedForBatch(stream).thenCompose(known -> batchWrite.run(known, batches.get(next)));
     if (next > 0) {
       // The batches before this one are stored, so the request as a whole has had an effect.
       written = StorageException.ofUnknownEffect(written);

@@ -23,8 +23,6 @@ public record StoreLock(Storage storage, String keyspace) {
 
     /** Puts the notice into a writer's inbox that fails all its later fence reads. */
     void stop(UUID writer);
-
-    void forget(Registration registration);
   }
 
   /**
@@ -32,7 +30,7 @@ public record StoreLock(Storage storage, String keyspace) {
    *
    * @param schemaVersion the latest that its build supports
    */
-  public record Registration(UUID node, UUID writer, int schemaVersion) {}
+  public record Registration(UUID writer, int schemaVersion) {}
 
   /**
    * Locks the store. Afterwards no node starts, and those that have started acknowledge nothing
@@ -60,12 +58,11 @@ public record StoreLock(Storage storage, String keyspace) {
     storage.readRegistrations().forEach(registered -> storage.stop(registered.writer()));
   }
 
-  /** Lets nodes start again, unless another run of the command has taken the lock over. */
+  /**
+   * Lets nodes start again, unless another run of the command has taken the lock over. The stopped
+   * writers stay registered, because a later restore empties their inboxes.
+   */
   public void unlock(UUID generation) {
-    for (Registration registered : storage.readRegistrations()) {
-      storage.stop(registered.writer());
-      storage.forget(registered);
-    }
     change(
         found ->
             Objects.equals(found.generation(), generation)

@@ -89,11 +89,11 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   }
 
   @Override
-public CompletionStage<Void> admit(UUID writer) {
-  return completedFuture(null);
-}
+  public CompletionStage<Void> admit(UUID writer) {
+    return completedFuture(null);
+  }
 
-@Override
+  @Override
   public boolean hasBids() {
     return true;
   }

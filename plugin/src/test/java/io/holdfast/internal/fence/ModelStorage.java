@@ -1336,11 +1336,11 @@ final class ModelStorage {
     }
 
     @Override
-public CompletionStage<Void> admit(UUID writer) {
-  return completedFuture(null);
-}
+    public CompletionStage<Void> admit(UUID writer) {
+      return completedFuture(null);
+    }
 
-@Override
+    @Override
     public boolean hasBids() {
       return sealing;
     }

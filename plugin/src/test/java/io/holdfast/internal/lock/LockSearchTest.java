@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.lock;
 
-import java.util.function.Supplier;
-import java.util.HashSet;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.lock.LockWorld.Bug;
 import io.holdfast.internal.lock.LockWorld.Command;
 import io.holdfast.internal.lock.LockWorld.Write;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -15,13 +15,12 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
 /**
  * One run of a command beside a node that starts and writes. Before each request of the command,
- * the node may make any number of its own, and the command may die. One registration of the
- * node may fail.
+ * the node may make any number of its own, and the command may die. One registration of the node
+ * may fail.
  *
  * <p>Each row has one copy, because the command's requests overlap the node's quorum. An append is
  * reduced to its admission, its rows and its fence read. {@code StoreLockTest} of the tool tests
@@ -237,17 +236,10 @@ final class LockWorld {
         notices.add(writer);
       }
     }
-
-    @Override
-    public void forget(Registration registration) {
-      pause();
-      registrations.remove(registration);
-    }
   }
 
   /** Starts, and writes twice. A writer that finds a notice is replaced. */
   private final class Node implements NodeAdmission.Storage {
-    private final UUID id = newId();
     private final int version;
     private UUID writer = newId();
     private int seenSettings;
@@ -332,7 +324,7 @@ final class LockWorld {
                   mayFail = false;
                   throw new StorageException("timeout", Effect.UNKNOWN);
                 }
-                registrations.add(new Registration(id, registering, version));
+                registrations.add(new Registration(registering, version));
                 return null;
               });
       return bug == Bug.REGISTERS_AFTER_READING_THE_LOCK ? completedFuture(null) : stored;

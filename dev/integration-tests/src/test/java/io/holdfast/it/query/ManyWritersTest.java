@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.query;
 
-import io.holdfast.internal.writerlog.LogRow;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestEvent;

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
-import io.holdfast.internal.cassandra.LockHolder;
-import org.apache.pekko.actor.setup.ActorSystemSetup;
-import org.apache.pekko.actor.BootstrapSetup;
-import java.util.UUID;
-import java.util.Optional;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.LockHolder;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
@@ -24,7 +20,11 @@ import io.holdfast.internal.subscription.store.CassandraSubscriptions;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 
 /**
  * An actor system with the parts of a node that read settled events and change subscriptions, for

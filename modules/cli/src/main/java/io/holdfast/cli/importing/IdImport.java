@@ -14,7 +14,6 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
-import io.holdfast.internal.cassandra.tool.FingerprintsTable;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -146,7 +146,8 @@ final class Target implements AutoCloseable {
     reads.forEachPage(
         reads.keyspace().scanPartitionEnds(range).inLongPages(),
         page ->
-            page.forEach(end -> listing.add(end.getKey(), Fact.TARGET_PARTITION, end.getValue(), 0)));
+            page.forEach(
+                end -> listing.add(end.getKey(), Fact.TARGET_PARTITION, end.getValue(), 0)));
     reads.forEachPage(
         reads.keyspace().scanStreams(range).inLongPages(),
         page -> {

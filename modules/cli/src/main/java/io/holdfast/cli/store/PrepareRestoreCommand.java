@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.store;
 
-import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.HoldfastCommand;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.internal.cassandra.tool.AllReplicas;
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.internal.cassandra.tool.RestorePreparation;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -36,8 +36,8 @@ public final class PrepareRestoreCommand extends HoldfastCommand {
               .formatted(replicas.keyspace()),
           this::tell);
       try (StoppedNodes stopped = StoppedNodes.lock(store, "prepare-restore", "", this::tell)) {
- stopped.run(() -> preparation.run(this::tell));
-}
+        stopped.run(() -> preparation.run(this::tell));
+      }
       print(
           new Prepared(replicas.keyspace(), RestorePreparation.tables()),
           out ->

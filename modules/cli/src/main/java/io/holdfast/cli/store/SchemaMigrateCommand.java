@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.store;
 
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
-import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
-import io.holdfast.internal.cassandra.tool.ExclusiveUse;
-import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Confirmation;
+import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.tool.EarlierBuilds;
+import io.holdfast.internal.cassandra.tool.ExclusiveUse;
+import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.internal.cassandra.tool.SchemaDiff;
 import io.holdfast.internal.cassandra.tool.SchemaDiff.Difference;
 import io.holdfast.internal.cassandra.tool.SchemaDiff.Kind;

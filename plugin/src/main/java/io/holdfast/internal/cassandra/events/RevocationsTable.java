@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
-import io.holdfast.internal.cassandra.session.CassandraSettings;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;

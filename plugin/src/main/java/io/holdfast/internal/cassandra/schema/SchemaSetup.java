@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.schema;
 
-import org.jspecify.annotations.Nullable;
-import java.util.UUID;
-import io.holdfast.internal.lock.LockState;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -22,6 +19,7 @@ import io.holdfast.internal.cassandra.session.InLimits;
 import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.session.ServerSettings;
 import io.holdfast.internal.cassandra.session.SetupRequests;
+import io.holdfast.internal.lock.LockState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +28,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -53,8 +53,6 @@ public final class StoreLockTable implements NodeAdmission.Storage {
           "UPDATE %s.store_lock SET generation = ?, holder = ?, schema_version = ?"
               + " WHERE node_id = ? AND writer_id = ?"
               + " IF generation = ? AND holder = ? AND schema_version = ?");
-  public static final TableStatement DELETE_WRITER =
-      DEFINITION.scan("DELETE FROM %s.store_lock WHERE node_id = ? AND writer_id = ?");
 
   private static final TableStatement REGISTER =
       DEFINITION.statement(

@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
-import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
-import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.typesafe.config.Config;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.schema.NodesTable;
 import io.holdfast.internal.cassandra.schema.NodesTable.NodeRow;
 import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.session.Failures;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.util.ArrayList;

@@ -72,13 +72,12 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
   @Override
   public List<Registration> readRegistrations() {
     return run(StoreLockTable.SCAN).stream()
+        .filter(row -> !STATE.equals(row.getUuid("node_id")))
         .map(
             row ->
                 new Registration(
-                    requireNonNull(row.getUuid("node_id"), "node_id"),
                     requireNonNull(row.getUuid("writer_id"), "writer_id"),
                     row.getInt("schema_version")))
-        .filter(registration -> !registration.node().equals(STATE))
         .toList();
   }
 
@@ -88,10 +87,5 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
     if (has(RevocationsTable.DEFINITION)) {
       var unused = execute.apply(RevocationsTable.notice(settings, writer));
     }
-  }
-
-  @Override
-  public void forget(Registration registration) {
-    run(StoreLockTable.DELETE_WRITER, registration.node(), registration.writer());
   }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.tool;
 
-import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -17,6 +16,7 @@ import io.holdfast.internal.cassandra.schema.SchemaSetup;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StorageDemands;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import io.holdfast.internal.cassandra.schema.StoredSettings;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.DriverCheck;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.schema;
 
-import io.holdfast.internal.cassandra.events.EventsTable;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.cassandra.events.EventOutlines;
+import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.log.CommitLogTable;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
