@@ -2,6 +2,8 @@
 package io.holdfast.internal.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.schema.NodeRecord;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
@@ -11,9 +13,7 @@ import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.lock.NodeAdmission;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
@@ -77,7 +77,7 @@ final class Presence {
   }
 
   private static CompletionStage<Void> limited(CompletionStage<Void> write) {
-    CompletableFuture<Void> copy = write.toCompletableFuture().copy();
-    return copy.completeOnTimeout(null, RECORD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    return Stages.limited(RECORD_TIMEOUT, Stages.unwrapped(write), SharedThreads.workers())
+        .exceptionally(late -> null);
   }
 }

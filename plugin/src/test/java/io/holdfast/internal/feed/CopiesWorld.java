@@ -341,7 +341,7 @@ final class CopiesWorld {
         case "logsEarly" -> false;
         // No writer ends here.
         case "hasBids" -> false;
-        case "contest" -> completedFuture(null);
+        case "admit", "contest" -> completedFuture(null);
         case "insertCopies" -> copiesInFlight.add((List<BatchCopy>) a[0]);
         case "insert" -> insert((long) a[1], (long) a[2], (long) a[4]);
         case "readRevocations" -> later("fence read", () -> List.copyOf(inbox));

@@ -41,7 +41,9 @@ final class SimulatedProcess {
                 Connection.class.getClassLoader(),
                 new Class<?>[] {Connection.class},
                 (proxy, method, arguments) ->
+                    // Only the first admission of a writer is a request.
                     method.getReturnType() == CompletionStage.class
+                            && !method.getName().equals("admit")
                         ? request(method, arguments)
                         : call(method, arguments));
   }

@@ -61,7 +61,11 @@ class WriterChangeTest {
             getClass().getClassLoader(),
             new Class<?>[] {FenceStorage.class},
             (proxy, method, arguments) ->
-                method.getName().equals("sizesOf") ? SizeBound.NONE : answer(method.getName()));
+                switch (method.getName()) {
+                  case "sizesOf" -> SizeBound.NONE;
+                  case "admit" -> completedFuture(null);
+                  default -> answer(method.getName());
+                });
   }
 
   private Writer<String> writer(int maxRememberedStreams) {
