@@ -108,7 +108,12 @@ class StoreLockTest {
     Tool.Result other = run("prepare-restore --yes");
     assertThat(other.err()).contains("is locked by `holdfast repair`", "holdfast unlock");
     assertThat(other.code()).isEqualTo(ExitCode.WRONG_USE);
-    assertDone(run(REPAIR));
+    execute(
+        "INSERT INTO %s.stream_snapshots (stream_id, first_version, name, schema_version, version)"
+            + " VALUES ('Order|1', 1, 'sum', 1, 5)");
+    assertThat(tool.answering("n\n", "repair", "--restored", "--apply", "--pause", "1").err())
+        .contains("stays locked");
+    assertDone(run(REPAIR.replace("--stopped", "--restored")));
     assertThat(run("unlock --yes").out()).contains("was not locked");
 
     interruptARepair();

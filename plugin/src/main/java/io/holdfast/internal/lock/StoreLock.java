@@ -37,10 +37,11 @@ public record StoreLock(Storage storage, String keyspace) {
    * that they write from now on. A command takes the lock over from an earlier run of itself.
    *
    * @param generation a new, random id
+   * @return whether an earlier run held the lock
    * @throws IllegalArgumentException if another command holds the lock
    */
-  public void lock(String command, UUID generation) {
-    change(
+  public boolean lock(String command, UUID generation) {
+    LockState before = change(
         found -> {
           if (found.holder() != null && !command.equals(found.holder())) {
             throw new IllegalArgumentException(
@@ -51,6 +52,7 @@ public record StoreLock(Storage storage, String keyspace) {
           return new LockState(generation, command, 0);
         });
     stopWriters();
+    return before.holder() != null;
   }
 
   /** Repeats the notices of {@link #lock}, for inboxes that were emptied since. */
@@ -77,10 +79,11 @@ public record StoreLock(Storage storage, String keyspace) {
    * @return whether there was anything to end
    */
   public boolean withdraw(int schemaVersion) {
-    return change(
+    LockState before = change(
         found ->
             new LockState(
                 found.generation(), null, Math.min(found.minSchemaVersion(), schemaVersion)));
+    return before.holder() != null || before.minSchemaVersion() > schemaVersion;
   }
 
   /** Shuts out only the nodes whose build does not support this schema version. */
@@ -96,15 +99,13 @@ public record StoreLock(Storage storage, String keyspace) {
     }
   }
 
-  /** Returns whether the state has changed. */
-  private boolean change(UnaryOperator<LockState> change) {
+  /** Returns the state before the change. */
+  private LockState change(UnaryOperator<LockState> change) {
     while (true) {
       LockState found = storage.readLock();
       LockState next = change.apply(found);
-      if (next.equals(found)) {
-        return false;
-      } else if (storage.replace(found, next)) {
-        return true;
+      if (next.equals(found) || storage.replace(found, next)) {
+        return found;
       }
     }
   }

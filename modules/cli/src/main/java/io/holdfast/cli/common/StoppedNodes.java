@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * The state in which a command has the store for itself. It refuses while it sees a node, and locks
- * out those that it cannot see. Closing unlocks the store, unless a change has failed half-way.
+ * out those that it cannot see. Closing unlocks the store, unless the changes of this run or of an interrupted one are unfinished.
  */
 public final class StoppedNodes implements AutoCloseable {
   private final ExclusiveUse store;
@@ -63,7 +63,7 @@ public final class StoppedNodes implements AutoCloseable {
     require(store, otherwise);
     StoppedNodes stopped = new StoppedNodes(store, command, tell);
     try {
-      store.lock(command, stopped.generation);
+      stopped.isHalfChanged = store.lock(command, stopped.generation);
     } catch (StorageException e) {
       stopped.tellOfLock("may be");
       throw e;
@@ -76,19 +76,21 @@ public final class StoppedNodes implements AutoCloseable {
     return generation;
   }
 
-  /** Makes the command's changes. If they fail, the store stays locked. */
-  public <T> T change(Supplier<T> changes) {
+  /** From here to {@link #finish}, a failure leaves the store locked. */
+  public void beginChanges() {
     isHalfChanged = true;
-    T result = changes.get();
-    isHalfChanged = false;
-    return result;
   }
 
-  /** Like {@link #change(Supplier)}, without a result. */
-  public void run(Runnable changes) {
-    isHalfChanged = true;
-    changes.run();
+  /** Notes that the command has done its work. */
+  public void finish() {
     isHalfChanged = false;
+  }
+
+  /** Makes all changes of the command. */
+  public void run(Runnable changes) {
+    beginChanges();
+    changes.run();
+    finish();
   }
 
   @Override

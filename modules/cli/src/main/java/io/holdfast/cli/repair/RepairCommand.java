@@ -84,24 +84,24 @@ public final class RepairCommand extends KeyspaceCommand {
           "--give-up-events and --give-up-snapshots are safe only while no node runs: stop all nodes, and add --stopped.");
     }
     if (!stopped && !restored) {
-      return repair(keyspace, consent, IntSupplier::getAsInt);
+      return repair(keyspace, consent, () -> {});
     }
     ExclusiveUse store = ExclusiveUse.of(keyspace);
     String otherwise = "; or leave out --stopped or --restored";
     if (!apply) {
       StoppedNodes.require(store, otherwise);
-      return repair(keyspace, consent, IntSupplier::getAsInt);
+      return repair(keyspace, consent, () -> {});
     }
     try (StoppedNodes locked = StoppedNodes.lock(store, "repair", otherwise, this::tell)) {
       keyspace.holdLock(locked.generation());
-      return repair(keyspace, consent, changes -> locked.change(changes::getAsInt));
+      tell("No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
+      int code = repair(keyspace, consent, locked::beginChanges);
+      locked.finish();
+      return code;
     }
   }
 
-  /**
-   * @param making runs the part that changes the keyspace
-   */
-  private int repair(KeyspaceReader keyspace, Consent consent, ToIntFunction<IntSupplier> making) {
+  private int repair(KeyspaceReader keyspace, Consent consent, Runnable beforeChanges) {
     Reads reads = new Reads(keyspace, options.scan().maxRowsPerSecond());
     Report found = options.verify(keyspace, this::tell);
     Plan plan = new Planner(reads, found, stopped || restored, restored, consent).plan();
@@ -113,7 +113,8 @@ public final class RepairCommand extends KeyspaceCommand {
         return print(new RepairReport(repair.results(), left));
       }
       confirm(repair, places);
-      return making.applyAsInt(() -> GracefulEnd.run(reads::stop, () -> run(repair, left)));
+      beforeChanges.run();
+      return GracefulEnd.run(reads::stop, () -> run(repair, left));
     }
   }
 

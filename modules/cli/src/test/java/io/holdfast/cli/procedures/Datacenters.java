@@ -134,9 +134,13 @@ final class Datacenters implements AutoCloseable {
   }
 
   CqlSession connect(String role, String password) {
+    return connect(east, role, password);
+  }
+
+  CqlSession connect(EmbeddedCassandra node, String role, String password) {
     return CqlSession.builder()
-        .addContactPoint(east.contactPoint())
-        .withLocalDatacenter(east.datacenter())
+        .addContactPoint(node.contactPoint())
+        .withLocalDatacenter(node.datacenter())
         .withAuthCredentials(role, password)
         .withConfigLoader(
             DriverConfigLoader.programmaticBuilder()

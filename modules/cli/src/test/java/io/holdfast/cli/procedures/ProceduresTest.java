@@ -100,7 +100,7 @@ class ProceduresTest {
   void upgradesARelease() throws Exception {
     String migrate = new Steps("upgrading.md", "# Upgrading").last();
     try (Deployment nodes = new Deployment(west.contactPoint(), folder);
-        CqlSession unrelated = datacenters.connect(ADMINISTRATOR, PASSWORD)) {
+        CqlSession unrelated = datacenters.connect(west, ADMINISTRATOR, PASSWORD)) {
       Node old = nodes.start(new Release("1908ca47"), Datacenters.config(west, ADMINISTRATOR));
       old.run("ready", "subscribe", "append Order|1 Counted", "append Order|2 Counted");
       grantAndRepair();

@@ -124,8 +124,8 @@ public final class ExclusiveUse {
   }
 
   /** See {@link StoreLock#lock}. */
-  public void lock(String command, UUID generation) {
-    withTable(() -> lock.lock(command, generation));
+  public boolean lock(String command, UUID generation) {
+    return requests.has(StoreLockTable.DEFINITION) && lock.lock(command, generation);
   }
 
   /** See {@link StoreLock#stopWriters}. */

@@ -61,6 +61,8 @@ public final class RestorePreparation {
               .formatted(keyspace));
     }
     SchemaRights.require(replicas, signs.get(0).replaceFirst("\\..*", ""));
+    // Refuses a table that cannot be dropped, before the command locks the store.
+    tables().stream().filter(names::contains).forEach(this::describe);
   }
 
   /** The tables that are emptied. Nodes that still run stop working when the first is dropped. */
