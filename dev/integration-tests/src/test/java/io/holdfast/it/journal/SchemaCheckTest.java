@@ -91,7 +91,7 @@ class SchemaCheckTest {
                 "SELECT table_name FROM system_schema.tables WHERE keyspace_name = ?", keyspace)
             .map(row -> row.getString(0))
             .all();
-    assertThat(tables).hasSize(18);
+    assertThat(tables).hasSize(19);
     for (String table : tables) {
       CASSANDRA
           .session()

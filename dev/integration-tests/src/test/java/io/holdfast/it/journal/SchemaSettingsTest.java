@@ -117,12 +117,12 @@ class SchemaSettingsTest {
           .hasMessageContainingAll("schema version 11", "versions 1 to 10", keyspace);
     }
     // A node creates nothing in a keyspace of a later version.
-    assertThat(tables()).doesNotContain("snapshot_chunks").hasSize(17);
+    assertThat(tables()).doesNotContain("snapshot_chunks").hasSize(18);
     setVersion("10");
     try (JournalSystem journal = start("")) {
       assertThat(journal.replay("a").texts()).containsExactly("1");
     }
-    assertThat(tables()).hasSize(18);
+    assertThat(tables()).hasSize(19);
 
     CASSANDRA
         .session()
