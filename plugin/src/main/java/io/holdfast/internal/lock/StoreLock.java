@@ -41,16 +41,18 @@ public record StoreLock(Storage storage, String keyspace) {
    * @throws IllegalArgumentException if another command holds the lock
    */
   public boolean lock(String command, UUID generation) {
-    LockState before = change(
-        found -> {
-          if (found.holder() != null && !command.equals(found.holder())) {
-            throw new IllegalArgumentException(
-                "Keyspace '%s' is locked by `holdfast %s`. %s."
-                    .formatted(keyspace, found.holder(), LockState.REMEDY));
-          }
-          // The new generation shuts all builds out, and a restore may bring an earlier version.
-          return new LockState(generation, command, 0);
-        });
+    LockState before =
+        change(
+            found -> {
+              if (found.holder() != null && !command.equals(found.holder())) {
+                throw new IllegalArgumentException(
+                    "Keyspace '%s' is locked by `holdfast %s`. %s."
+                        .formatted(keyspace, found.holder(), LockState.REMEDY));
+              }
+              // The new generation shuts all builds out, and a restore may bring an earlier
+              // version.
+              return new LockState(generation, command, 0);
+            });
     stopWriters();
     return before.holder() != null;
   }
@@ -79,10 +81,11 @@ public record StoreLock(Storage storage, String keyspace) {
    * @return whether there was anything to end
    */
   public boolean withdraw(int schemaVersion) {
-    LockState before = change(
-        found ->
-            new LockState(
-                found.generation(), null, Math.min(found.minSchemaVersion(), schemaVersion)));
+    LockState before =
+        change(
+            found ->
+                new LockState(
+                    found.generation(), null, Math.min(found.minSchemaVersion(), schemaVersion)));
     return before.holder() != null || before.minSchemaVersion() > schemaVersion;
   }
 

@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * The state in which a command has the store for itself. It refuses while it sees a node, and locks
- * out those that it cannot see. Closing unlocks the store, unless the changes of this run or of an interrupted one are unfinished.
+ * out those that it cannot see. Closing unlocks the store, unless the changes of this run or of an
+ * interrupted one are unfinished.
  */
 public final class StoppedNodes implements AutoCloseable {
   private final ExclusiveUse store;

@@ -217,7 +217,9 @@ final class Planner {
 
   private boolean isRunning(UUID writer) {
     WriterRow row = writers.byId().get(writer);
-    return !stopped && row != null && WriterState.of(row.entry(), Instant.now()) == WriterState.WRITING;
+    return !stopped
+        && row != null
+        && WriterState.of(row.entry(), Instant.now()) == WriterState.WRITING;
   }
 
   /** The tables of a backup may be from different moments. */

@@ -18,8 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntSupplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -94,7 +92,8 @@ public final class RepairCommand extends KeyspaceCommand {
     }
     try (StoppedNodes locked = StoppedNodes.lock(store, "repair", otherwise, this::tell)) {
       keyspace.holdLock(locked.generation());
-      tell("No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
+      tell(
+          "No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
       int code = repair(keyspace, consent, locked::beginChanges);
       locked.finish();
       return code;
