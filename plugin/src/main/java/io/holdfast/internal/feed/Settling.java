@@ -11,6 +11,7 @@ import io.holdfast.internal.fence.Parallel;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,14 +37,20 @@ final class Settling {
 
   /** The wait for the next row of a log. */
   private static final class Wait {
+    final UUID writer;
     final LogRow row;
-    final Moment since;
+
+    /** When the log last grew, or the row was last asked for. */
+    Moment since;
+
+    long logEnd;
     boolean isAsked;
 
     /** By index; null until the reader can pass the row with them. */
     @Nullable List<Verdict> verdicts;
 
-    Wait(LogRow row, Moment since) {
+    Wait(UUID writer, LogRow row, Moment since) {
+      this.writer = writer;
       this.row = row;
       this.since = since;
     }
@@ -57,6 +64,9 @@ final class Settling {
   private final Map<UUID, Wait> waits = new HashMap<>();
   private boolean asksForAwaited;
 
+  /** The last row that was asked for although its writer might have settled it. */
+  private @Nullable Wait lastSilent;
+
   Settling(LogCursor.Node node, RowSelection selection, Stalls stalls, Steps steps) {
     this.node = node;
     this.selection = selection;
@@ -66,7 +76,9 @@ final class Settling {
   }
 
   /**
-   * Asks for the rows whose writers have had their time.
+   * Asks for the rows whose writers have fallen silent. That costs some nine requests for each
+   * entry, and an overloaded Cassandra makes all writers seem silent. So of the rows that their
+   * writers may still settle, it asks for one at a time.
    *
    * @return when to call again; empty if no log waits at an unsettled row
    */
@@ -74,19 +86,35 @@ final class Settling {
     forgetSettled(open);
     Duration delay = node.settings().settleDelay();
     Duration soonest = delay;
+    Wait longestSilent = null;
     for (UUID id : open.ids()) {
       Optional<LogRow> row = open.unsettled(id);
       if (row.isPresent()) {
-        Wait wait = waits.computeIfAbsent(id, first -> new Wait(row.get(), node.clocks().now()));
+        Wait wait = waitAt(open, id, row.get());
         Duration left = node.clocks().remaining(delay, wait.since);
-        if (left.isZero() || open.isReadWhole(id)) {
-          ask(open, id, wait);
-        } else if (left.compareTo(soonest) < 0) {
-          soonest = left;
+        if (open.isReadWhole(id)) {
+          ask(open, wait);
+        } else if (!left.isZero()) {
+          soonest = Collections.min(List.of(soonest, left));
+        } else if (longestSilent == null || longestSilent.since.isAfter(wait.since)) {
+          longestSilent = wait;
         }
       }
     }
+    if (longestSilent != null && (lastSilent == null || !lastSilent.isAsked)) {
+      lastSilent = longestSilent;
+      ask(open, longestSilent);
+    }
     return waits.isEmpty() ? Optional.empty() : Optional.of(soonest);
+  }
+
+  private Wait waitAt(OpenLogs open, UUID id, LogRow row) {
+    Wait wait = waits.computeIfAbsent(id, first -> new Wait(id, row, node.clocks().now()));
+    if (wait.logEnd != open.nextToRead(id)) {
+      wait.logEnd = open.nextToRead(id);
+      wait.since = node.clocks().now();
+    }
+    return wait;
   }
 
   private void forgetSettled(OpenLogs open) {
@@ -97,11 +125,13 @@ final class Settling {
     return open.unsettled(id).filter(row -> row.position() == wait.row.position()).isPresent();
   }
 
-  private void ask(OpenLogs open, UUID id, Wait wait) {
+  private void ask(OpenLogs open, Wait wait) {
     if (wait.isAsked) {
       return;
     }
+    UUID id = wait.writer;
     wait.isAsked = true;
+    wait.since = node.clocks().now();
     steps.then(
         node.verdicts()
             .decideRow(id, wait.row, index -> selection.needs(open.numberOf(id), wait.row, index)),

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 final class SimulatedReader {
   private static final String STORE = "0123456789abcdef";
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final FeedSettings SETTINGS =
+  static final FeedSettings SETTINGS =
       new FeedSettings(
           Optional.empty(),
           SECOND,
