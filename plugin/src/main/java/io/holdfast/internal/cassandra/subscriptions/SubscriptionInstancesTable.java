@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.subscriptions.InstanceRow.Progress;
 import io.holdfast.internal.cassandra.table.Statements;
@@ -13,9 +14,13 @@ import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -67,14 +72,22 @@ public final class SubscriptionInstancesTable {
       DEFINITION.statement(
           "UPDATE %s.subscription_instances USING TTL ? SET reported_at = ? WHERE name = ? AND instance = ?");
 
+  private static final TableStatement SELECT_BEATS =
+      DEFINITION.statement(
+          "SELECT name, reported_at FROM %s.subscription_instances WHERE name IN ? AND instance = ?");
+
   /** The number of the row of a pulse, whose id is the name. */
   private static final int PULSE = -2;
 
   /** The number of the row whose owner may replay parked events. */
   private static final int REPLAYS = -1;
 
+  private record BeatRead(String pulse, CompletableFuture<Optional<Instant>> beat) {}
+
   private final Requests requests;
   private final Statements statements;
+  private final GroupCommit<BeatRead> beatReads =
+      new GroupCommit<>(1, Integer.MAX_VALUE, this::readBeats);
 
   public SubscriptionInstancesTable(Requests requests, Statements statements) {
     this.requests = requests;
@@ -155,14 +168,32 @@ public final class SubscriptionInstancesTable {
         .thenApply(stored -> null);
   }
 
+  /** Callers share their requests, because a status needs the pulse of each idle instance. */
   public CompletionStage<Optional<Instant>> lastBeat(UUID pulse) {
+    BeatRead read = new BeatRead(pulse.toString(), new CompletableFuture<>());
+    return beatReads.join(read).thenCompose(done -> read.beat());
+  }
+
+  private CompletionStage<Void> readBeats(List<BeatRead> reads) {
     return requests
-        .send(
-            statements.get(SELECT).bind(pulse.toString(), PULSE),
-            "read the subscriptions' pulse %s",
-            pulse)
-        .thenApply(
-            result -> Optional.ofNullable(result.one()).map(row -> row.getInstant("reported_at")));
+        .inLimits()
+        .readPartitions(
+            reads.stream().map(BeatRead::pulse).distinct().toList(),
+            some ->
+                requests.readAll(
+                    statements.get(SELECT_BEATS).bind(some, PULSE),
+                    () -> "read the pulses of subscriptions"))
+        .thenAccept(
+            rows -> {
+              Map<String, Row> found = new HashMap<>();
+              rows.forEach(row -> found.put(requireNonNull(row.getString("name")), row));
+              for (BeatRead read : reads) {
+                read.beat()
+                    .complete(
+                        Optional.ofNullable(found.get(read.pulse()))
+                            .map(row -> row.getInstant("reported_at")));
+              }
+            });
   }
 
   /** Replaces the holder of the lease for replays. Returns whether {@code next} holds it now. */
