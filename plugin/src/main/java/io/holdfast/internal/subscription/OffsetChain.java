@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * stored.
  *
  * <p>A transaction that has failed may have been committed all the same, and somebody else may have
- * committed one meanwhile. So the stored offset decides after each failure: it is the new one, the
- * old one, or another one. If it cannot be read, the database is probably away, and the stage
- * fails.
+ * committed one meanwhile. So the stored offset is read after each failure. Unless it is the old
+ * one, the instance must open the store again: even the new one may come from a former owner that
+ * has parked the event. If it cannot be read, the database is probably away, and the stage fails.
  */
 final class OffsetChain {
   /** An offset that this instance has read or tried to store, and the one that it tried next. */
@@ -85,7 +85,7 @@ final class OffsetChain {
     }
     return discreet(transaction.apply(change))
         .thenApply(done -> committed(tried))
-        .exceptionallyCompose(failure -> decide(tried, change, HandlerException.of(failure)));
+        .exceptionallyCompose(failure -> decide(change, HandlerException.of(failure)));
   }
 
   private ProgressStore.Commit committed(Link tried) {
@@ -95,14 +95,12 @@ final class OffsetChain {
   }
 
   private CompletionStage<ProgressStore.Commit> decide(
-      Link tried, OffsetChange change, HandlerException failure) {
+      OffsetChange change, HandlerException failure) {
     return discreet(read.get())
         .handle(
             (now, unknown) -> {
               if (unknown != null) {
                 throw failure.followedBy(HandlerException.of(unknown));
-              } else if (now.equals(tried.text) && !now.equals(change.before())) {
-                return committed(tried);
               }
               return now.equals(change.before()) && failure.unsettled().isEmpty()
                   ? failure.refusal(Blame.OUTAGE)

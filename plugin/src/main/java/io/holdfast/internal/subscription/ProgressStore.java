@@ -109,11 +109,22 @@ public interface ProgressStore {
         .orElseGet(() -> new ReportedProgress(local.handling()));
   }
 
+  /** Is called once, before the node runs an instance. */
+  default void meet(OffsetWitnesses witnesses) {}
+
   /** Whether offsets are stored with the effects. The instances' reports are only copies then. */
   boolean storesOffsets();
 
   /** Whether it lists parked events itself, so that a discarded one needs a mark. */
   default boolean listsParked() {
+    return false;
+  }
+
+  /**
+   * Whether a transaction that was given up, or that of a former owner, may still move the offset
+   * past an event of which only a row says that it is parked.
+   */
+  default boolean mayPassParkedLate() {
     return false;
   }
 

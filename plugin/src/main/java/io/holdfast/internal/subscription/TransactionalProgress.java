@@ -32,6 +32,11 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
     return true;
   }
 
+  @Override
+  public boolean mayPassParkedLate() {
+    return true;
+  }
+
   private CompletionStage<Optional<String>> text(int instance) {
     return local.handling().calls().ask(() -> handler.offset(instance));
   }

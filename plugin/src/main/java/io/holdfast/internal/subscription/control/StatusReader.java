@@ -100,9 +100,12 @@ public record StatusReader(LocalSubscription local) {
                     Optional.of("its offset cannot be read: " + FailureText.of(failure))));
   }
 
-  /** The status is needed most when the feed stops an instance: its error names the cause. */
+  /**
+   * The status is needed most when the feed is held up. A running instance soon names the cause;
+   * any other does not read the feed.
+   */
   private static CompletionStage<Lag> uncounted(Place place, Throwable failure) {
-    return place.state() == State.RETRYING || DamageException.in(failure).isPresent()
+    return place.state() != State.RUNNING || DamageException.in(failure).isPresent()
         ? completedFuture(new Lag(1, true, Duration.ZERO))
         : failedFuture(failure);
   }

@@ -153,7 +153,8 @@ final class EventSteps {
    * An instance and a replay never both get an event. If the instance has passed a parked event,
    * the feed only repeats it, and it stays parked. Otherwise the instance comes to it again, after
    * a reset, a rebuild or a crash. Its row is then removed first: a crash in between loses nothing,
-   * because the stored offset is still before the event.
+   * because the stored offset is still before the event. But if a late transaction may move that
+   * offset, the event must keep a row. It gets one that is due, so the instance has it replayed.
    */
   private CompletionStage<Input> admit(
       List<Delivery> event, List<ParkedEvent> own, Effect.Offer offer) {
@@ -161,6 +162,10 @@ final class EventSteps {
       if (queues.hasAdded(row) || PassedOffsets.hasPassed(offer.from(), row)) {
         return completedFuture(new Input.MustPark(event, Optional.empty()));
       }
+    }
+    if (!own.isEmpty() && local.progress().mayPassParkedLate()) {
+      return completedFuture(
+          mustPark(event, 0, "waits for a replay, because its instance has come to it again"));
     }
     Selection selection = offer.orders().selection();
     return InTurn.each(own, this::remove)
@@ -215,16 +220,16 @@ final class EventSteps {
   }
 
   private Input mustPark(List<Delivery> event, WaitReason reason) {
+    return mustPark(
+        event, reason instanceof WaitReason.Failed failed ? failed.attempts() : 0, reason.text());
+  }
+
+  private Input mustPark(List<Delivery> event, int attempts, String reason) {
     Delivery last = Backlog.last(event);
+    FeedOffset offset = event.size() == 1 ? last.offsetOfPart() : last.offset();
     return new Input.MustPark(
         event,
-        Optional.of(
-            local.newRow(
-                last.streamId(),
-                last.version(),
-                event.size() == 1 ? last.offsetOfPart() : last.offset(),
-                reason instanceof WaitReason.Failed failed ? failed.attempts() : 0,
-                reason.text())));
+        Optional.of(local.newRow(last.streamId(), last.version(), offset, attempts, reason)));
   }
 
   private CompletionStage<Input> handle(List<Delivery> events, Effect.Offer offer) {

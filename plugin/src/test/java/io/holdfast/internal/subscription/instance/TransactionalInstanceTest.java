@@ -9,12 +9,15 @@ import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.HandledAnswer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -155,6 +158,50 @@ class TransactionalInstanceTest {
     carryOutAll(instance, SECOND);
     assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(1L);
     assertThat(database.offset).contains(MemoryFeed.after(1).toString());
+  }
+
+  @Test
+  void keepsAParkedEventThatALateTransactionOfAFormerOwnerPasses() {
+    MemoryFeed feed = new MemoryFeed(2);
+    feed.append(1);
+    parkWithoutCommitting();
+    TestInstance successor = start(feed);
+
+    carryOutAll(successor, SECOND);
+    assertThat(database.offset).contains(MemoryFeed.after(1).toString());
+    assertThat(database.effects).isEmpty();
+    assertThat(store.parked()).extracting(ParkedEvent::version).contains(1L);
+  }
+
+  /** The offset is the one that the successor has tried to store, but the event is not handled. */
+  @Test
+  void takesNoTransactionOfAFormerOwnerForItsOwn() {
+    MemoryFeed feed = new MemoryFeed(2);
+    feed.append(1);
+    TestInstance successor = start(feed);
+    List<HandledAnswer> answers = successor.ask(1, 1);
+    store
+        .parked()
+        .add(
+            new ParkedEvent(
+                0, "s", 1, MemoryFeed.after(1), 1, "refused", Instant.EPOCH, UUID.randomUUID()));
+    database.offset = Optional.of(MemoryFeed.after(1).toString());
+
+    carryOutAll(successor, SECOND);
+    assertThat(answers).containsExactly(new HandledAnswer.Parked(1, "refused"));
+  }
+
+  /** Leaves the row of the first event, and the transaction that passes it in flight. */
+  private void parkWithoutCommitting() {
+    MemoryFeed feed = new MemoryFeed(2);
+    feed.append(1);
+    database.refused.add(1L);
+    TestInstance former = start(feed);
+    while (store.parked().isEmpty()) {
+      database.carryOut(0);
+      former.pass(SECOND);
+    }
+    assertThat(database.inFlight).hasSize(1);
   }
 
   @Test
