@@ -135,6 +135,14 @@ public final class Postgres implements AutoCloseable {
         "-U test -h 127.0.0.1 -p %s --clean --jobs %s -d postgres dump".formatted(port, jobs));
   }
 
+  /** Restores the last {@link #dump} as a SQL script, with {@code psql}. */
+  public void restoreScript() {
+    run(programs.resolve("pg_restore"), "--clean -f script dump");
+    run(
+        programs.resolve("psql"),
+        "-U test -h 127.0.0.1 -p %s -v ON_ERROR_STOP=1 -f script postgres".formatted(port));
+  }
+
   private void run(Path program, String arguments) {
     List<String> command =
         new ArrayList<>(

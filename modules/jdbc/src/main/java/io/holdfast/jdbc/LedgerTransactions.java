@@ -10,6 +10,7 @@ import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.subscription.LedgerStore;
+import io.holdfast.internal.subscription.OffsetWitnesses;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +54,11 @@ final class LedgerTransactions implements LedgerStore {
   }
 
   @Override
+  public void meet(OffsetWitnesses witnesses) {
+    memory.meet(witnesses);
+  }
+
+  @Override
   public Class<?> payloadType() {
     return definition.payloadType();
   }
@@ -64,7 +70,7 @@ final class LedgerTransactions implements LedgerStore {
 
   @Override
   public CompletionStage<Contents> open(int instance) throws Exception {
-    database.prepare(!memory.hasHadOffset());
+    database.prepare(memory.mayBegin());
     CompletableFuture<Contents> found = new CompletableFuture<>();
     database.write(
         transaction -> {
@@ -125,7 +131,7 @@ final class LedgerTransactions implements LedgerStore {
   @Override
   public CompletionStage<?> replaceOffsets(
       Map<Integer, String> before, Map<Integer, String> changed) throws Exception {
-    database.prepare(!memory.hasHadOffset());
+    database.prepare(memory.mayBegin());
     database.exclusively(
         transaction -> {
           Ledger ledger = transaction.ledger();

@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import io.holdfast.eventstore.Blocking;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
 import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.OffsetWitnesses;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.Scheduler;
+import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Whether this node has seen an offset of the read model. From then on, a database without one is
- * damaged or being restored. Its other tables may still have the effects, so it is no beginning.
+ * Whether a running node has seen an offset of the read model. From then on, a database without one
+ * is damaged or being restored. Its other tables may still have the effects, so it is no beginning.
  *
  * <p>Single instances may lack an offset, because a backup may be from a time with fewer of them.
  * The versions of the streams then keep events from being applied twice. Thread-safe.
@@ -25,6 +28,32 @@ final class OffsetMemory {
   private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
   private final CompletableFuture<Boolean> seen = new CompletableFuture<>();
+  private volatile @Nullable OffsetWitnesses witnesses;
+  private volatile boolean hasAsked;
+
+  void meet(OffsetWitnesses others) {
+    witnesses = others;
+    seen.minimalCompletionStage().thenRun(others::join);
+  }
+
+  /** Whether a database without offsets is a new one. Blocks while it asks the other nodes. */
+  boolean mayBegin() {
+    OffsetWitnesses others = witnesses;
+    if (others != null && !hasHadOffset()) {
+      try {
+        if (Blocking.await(others.exist())) {
+          remember();
+        }
+      } catch (RuntimeException e) {
+        throw new OutageException(
+            "waits until all members of the cluster have said whether the read model has had an offset: "
+                + e,
+            null);
+      }
+      hasAsked = true;
+    }
+    return !hasHadOffset();
+  }
 
   boolean hasHadOffset() {
     return seen.isDone();
@@ -34,12 +63,17 @@ final class OffsetMemory {
     seen.complete(true);
   }
 
-  /** Looks for the first offset, because a node that runs no instance may take one over later. */
+  /**
+   * Looks for the first offset, because a node that runs no instance may take one over later. By
+   * then, the witnesses of today may have stopped.
+   */
   void watch(Database database, Scheduler scheduler, ExecutionContext blocking) {
     Runnable look =
         () -> {
           try {
-            database.read();
+            if (hasAsked || mayBegin()) {
+              database.read();
+            }
           } catch (Exception ignored) {
             // The instances report the failures of the database.
           }

@@ -55,6 +55,11 @@ final class LedgerProgress implements ProgressStore {
   }
 
   @Override
+  public void meet(OffsetWitnesses witnesses) {
+    ledger.meet(witnesses);
+  }
+
+  @Override
   public boolean storesOffsets() {
     return true;
   }

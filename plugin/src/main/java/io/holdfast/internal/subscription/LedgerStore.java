@@ -105,6 +105,9 @@ public interface LedgerStore extends TransactionalFeedHandler {
   /** Is called once, before all transactions. */
   void attach(Host host);
 
+  /** Is called once, before {@link #open}. */
+  default void meet(OffsetWitnesses witnesses) {}
+
   /**
    * The class of the payloads that the handler takes. The subscription leaves out events of other
    * known types. The store still gets erased events, and those of unknown types.

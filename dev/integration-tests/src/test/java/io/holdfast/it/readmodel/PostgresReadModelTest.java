@@ -122,7 +122,14 @@ class PostgresReadModelTest extends ReadModelContract {
   @ValueSource(strings = {"guests", "rooms"})
   void waitsForTheEndOfPgRestore(String stalling) throws SQLException {
     createStallingTable(stalling, 1);
-    assertWaitsForPgRestore(1, "Unless a restore is still filling them");
+    assertWaitsFor(() -> postgres.restoreDump(1), 1, "Unless a restore is still filling them");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"guests", "rooms"})
+  void waitsForTheEndOfAScriptOfPgDump(String stalling) throws SQLException {
+    createStallingTable(stalling, 1);
+    assertWaitsFor(postgres::restoreScript, 1, "Unless a restore is still filling them");
   }
 
   /**
@@ -141,7 +148,7 @@ class PostgresReadModelTest extends ReadModelContract {
         INSERT INTO holdfast_batches SELECT 'other', nr, 0, 1, text FROM %1$s;
         INSERT INTO holdfast_parked SELECT 'other', text, nr, text FROM %1$s"""
             .formatted("guests WHERE nr < 100"));
-    assertWaitsForPgRestore(2, "pg_restore is connected");
+    assertWaitsFor(() -> postgres.restoreDump(2), 2, "pg_restore is connected");
   }
 
   private void createStallingTable(String table, int rows) {
@@ -153,7 +160,7 @@ class PostgresReadModelTest extends ReadModelContract {
             .formatted(table, rows));
   }
 
-  private void assertWaitsForPgRestore(int jobs, String error) throws SQLException {
+  private void assertWaitsFor(Runnable restore, int jobs, String error) throws SQLException {
     log.execute("CREATE TABLE totals AS SELECT 0 AS total");
     then =
         (connection, event) -> EffectLog.execute(connection, "UPDATE totals SET total = total + 1");
@@ -167,7 +174,7 @@ class PostgresReadModelTest extends ReadModelContract {
     CompletionStage<Void> restored;
     try (Connection gate = DriverManager.getConnection(postgres.url())) {
       EffectLog.execute(gate, "SELECT pg_advisory_lock(7)");
-      restored = restoreDump(jobs);
+      restored = begin(restore);
       await()
           .until(() -> log.count("pg_locks WHERE locktype = 'advisory' AND NOT granted") == jobs);
       awaitError(model, error);
@@ -192,7 +199,7 @@ class PostgresReadModelTest extends ReadModelContract {
     try (Connection gate = pool.getConnection()) {
       gate.setAutoCommit(false);
       EffectLog.execute(gate, "SELECT * FROM agents");
-      restored = restoreDump(1);
+      restored = begin(() -> postgres.restoreDump(1));
       await().until(() -> log.count(blockedSessions()) > 0);
       model = start();
       awaitError(model, "pg_restore is connected");
@@ -203,9 +210,8 @@ class PostgresReadModelTest extends ReadModelContract {
     assertComplete(model);
   }
 
-  private static CompletionStage<Void> restoreDump(int jobs) {
-    return CompletableFuture.runAsync(
-        () -> postgres.restoreDump(jobs), task -> new Thread(task).start());
+  private static CompletionStage<Void> begin(Runnable restore) {
+    return CompletableFuture.runAsync(restore, task -> new Thread(task).start());
   }
 
   /** Each upgrade stands for an order, which is appended after the booking of its customer. */

@@ -2,11 +2,13 @@
 package io.holdfast.internal.subscription.control;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.typesafe.config.Config;
 import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.pekko.RemovedMembers;
 import io.holdfast.internal.subscription.Build;
+import io.holdfast.internal.subscription.OffsetWitnesses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,8 @@ import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
@@ -28,7 +32,7 @@ import org.apache.pekko.pattern.Patterns;
  * The members of Pekko's cluster, which show what they have by the names of actors. With a store in
  * memory, the node is alone. Thread-safe.
  */
-final class ClusterMembers implements Members {
+final class ClusterMembers implements Members, OffsetWitnesses {
   private static final String SETTINGS = "pekko.cluster.sharded-daemon-process.";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -143,6 +147,22 @@ final class ClusterMembers implements Members {
     return ask(
         reachable(),
         List.of(keeperName() + "/" + instance, PluginActors.pathOfDaemon(process, instance)));
+  }
+
+  @Override
+  public CompletionStage<Boolean> exist() {
+    return view().isUp()
+        ? ask(others(), List.of(witnessName()))
+        : failedFuture(new IllegalStateException("this node is not up in its cluster"));
+  }
+
+  @Override
+  public void join() {
+    system.systemActorOf(Behaviors.empty(), witnessName(), Props.empty());
+  }
+
+  private String witnessName() {
+    return actorName("witness");
   }
 
   private Stream<Member> reachable() {

@@ -179,6 +179,7 @@ final class SubscriptionStart {
         .thenApply(
             done -> {
               local.meters(); // They show zeros on a node without instances.
+              local.progress().meet(members);
               marker.ifPresent(actor -> offer(local, members, succession, actor));
               return new Started(
                   local, InstanceKeeper.start(system, local, registry, members, succession));
