@@ -24,7 +24,7 @@ jobs:
           - name: histories of the peer
             options: -pl modules/cli -Dtest=PeerHistoriesTest -Dholdfast.test.seeds=200
           - name: replicas
-            options: -pl dev/integration-tests -Pexhaustive -Dtest=LostReplicasTest,ThreeReplicasTest,RaisedReplicationTest,ManyStreamsMoveTest,StoppedProcessTest,ManyWritersTest,StartFailuresTest,MovedCassandraTest,CutOffClaimsTest,SharedStreamsTest,RolloutTest,StandInsTest
+            options: -pl dev/integration-tests -Pexhaustive -Dtest=LostReplicasTest,ThreeReplicasTest,RaisedReplicationTest,ManyStreamsMoveTest,StoppedProcessTest,ManyWritersTest,StartFailuresTest,MovedCassandraTest,CutOffClaimsTest,SharedStreamsTest,RolloutTest,StandInsTest,RemoteReplicasTest,GuardrailsTest
           - name: larger amounts
             options: -pl dev/integration-tests -Pexhaustive -Dtest=CombinationsTest,ClusterEventStoreTest,LiveEventsTest,RebalancingTest,ConnectionCutTest,SnapshotStoreTest,ErasedKeyFilesTest,KeptDeletionsExpiryTest,TestCassandraEndTest,OpenRowsTest
           - name: backup and restore
