@@ -70,7 +70,7 @@ final class LedgerTransactions implements LedgerStore {
 
   @Override
   public CompletionStage<Contents> open(int instance) throws Exception {
-    database.prepare(memory.mayBegin());
+    database.prepare(memory.mayBegin(database));
     CompletableFuture<Contents> found = new CompletableFuture<>();
     database.write(
         transaction -> {
@@ -131,7 +131,7 @@ final class LedgerTransactions implements LedgerStore {
   @Override
   public CompletionStage<?> replaceOffsets(
       Map<Integer, String> before, Map<Integer, String> changed) throws Exception {
-    database.prepare(memory.mayBegin());
+    database.prepare(memory.mayBegin(database));
     database.exclusively(
         transaction -> {
           Ledger ledger = transaction.ledger();

@@ -36,23 +36,39 @@ final class OffsetMemory {
     seen.minimalCompletionStage().thenRun(others::join);
   }
 
-  /** Whether a database without offsets is a new one. Blocks while it asks the other nodes. */
-  boolean mayBegin() {
+  /** Whether the database is a new one. Blocks while it reads that, and asks the other nodes. */
+  boolean mayBegin(Database database) {
+    look(database);
+    ask();
+    return !hasHadOffset();
+  }
+
+  private void look(Database database) {
+    try {
+      if (!hasHadOffset()) {
+        database.read();
+      }
+    } catch (Exception ignored) {
+      // The instances report the failures of the database.
+    }
+  }
+
+  private void ask() {
     OffsetWitnesses others = witnesses;
-    if (others != null && !hasHadOffset()) {
-      try {
-        if (Blocking.await(others.exist())) {
-          remember();
-        }
-      } catch (RuntimeException e) {
-        throw new OutageException(
-            "waits until all members of the cluster have said whether the read model has had an offset: "
-                + e,
-            null);
+    if (others == null || hasHadOffset()) {
+      return;
+    }
+    try {
+      if (Blocking.await(others.exist())) {
+        remember();
       }
       hasAsked = true;
+    } catch (RuntimeException e) {
+      throw new OutageException(
+          "no offset could be read, and not all members of the cluster have said whether there was one: "
+              + e,
+          null);
     }
-    return !hasHadOffset();
   }
 
   boolean hasHadOffset() {
@@ -70,12 +86,13 @@ final class OffsetMemory {
   void watch(Database database, Scheduler scheduler, ExecutionContext blocking) {
     Runnable look =
         () -> {
+          look(database);
           try {
-            if (hasAsked || mayBegin()) {
-              database.read();
+            if (!hasAsked) {
+              ask();
             }
-          } catch (Exception ignored) {
-            // The instances report the failures of the database.
+          } catch (OutageException ignored) {
+            // The next look asks again.
           }
         };
     Cancellable watch =

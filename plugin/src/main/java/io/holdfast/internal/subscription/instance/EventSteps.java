@@ -21,6 +21,7 @@ import io.holdfast.internal.subscription.ProgressStore.Session;
 import io.holdfast.internal.subscription.Selection;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -47,6 +48,9 @@ final class EventSteps {
   /** The offset at the last inspection. */
   private @Nullable FeedOffset inspectedAt;
 
+  /** The rows of an event that is handled by now, until they are removed. */
+  private List<ParkedEvent> handledRows = List.of();
+
   EventSteps(
       LocalSubscription local,
       Subscription definition,
@@ -71,8 +75,8 @@ final class EventSteps {
   }
 
   CompletionStage<Input> open(FeedOffset reported) {
-    return session
-        .open(reported)
+    return removeHandledRows()
+        .thenCompose(removed -> session.open(reported))
         .thenCompose(
             found ->
                 found.isEmpty()
@@ -154,7 +158,7 @@ final class EventSteps {
    * the feed only repeats it, and it stays parked. Otherwise the instance comes to it again, after
    * a reset, a rebuild or a crash. Its row is then removed first: a crash in between loses nothing,
    * because the stored offset is still before the event. But if a late transaction may move that
-   * offset, the event must keep a row. It gets one that is due, so the instance has it replayed.
+   * offset, the row stays until the instance's own transaction is committed.
    */
   private CompletionStage<Input> admit(
       List<Delivery> event, List<ParkedEvent> own, Effect.Offer offer) {
@@ -163,20 +167,35 @@ final class EventSteps {
         return completedFuture(new Input.MustPark(event, Optional.empty()));
       }
     }
-    if (!own.isEmpty() && local.progress().mayPassParkedLate()) {
-      return completedFuture(
-          mustPark(event, 0, "waits for a replay, because its instance has come to it again"));
+    if (own.isEmpty() || !local.progress().mayPassParkedLate()) {
+      return InTurn.each(own, this::remove).thenCompose(removed -> decide(event, offer));
     }
+    List<ParkedEvent> found = new ArrayList<>();
+    return InTurn.each(own, row -> rows.rowsOf(row).thenAccept(found::addAll))
+        .thenCompose(read -> decide(event, offer))
+        .thenCompose(
+            result -> {
+              handledRows = result instanceof Input.Passed ? found : List.of();
+              return removeHandledRows()
+                  .handle((done, failure) -> failure == null ? result : unknown(event, failure));
+            });
+  }
+
+  private CompletionStage<Void> removeHandledRows() {
+    return rows.removeRows(handledRows).thenRun(() -> handledRows = List.of());
+  }
+
+  private CompletionStage<Input> decide(List<Delivery> event, Effect.Offer offer) {
     Selection selection = offer.orders().selection();
-    return InTurn.each(own, this::remove)
-        .thenCompose(removed -> queues.ahead(event.get(0)))
+    return queues
+        .ahead(event.get(0))
         .thenCompose(
             first ->
                 first.isEmpty()
                     ? completedFuture(Optional.<WaitRule.First>empty())
                     : WaitReason.ofFirst(first.get(), selection)
                         .thenApply(reason -> Optional.of(new WaitRule.First(first.get(), reason))))
-        .thenCompose(ahead -> carryOut(rule().atArrival(event.get(0), ahead), event, offer));
+        .thenCompose(ahead -> carryOut(rule(event).atArrival(event.get(0), ahead), event, offer));
   }
 
   /** An owner that was replaced must not remove a row of its successor. */
@@ -197,8 +216,11 @@ final class EventSteps {
                         }));
   }
 
-  private WaitRule rule() {
-    return new WaitRule(local.handling().policy(), local.settings().maxAttempts(), queues.count());
+  private WaitRule rule(List<Delivery> event) {
+    return new WaitRule(
+        local.handling().policy(),
+        local.settings().maxAttempts(),
+        queues.countBeside(event.get(0)));
   }
 
   private CompletionStage<Input> carryOut(
@@ -220,16 +242,16 @@ final class EventSteps {
   }
 
   private Input mustPark(List<Delivery> event, WaitReason reason) {
-    return mustPark(
-        event, reason instanceof WaitReason.Failed failed ? failed.attempts() : 0, reason.text());
-  }
-
-  private Input mustPark(List<Delivery> event, int attempts, String reason) {
     Delivery last = Backlog.last(event);
-    FeedOffset offset = event.size() == 1 ? last.offsetOfPart() : last.offset();
     return new Input.MustPark(
         event,
-        Optional.of(local.newRow(last.streamId(), last.version(), offset, attempts, reason)));
+        Optional.of(
+            local.newRow(
+                last.streamId(),
+                last.version(),
+                event.size() == 1 ? last.offsetOfPart() : last.offset(),
+                reason instanceof WaitReason.Failed failed ? failed.attempts() : 0,
+                reason.text())));
   }
 
   private CompletionStage<Input> handle(List<Delivery> events, Effect.Offer offer) {
@@ -288,7 +310,7 @@ final class EventSteps {
     // While the node stops, the handler may lack something that has stopped already.
     return Backlog.isSingle(events)
             && !local.isNodeStopping()
-            && rule().afterFailure(refused.blame(), offer.attempts() + 1, refused.error())
+            && rule(events).afterFailure(refused.blame(), offer.attempts() + 1, refused.error())
                 instanceof WaitRule.Park park
         ? mustPark(events, park.reason())
         : new Input.Refused(events, refused.blame() != Blame.OUTAGE, refused.error());

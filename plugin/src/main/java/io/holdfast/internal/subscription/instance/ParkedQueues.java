@@ -60,6 +60,11 @@ final class ParkedQueues {
     return count;
   }
 
+  /** The count without one event. If that has a row already, it needs no more room. */
+  OptionalInt countBeside(Delivery event) {
+    return count.isPresent() && mayHave(event) ? OptionalInt.of(count.getAsInt() - 1) : count;
+  }
+
   /** Must precede the first delivery of each reading. */
   CompletionStage<?> open() {
     added.clear();

@@ -13,7 +13,7 @@ import java.util.OptionalInt;
  * ordered policy, no event goes to the handler while an earlier one of its stream is parked. A pure
  * function.
  *
- * @param parked how many events the instance has parked; empty if they cannot be counted
+ * @param parked how many other events the instance has parked; empty if they cannot be counted
  */
 record WaitRule(FailurePolicy policy, int maxAttempts, OptionalInt parked) {
   /**
