@@ -365,6 +365,11 @@ final class ModelWriterList {
     /** The previous step, which tells what the writer does with the next answer. */
     private String previous = "";
 
+    /** These tell whether the writer waits for further candidates. */
+    private long firstProposed;
+
+    private int seenCandidates;
+
     View(int writer) {
       this.writer = writer;
     }
@@ -417,6 +422,8 @@ final class ModelWriterList {
     @Override
     public CompletionStage<Void> propose(UUID writer, long number, Instant now) {
       candidates.computeIfAbsent(place(number), first -> new TreeSet<>()).add(writer);
+      firstProposed = firstProposed == 0 ? number : firstProposed;
+      seenCandidates = 0;
       return completedFuture(null);
     }
 
@@ -427,15 +434,18 @@ final class ModelWriterList {
     @Override
     public CompletionStage<Optional<List<Candidate>>> readCandidates(long number) {
       return request(
-          writer + " reads the candidates for " + number,
+          "%s reads the candidates for %s, having seen %s, and begun at %s"
+              .formatted(writer, number, seenCandidates, firstProposed),
           false,
-          pair ->
-              read(pair, number).isEmpty()
-                  ? Optional.of(
-                      requireNonNull(candidates.get(place(number))).stream()
-                          .map(id -> new Candidate(id, Instant.EPOCH, "", 0))
-                          .toList())
-                  : Optional.empty());
+          pair -> {
+            if (!read(pair, number).isEmpty()) {
+              return Optional.empty();
+            }
+            TreeSet<UUID> found = requireNonNull(candidates.get(place(number)));
+            seenCandidates = found.size();
+            return Optional.of(
+                found.stream().map(id -> new Candidate(id, Instant.EPOCH, "", 0)).toList());
+          });
     }
 
     @Override
