@@ -17,7 +17,7 @@ public final class ForeignOffsetException extends IllegalArgumentException {
    */
   public ForeignOffsetException(FeedOffset offset, String why) {
     super(
-        "offset %s %s; offsets of one store mean nothing in another: begin with FeedOffset.beginning() or since(time), or read the store that it belongs to"
+        "offset %s %s; offsets of one store mean nothing in another: begin with FeedOffset.beginning() or since(time), or read the store that it belongs to. For a SQL read model, call rebuild"
             .formatted(offset, why));
     this.offset = offset;
   }

@@ -148,7 +148,7 @@ public enum FindingKind {
       "The subscription has read further than the writer logs go, or in another keyspace, so it"
           + " would miss events. This is so after a restore of an older backup.",
       "Pause the subscription, empty what its handler fills, reset it to the beginning, and resume"
-          + " it: holdfast subscriptions --help."),
+          + " it: holdfast subscriptions --help. For a SQL read model, also call its rebuild."),
   STALE_COPIES(
       Level.DAMAGE,
       Subject.STREAM,
