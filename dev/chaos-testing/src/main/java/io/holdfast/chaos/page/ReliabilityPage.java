@@ -152,6 +152,9 @@ public final class ReliabilityPage {
 
   /** Names each bug that a run has missed, or that has no run. */
   private String plantedBugs() {
+    if (planted.isEmpty()) {
+      return "No kept run has a planted bug.\n";
+    }
     List<String> missed = new ArrayList<>();
     int found = 0;
     for (String bug : bugs) {
