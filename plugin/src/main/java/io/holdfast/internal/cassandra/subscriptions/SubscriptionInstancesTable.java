@@ -74,7 +74,8 @@ public final class SubscriptionInstancesTable {
 
   private static final TableStatement SELECT_BEATS =
       DEFINITION.statement(
-          "SELECT name, reported_at FROM %s.subscription_instances WHERE name IN ? AND instance = ?");
+          "SELECT name, owner, generation, feed_offset, state, attempts, error, reported_at, pulse"
+              + " FROM %s.subscription_instances WHERE name IN ? AND instance = ?");
 
   /** The number of the row of a pulse, whose id is the name. */
   private static final int PULSE = -2;
