@@ -160,7 +160,7 @@ class CheckCommandTest {
       assertThat(exit).isZero();
       assertThat(page)
           .content()
-          .contains("In 1 run, 3 operations were acknowledged", "No run has tried `fencing_off`.");
+          .contains("In 1 run, 3 operations were acknowledged", "No kept run has a planted bug.");
     }
     assertThat(runs).isDirectoryContaining("glob:**/seed-42.json");
   }
