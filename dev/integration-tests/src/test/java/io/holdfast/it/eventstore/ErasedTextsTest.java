@@ -322,15 +322,20 @@ class ErasedTextsTest {
   @Test
   void databaseThatQuotesItsFailedTransaction() {
     append(new Counted(1), new Called(ann, marker));
+    CompletableFuture<Void> retry = new CompletableFuture<>();
     Database broken =
         new Database() {
+          private final AtomicBoolean hasFailed = new AtomicBoolean();
           private volatile String aborted = "";
 
           @Override
           public CompletionStage<Optional<String>> offset(int instance) {
-            return aborted.isEmpty()
-                ? super.offset(instance)
-                : failedFuture(new IllegalStateException(aborted));
+            if (aborted.isEmpty()) {
+              return super.offset(instance);
+            }
+            // The failure of a retry replaces that of the transaction in the status.
+            return (hasFailed.getAndSet(true) ? retry : completedFuture(null))
+                .thenCompose(now -> failedFuture(new IllegalStateException(aborted)));
           }
 
           @Override
@@ -346,6 +351,12 @@ class ErasedTextsTest {
         subscription("").startInTransactions(system(), store, 10, broken);
     assertThat(instanceError(subscription))
         .contains("IllegalArgumentException", "cannot read its offset", "IllegalStateException");
+    retry.complete(null);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(instanceError(subscription))
+                    .startsWith("java.lang.IllegalStateException"));
     get(subscription.pause());
   }
 
