@@ -174,7 +174,7 @@ class RunbookTest {
   private void assertSameTables() {
     Set<Map<String, UUID>> schemas = new HashSet<>();
     try (CqlSession session = connect(cluster.node(0))) {
-      assertThat(session.checkSchemaAgreement()).isTrue();
+      await().until(session::checkSchemaAgreement);
       for (Node node : session.getMetadata().getNodes().values()) {
         Map<String, UUID> ids = new HashMap<>();
         session

@@ -2,6 +2,7 @@
 package io.holdfast.it.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -86,14 +87,14 @@ class RaisedReplicationTest {
     session.execute(
         "ALTER KEYSPACE %s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %s}"
             .formatted(keyspace, replicas));
-    assertThat(session.checkSchemaAgreement()).isTrue();
+    await().until(session::checkSchemaAgreement);
   }
 
   private void recordReplication(int replicas) {
     session.execute(
         "ALTER TABLE %s.settings WITH comment = 'replication: class=SimpleStrategy, replication_factor=%s'"
             .formatted(keyspace, replicas));
-    assertThat(session.checkSchemaAgreement()).isTrue();
+    await().until(session::checkSchemaAgreement);
   }
 
   /** Reads all rows of all replicas, as {@code nodetool repair -full} does, which needs JMX. */
