@@ -26,8 +26,9 @@ import javax.tools.ToolProvider;
  * read its manual and its examples. Tests with the tag {@code exhaustive} are left out.
  *
  * <p>A test may fail only if {@code src/test/differences/COMMIT.txt} has a line {@code
- * Class#method: text}, and its failure contains that text. The system property {@code
- * holdfast.released.only} takes a pattern for a part of {@code COMMIT/Class#method}.
+ * Class#method: text}, and its failure contains that text. The text {@code not run} leaves out a
+ * test that would wait in vain. The system property {@code holdfast.released.only} takes a pattern
+ * for a part of {@code COMMIT/Class#method}.
  *
  * @param module the name of the release's module, such as {@code sample-app}
  * @param classes a pattern for the full names of the test classes
@@ -63,9 +64,16 @@ public record ReleasedSuite(Release release, String module, String classes, Path
         requireNonNull(find(release.sources(), 3, module + "/pom.xml").get(0).getParent());
     compile(folder.resolve("src/test/java"), output.resolve("classes"));
     Release.compile(fixture, System.getProperty("java.class.path"), output.resolve("classes"));
-    Properties results =
-        run(folder, output, only, withSlowTests ? "exhaustive" : "exhaustive | slow");
     Map<String, String> listed = listed();
+    StringBuilder asked = new StringBuilder("^");
+    for (String test : List.copyOf(listed.keySet())) {
+      if (listed.remove(test, "not run")) {
+        asked.append("(?!.*/%s$)".formatted(test));
+      }
+    }
+    asked.append(".*(?:%s)".formatted(only));
+    Properties results =
+        run(folder, output, asked.toString(), withSlowTests ? "exhaustive" : "exhaustive | slow");
     List<String> surprises = new ArrayList<>();
     for (String test : new TreeSet<>(results.stringPropertyNames())) {
       String failure = results.getProperty(test);
