@@ -213,6 +213,10 @@ class ThreeReplicasTest {
     return start(OneNode.settings(node.contactPoint(), cassandra.datacenter()));
   }
 
+  private Application startBehind(CqlGate gate) {
+    return start(OneNode.settings(gate.address(), cassandra.datacenter()) + gate.settings());
+  }
+
   private Application start(String settings) {
     Application system = new Application(keyspace, settings);
     opened.add(system);
@@ -419,25 +423,35 @@ class ThreeReplicasTest {
 
   /** Begins to create a stream, and repeats it with another one until it is seen on A alone. */
   private String announceOnAAlone() {
-    String[] found = new String[1];
-    await()
+    return await()
         .until(
-            () -> {
-              String stream = "stream-" + UUID.randomUUID();
-              found[0] = stream;
-              assertThat(owner.version(stream)).isZero();
-              b.pause();
-              c.pause();
-              assertThat(failureOf(owner.append(stream, "1"))).isNotNull();
-              b.resume();
-              c.resume();
-              cassandra.awaitAllUp(Patience.LIMIT);
+            this::crashAfterABirth,
+            stream -> {
               String rows = keyspace + ".streams WHERE";
               return rows(a, rows, stream) == 1
                   && rows(b, rows, stream) == 0
                   && rows(c, rows, stream) == 0;
             });
-    return found[0];
+  }
+
+  /** A creator that lived on would claim the stream, to end its doubt. */
+  private String crashAfterABirth() throws Exception {
+    String stream = "stream-" + UUID.randomUUID();
+    try (CqlGate gate = CqlGate.start(a.contactPoint())) {
+      Application creator = startBehind(gate);
+      get(creator.cluster.store(0).ready());
+      // The reads before the birth need a quorum.
+      gate.freezeAt(CqlRequest.BIRTH.of(stream), 1, CqlGate.Side.BEFORE);
+      CompletionStage<Long> append = creator.append(stream, "1");
+      gate.awaitFrozen();
+      b.pause();
+      c.pause();
+      gate.thaw();
+      assertThat(failureOf(append)).isNotNull();
+    }
+    letWritesExpire(keyspace);
+    resumeAll();
+    return stream;
   }
 
   /** Both write through a replica that is stopped now and then, in the middle of their writes. */
@@ -509,10 +523,7 @@ class ThreeReplicasTest {
     String stream = appendOnAAlone("4", "5", "6");
 
     try (CqlGate gate = CqlGate.start(b.contactPoint())) {
-      Application claimer =
-          new Application(
-              keyspace, OneNode.settings(gate.address(), cassandra.datacenter()) + gate.settings());
-      opened.add(claimer);
+      Application claimer = startBehind(gate);
       c.pause();
       gate.freezeAt(CqlRequest.EPOCH_READ.of(stream), 1, CqlGate.Side.AFTER);
       CompletionStage<List<String>> claim =
