@@ -151,12 +151,6 @@ class ThreeReplicasTest {
       return await().ignoreExceptions().until(() -> get(append(stream)), version -> true);
     }
 
-    long version(String stream) {
-      return await()
-          .ignoreExceptions()
-          .until(() -> get(cluster.store(0).getStreamVersion(stream)), version -> true);
-    }
-
     @Override
     public void close() {
       cluster.close();
