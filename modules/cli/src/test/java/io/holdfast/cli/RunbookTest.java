@@ -174,7 +174,7 @@ class RunbookTest {
   private void assertSameTables() {
     Set<Map<String, UUID>> schemas = new HashSet<>();
     try (CqlSession session = connect(cluster.node(0))) {
-      await().until(session::checkSchemaAgreement);
+      assertThat(session.checkSchemaAgreement()).isTrue();
       for (Node node : session.getMetadata().getNodes().values()) {
         Map<String, UUID> ids = new HashMap<>();
         session
