@@ -280,7 +280,8 @@ public interface EventStore {
    * which node it was written. A delivered event never disappears afterwards. The events of each
    * stream come in version order; there is no guaranteed order between events of different streams.
    * After a stream has moved to another node, an event may be delivered again. Handlers must
-   * therefore be idempotent, by the event's id or by its stream, version and part.
+   * therefore be idempotent. Recognize an event by its stream and id, or by its stream, version and
+   * part. An id alone is unique only within its stream.
    *
    * <p>The source has back-pressure and uses bounded memory; subscribers of one node share the data
    * that they read. Deleted events are left out. Events beyond the limits in a stream's metadata

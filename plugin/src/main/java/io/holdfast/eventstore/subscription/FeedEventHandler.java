@@ -7,7 +7,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Handles the events of a durable subscription. An event may come more than once: after a crash,
  * when an instance moves to another node, and when a stream has moved. The handler must therefore
- * be idempotent, by the event's id or by its stream and version.
+ * be idempotent. Recognize an event by its stream and id, or by its stream, version and part. An id
+ * alone is unique only within its stream.
  */
 @FunctionalInterface
 public interface FeedEventHandler {
