@@ -3,13 +3,16 @@ package io.holdfast.it.failure;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import com.datastax.oss.driver.api.core.servererrors.WriteTimeoutException;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.embedded.EmbeddedCassandra;
@@ -174,7 +177,7 @@ class ThreeReplicasTest {
             .setting("write_request_timeout", "3s")
             // Else a node that is asked for its own rows may read them from a faster one.
             .setting("dynamic_snitch", "false")
-            // Nobody is taken for dead: a stopped replica gives no answers, and that is all.
+            // The highest value: a stopped replica is taken for dead as late as possible.
             .setting("phi_convict_threshold", "16")
             .start();
     opened.add(cassandra);
@@ -611,7 +614,8 @@ class ThreeReplicasTest {
 
   /**
    * A stopped replica applies what it was sent, once it goes on, unless that is older than the time
-   * of a write. It is so after a write to all replicas has failed.
+   * of a write. It is so after a write to all replicas has timed out. If A has taken the replica
+   * for dead, it refuses that write at once, so callers must look at what the replica has.
    */
   private void letWritesExpire(String keyspace) {
     try (CqlSession session = connect(a)) {
@@ -620,7 +624,14 @@ class ThreeReplicasTest {
                   "DELETE FROM %s.events WHERE persistence_id = 'none' AND partition_nr = 0"
                       .formatted(keyspace))
               .setConsistencyLevel(ConsistencyLevel.ALL);
-      assertThatThrownBy(() -> session.execute(write)).isInstanceOf(WriteTimeoutException.class);
+      Throwable failure = catchThrowable(() -> session.execute(write));
+      if (failure instanceof AllNodesFailedException refused) {
+        assertThat(refused.getAllErrors().values())
+            .singleElement(LIST)
+            .hasOnlyElementsOfType(UnavailableException.class);
+      } else {
+        assertThat(failure).isInstanceOf(WriteTimeoutException.class);
+      }
     }
   }
 
