@@ -40,6 +40,8 @@ public final class Nodetool {
       importFiles(node, words.get(2), words.get(3), Set.of(last));
     } else if (line.matches("repair -full \\w+")) {
       repair(node, last);
+    } else if (line.equals("disablegossip")) {
+      invoke(node, STORAGE, "stopGossiping", new Object[0]);
     } else if (line.matches("removenode \\S+")) {
       invoke(node, STORAGE, "removeNode", new Object[] {last}, String.class.getName());
     } else {

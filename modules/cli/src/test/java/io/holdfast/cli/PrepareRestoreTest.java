@@ -80,6 +80,25 @@ class PrepareRestoreTest {
     assertThat(tool.run("schema", "diff").out()).doesNotContain("truncated", "refused");
   }
 
+  @Test
+  void goesOnWithoutALockOnlyInAKeyspaceOfAnEarlierVersion() throws Exception {
+    try (Application node = Application.start(CASSANDRA.config(), tool.keyspace())) {
+      node.append("Order|1", 2);
+    }
+    execute("DROP TABLE %s.store_lock");
+    Tool.Result refused = tool.run("prepare-restore", "--yes");
+    assertThat(refused.err()).contains("does not know the table store_lock", "schema print");
+    assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
+    assertThat(execute("SELECT * FROM %s.events")).hasSize(2);
+
+    execute("UPDATE %s.settings SET value = '9' WHERE name = 'schema-version' IF EXISTS");
+    assertThat(tool.answering("n\n", "prepare-restore").err()).contains("nobody confirmed it");
+    interruptAfterDropOf("settings");
+    Tool.Result prepared = tool.run("prepare-restore", "--yes");
+    assertThat(prepared.code()).as(prepared.err()).isEqualTo(ExitCode.FINE);
+    assertThat(execute("SELECT * FROM %s.events")).isEmpty();
+  }
+
   private void interruptAfterDropOf(String table) {
     Config config =
         ConfigFactory.load(

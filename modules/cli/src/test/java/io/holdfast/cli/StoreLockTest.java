@@ -45,6 +45,7 @@ class StoreLockTest {
   @Test
   void anIdleNodeIsSeenOrElseShutOut() throws Exception {
     try (Application idle = start()) {
+      UnseenNodes.awaitRecords(CASSANDRA.session(), tool.keyspace());
       for (String command : List.of(REPAIR, "prepare-restore --yes")) {
         Tool.Result refused = run(command);
         assertThat(refused.err()).contains("pekko://test@127.0.0.1", "was still running");

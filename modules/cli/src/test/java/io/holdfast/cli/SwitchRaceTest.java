@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.servererrors.ReadFailureException;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.embedded.EmbeddedCassandra;
@@ -34,12 +33,12 @@ class SwitchRaceTest {
         Application west = start(cluster.node(0))) {
       Tool tool = new Tool(cluster.node(1).contactPoint(), KEYSPACE);
       try (CqlSession session = RunbookTest.connect(cluster.node(0))) {
-        // In place of a repair: this read brings the settings to "east", once it knows the table.
-        await()
-            .ignoreExceptionsInstanceOf(ReadFailureException.class)
-            .until(() -> !UnseenNodes.execute(session, "SELECT * FROM shop.settings").isEmpty());
+        awaitOneSchema(session);
+        // In place of a repair: this read brings the settings to "east".
+        assertThat(UnseenNodes.execute(session, "SELECT * FROM shop.settings")).isNotEmpty();
+        UnseenNodes.awaitRecords(session, KEYSPACE);
         Tool.Result refused = tool.run("switch-datacenter", "--yes");
-        assertThat(refused.err()).contains("was still running");
+        assertThat(refused.err()).as(refused.toString()).contains("was still running");
         assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
         UnseenNodes.hide(session, KEYSPACE);
       }
@@ -78,7 +77,17 @@ class SwitchRaceTest {
         .handle((appended, failure) -> failure == null);
   }
 
-  private static Application start(EmbeddedCassandra cassandra) throws Exception {
+  /** Waits until the session's Cassandra node has heard that the other one has its schema. */
+  static void awaitOneSchema(CqlSession session) {
+    await().until(() -> schemaVersion(session, "local").equals(schemaVersion(session, "peers_v2")));
+  }
+
+  private static String schemaVersion(CqlSession session, String table) {
+    return String.valueOf(
+        session.execute("SELECT schema_version FROM system." + table).all().get(0).getUuid(0));
+  }
+
+  static Application start(EmbeddedCassandra cassandra) throws Exception {
     Application node =
         Application.start(
             ConfigFactory.parseString(

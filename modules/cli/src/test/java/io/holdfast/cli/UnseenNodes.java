@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -15,14 +15,20 @@ public final class UnseenNodes {
 
   /** Deletes the records of the running nodes, and hides their renewals. */
   public static void hide(CqlSession session, String keyspace) {
-    List<Row> nodes = execute(session, "SELECT node_id FROM %s.nodes".formatted(keyspace));
-    assertThat(nodes).isNotEmpty();
-    for (Row node : nodes) {
+    for (Row node : awaitRecords(session, keyspace)) {
       execute(
           session,
           "DELETE FROM %s.nodes USING TIMESTAMP %s WHERE node_id = %s"
               .formatted(keyspace, Long.MAX_VALUE - 1, node.getUuid(0)));
     }
+  }
+
+  /** Waits for the record of a node. A start waits only two seconds for it. */
+  static List<Row> awaitRecords(CqlSession session, String keyspace) {
+    return await()
+        .until(
+            () -> execute(session, "SELECT node_id FROM %s.nodes".formatted(keyspace)),
+            nodes -> !nodes.isEmpty());
   }
 
   /** Runs a statement on all replicas. */

@@ -37,15 +37,16 @@ public final class StoredSettings {
   public CompletionStage<Map<String, String>> read() {
     return requests
         .rows(SettingsTable.selectAll(settings.keyspace()))
-        .thenApply(
-            rows -> {
-              Map<String, String> stored = new HashMap<>();
-              for (Row row : rows) {
-                stored.put(
-                    String.valueOf(row.getString("name")), String.valueOf(row.getString("value")));
-              }
-              return stored;
-            });
+        .thenApply(StoredSettings::of);
+  }
+
+  /** The values in the rows of {@link SettingsTable#selectAll}, by name. */
+  public static Map<String, String> of(List<Row> rows) {
+    Map<String, String> stored = new HashMap<>();
+    for (Row row : rows) {
+      stored.put(String.valueOf(row.getString("name")), String.valueOf(row.getString("value")));
+    }
+    return stored;
   }
 
   /**

@@ -10,21 +10,21 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.schema.NodesTable;
+import io.holdfast.internal.cassandra.schema.RestoreCheck;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
-import io.holdfast.internal.cassandra.schema.StoredSettings;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.DriverCheck;
 import io.holdfast.internal.cassandra.session.Failures;
-import io.holdfast.internal.cassandra.session.SetupRequests;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.lock.StoreLock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -33,29 +33,52 @@ import java.util.UUID;
  * io.holdfast.internal.StorageException} if Cassandra does not answer.
  *
  * <p>A keyspace of an earlier build has no table for the lock. Nothing is locked there: each node
- * that knows the lock needs this table to start.
+ * that knows the lock needs this table to start. A Cassandra node may also lack the table because
+ * its schema lags, so the stored schema version decides whether the table may be missing.
  */
 public final class ExclusiveUse {
   private final LockRequests requests;
   private final StoreLock lock;
 
-  private ExclusiveUse(LockRequests requests) {
+  /** Whether the table of the lock is known to exist, whatever a Cassandra node says later. */
+  private final boolean isLockKnown;
+
+  private ExclusiveUse(LockRequests requests, boolean isLockKnown) {
     this.requests = requests;
     this.lock = new StoreLock(requests, requests.settings().keyspace());
+    this.isLockKnown = isLockKnown;
   }
 
-  /** Reaches the nodes of all data centres. */
+  /** Reaches the nodes of all data centres. Waits until their schemas agree. */
   public static ExclusiveUse of(AllReplicas replicas) {
-    return new ExclusiveUse(new LockRequests(replicas.settings(), replicas::execute));
+    replicas.awaitSchema();
+    LockRequests requests = new LockRequests(replicas.settings(), replicas::execute);
+    boolean isLockKnown = requests.has(StoreLockTable.DEFINITION);
+    if (!isLockKnown && !mayLackLock(requests, replicas.names())) {
+      throw new IllegalArgumentException(
+          ("a Cassandra node does not know the table store_lock of keyspace '%s'. Run the command"
+                  + " again when `nodetool describecluster` shows one schema version. If the table"
+                  + " was dropped, create it as `holdfast schema print` shows")
+              .formatted(replicas.keyspace()));
+    }
+    return new ExclusiveUse(requests, isLockKnown);
   }
 
-  /** Reaches the nodes that use the reader's quorum. */
+  /** An interrupted restore has dropped the settings, after its own run has passed this check. */
+  private static boolean mayLackLock(LockRequests requests, Set<String> names) {
+    return names.contains(SettingsTable.DEFINITION.name())
+        ? !SchemaVersion.of(requests.readSettings()).hasLock()
+        : names.contains(RestoreCheck.PLAN);
+  }
+
+  /** Reaches the nodes that use the reader's quorum. A reader opens only with all tables. */
   public static ExclusiveUse of(KeyspaceReader keyspace) {
-    return atQuorum(keyspace.session().session(), keyspace.session().settings());
+    return new ExclusiveUse(
+        atQuorum(keyspace.session().session(), keyspace.session().settings()), true);
   }
 
-  private static ExclusiveUse atQuorum(CqlSession session, CassandraSettings settings) {
-    return new ExclusiveUse(new LockRequests(settings, statement -> execute(session, statement)));
+  private static LockRequests atQuorum(CqlSession session, CassandraSettings settings) {
+    return new LockRequests(settings, statement -> execute(session, statement));
   }
 
   private static List<Row> execute(CqlSession session, SimpleStatement statement) {
@@ -79,22 +102,16 @@ public final class ExclusiveUse {
     try {
       // Explains an unknown data centre, in which no request would find a node.
       new DriverCheck(session, given).run();
-      LockRequests requests = atQuorum(session, given).requests;
+      LockRequests requests = atQuorum(session, given);
       if (!requests.has(StoreLockTable.DEFINITION)) {
         throw new IllegalArgumentException(
             "keyspace '%s' has no table store_lock, so no command can have locked it. Check --keyspace"
                 .formatted(given.keyspace()));
       }
-      Map<String, String> stored =
-          requests.has(SettingsTable.DEFINITION)
-              ? new StoredSettings(new SetupRequests(session, given), given)
-                  .read()
-                  .toCompletableFuture()
-                  .join() // The request has a timeout.
-              : Map.of();
-      return atQuorum(
-              session, CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store))
-          .lock
+      Map<String, String> stored = requests.readSettings();
+      CassandraSettings agreed =
+          CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store);
+      return new StoreLock(atQuorum(session, agreed), agreed.keyspace())
           .withdraw(SchemaVersion.of(stored).number());
     } catch (RuntimeException e) {
       throw KeyspaceSession.explained(given, Stages.unwrap(e));
@@ -125,7 +142,7 @@ public final class ExclusiveUse {
 
   /** See {@link StoreLock#lock}. */
   public boolean lock(String command, UUID generation) {
-    return requests.has(StoreLockTable.DEFINITION) && lock.lock(command, generation);
+    return hasLock() && lock.lock(command, generation);
   }
 
   /** See {@link StoreLock#stopWriters}. */
@@ -144,8 +161,12 @@ public final class ExclusiveUse {
   }
 
   private void withTable(Runnable change) {
-    if (requests.has(StoreLockTable.DEFINITION)) {
+    if (hasLock()) {
       change.run();
     }
+  }
+
+  private boolean hasLock() {
+    return isLockKnown || requests.has(StoreLockTable.DEFINITION);
   }
 }

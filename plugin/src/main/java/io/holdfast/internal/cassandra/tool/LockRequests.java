@@ -7,7 +7,9 @@ import static java.util.Objects.requireNonNull;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.holdfast.internal.cassandra.events.RevocationsTable;
+import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.schema.StoredSettings;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
@@ -16,6 +18,7 @@ import io.holdfast.internal.lock.StoreLock;
 import io.holdfast.internal.lock.StoreLock.Registration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,13 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
                     table.name())
                 .setExecutionProfileName(settings.driverProfile()))
         .isEmpty();
+  }
+
+  /** The rows of the table {@code settings}, by name. Empty without that table. */
+  Map<String, String> readSettings() {
+    return has(SettingsTable.DEFINITION)
+        ? StoredSettings.of(run(new TableStatement(SettingsTable.selectAll(settings.keyspace()))))
+        : Map.of();
   }
 
   List<Row> run(TableStatement statement, @Nullable Object... values) {

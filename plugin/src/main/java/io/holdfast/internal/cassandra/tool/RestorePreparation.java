@@ -94,7 +94,6 @@ public final class RestorePreparation {
               "\\) WITH ID = [0-9a-f-]{36}", ") WITH ID = " + UUID.randomUUID()));
       // The inboxes come first, and have their notices again before any event can be stored.
       if (statement.equals(plan.get(0))) {
-        replicas.awaitSchema();
         ExclusiveUse.of(replicas).stopWriters();
       }
     }
