@@ -140,13 +140,17 @@ class RunbookTest {
     Logger log = (Logger) LoggerFactory.getLogger("io.holdfast");
     log.setLevel(Level.WARN);
     log.addAppender(problems);
+    // Three replicas on one machine may need longer for the tables than the driver's 10 s.
+    Config config =
+        ConfigFactory.parseString(
+                "datastax-java-driver.advanced.control-connection.schema-agreement.timeout = 60 s")
+            .withFallback(config(cluster.nodes()));
     ExecutorService threads = Executors.newFixedThreadPool(5);
     try {
       List<CompletableFuture<Application>> starts = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
         starts.add(
-            CompletableFuture.supplyAsync(
-                () -> Application.start(config(cluster.nodes()), KEYSPACE), threads));
+            CompletableFuture.supplyAsync(() -> Application.start(config, KEYSPACE), threads));
       }
       for (CompletableFuture<Application> start : starts) {
         applications.add(get(start));
