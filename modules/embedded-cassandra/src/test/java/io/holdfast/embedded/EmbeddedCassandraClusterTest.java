@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.metadata.Node;
 import io.holdfast.test.FreePort;
 import io.holdfast.test.Patience;
 import io.holdfast.test.TcpRelay;
@@ -120,8 +121,9 @@ class EmbeddedCassandraClusterTest {
                 .start();
         CqlSession session = Cql.connect(cluster.node(0))) {
       EmbeddedCassandra node = cluster.node(2);
+      Node staying = session.getMetadata().findNode(cluster.node(0).contactPoint()).orElseThrow();
       CompletableFuture<Void> replaced = CompletableFuture.runAsync(node::replace);
-      await().until(() -> isReplacing(session));
+      await().until(() -> isReplacing(session, staying));
       node.kill();
       await().until(replaced::isDone);
       assertThat(replaced).isCompletedExceptionally();
@@ -132,8 +134,10 @@ class EmbeddedCassandraClusterTest {
   }
 
   /** Whether a node has announced that it takes the place of one with the same address. */
-  private static boolean isReplacing(CqlSession session) {
-    return session.execute("SELECT status_with_port FROM system_views.gossip_info").all().stream()
+  private static boolean isReplacing(CqlSession session, Node asked) {
+    SimpleStatement gossip =
+        SimpleStatement.newInstance("SELECT status_with_port FROM system_views.gossip_info");
+    return session.execute(gossip.setNode(asked)).all().stream()
         .anyMatch(row -> String.valueOf(row.getString(0)).startsWith("hibernate"));
   }
 
