@@ -25,6 +25,9 @@ class LaggingSchemaTest {
   void noCommandRunsWithoutTheLock() throws Exception {
     var builder = EmbeddedCassandraCluster.builder().datacenters("west", "east").heap("512m");
     nodetool.jvmOptions().forEach(builder::jvmOption);
+    // A node that has run for longer than this delay postpones its pulls of the schema. Such a
+    // pull would bring the new tables to "east" even without gossip.
+    builder.jvmOption("-Dcassandra.migration_delay_ms=" + Integer.MAX_VALUE);
     try (EmbeddedCassandraCluster cluster = builder.start();
         CqlSession session = RunbookTest.connect(cluster.node(0));
         CqlSession inEast = RunbookTest.connect(cluster.node(1))) {
@@ -40,6 +43,8 @@ class LaggingSchemaTest {
 
       // "east" still answers requests, and takes its schema for that of all nodes.
       nodetool.run(east, List.of("disablegossip"));
+      // "west" marks "east" as down at once, but as up again when its last gossip arrives.
+      await().until(() -> nodetool.missesHeartbeats(west));
       await().until(() -> !List.of().equals(nodetool.get(west, "UnreachableNodes")));
 
       Tool tool = new Tool(east.contactPoint(), "shop");

@@ -13,6 +13,8 @@ import java.util.Set;
 import javax.management.Attribute;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
+import javax.management.openmbean.CompositeData;
+import javax.management.openmbean.TabularData;
 import javax.management.remote.JMXConnector;
 
 /** Does what {@code nodetool} does. The embedded Cassandra lacks libraries of that tool. */
@@ -58,6 +60,17 @@ public final class Nodetool {
   public Object get(EmbeddedCassandra node, String attribute) throws Exception {
     try (JMXConnector connector = jmx.connect(node.contactPoint().getAddress())) {
       return connector.getMBeanServerConnection().getAttribute(name(STORAGE), attribute);
+    }
+  }
+
+  /** Whether the node's failure detector has missed the heartbeats of another node for too long. */
+  boolean missesHeartbeats(EmbeddedCassandra node) throws Exception {
+    ObjectName detector = new ObjectName("org.apache.cassandra.net:type=FailureDetector");
+    try (JMXConnector connector = jmx.connect(node.contactPoint().getAddress())) {
+      var server = connector.getMBeanServerConnection();
+      double threshold = (Double) server.getAttribute(detector, "PhiConvictThreshold");
+      return ((TabularData) server.getAttribute(detector, "PhiValues"))
+          .values().stream().anyMatch(row -> (Double) ((CompositeData) row).get("PHI") > threshold);
     }
   }
 
