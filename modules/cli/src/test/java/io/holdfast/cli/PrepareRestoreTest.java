@@ -36,6 +36,7 @@ class PrepareRestoreTest {
     assertThat(foreign.err()).contains("does not have the tables of Holdfast");
     try (Application running = Application.start(CASSANDRA.config(), tool.keyspace())) {
       running.append("Order|1", 2);
+      UnseenNodes.awaitRecords(CASSANDRA.session(), tool.keyspace());
       Tool.Result refused = tool.run("prepare-restore", "--yes");
       assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
       assertThat(refused.err()).contains("was still running");
@@ -91,12 +92,22 @@ class PrepareRestoreTest {
     assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
     assertThat(execute("SELECT * FROM %s.events")).hasSize(2);
 
-    execute("UPDATE %s.settings SET value = '9' WHERE name = 'schema-version' IF EXISTS");
+    setSchemaVersion(9);
+    Tool.Result migrated = tool.confirmingAfter(() -> setSchemaVersion(10), "prepare-restore");
+    assertThat(migrated.err()).contains("Type y", "does not know the table store_lock");
+    assertThat(execute("SELECT * FROM %s.events")).hasSize(2);
+
+    setSchemaVersion(9);
     assertThat(tool.answering("n\n", "prepare-restore").err()).contains("nobody confirmed it");
     interruptAfterDropOf("settings");
     Tool.Result prepared = tool.run("prepare-restore", "--yes");
     assertThat(prepared.code()).as(prepared.err()).isEqualTo(ExitCode.FINE);
     assertThat(execute("SELECT * FROM %s.events")).isEmpty();
+  }
+
+  private void setSchemaVersion(int version) {
+    execute(
+        "UPDATE %s.settings SET value = '" + version + "' WHERE name = 'schema-version' IF EXISTS");
   }
 
   private void interruptAfterDropOf(String table) {

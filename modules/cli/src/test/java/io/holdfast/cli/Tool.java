@@ -52,9 +52,26 @@ public record Tool(InetSocketAddress cassandra, String keyspace) {
     return answering("y\n", () -> exactly(arguments.toArray(String[]::new)));
   }
 
+  /** Runs a command, does something while it waits for the answer, and then confirms. */
+  Result confirmingAfter(Runnable meanwhile, String... arguments) {
+    InputStream slow =
+        new ByteArrayInputStream("y\n".getBytes(StandardCharsets.UTF_8)) {
+          @Override
+          public synchronized int read(byte[] bytes, int offset, int length) {
+            meanwhile.run();
+            return super.read(bytes, offset, length);
+          }
+        };
+    return answering(slow, () -> run(arguments));
+  }
+
   private static Result answering(String answer, Supplier<Result> command) {
+    return answering(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)), command);
+  }
+
+  private static Result answering(InputStream answer, Supplier<Result> command) {
     InputStream before = System.in;
-    System.setIn(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)));
+    System.setIn(answer);
     try {
       return command.get();
     } finally {

@@ -28,13 +28,14 @@ public final class PrepareRestoreCommand extends HoldfastCommand {
   public Integer call() {
     try (AllReplicas replicas = AllReplicas.connect(connection().config(), connection().store())) {
       RestorePreparation preparation = new RestorePreparation(replicas);
-      ExclusiveUse store = ExclusiveUse.of(replicas);
-      StoppedNodes.require(store, "");
+      StoppedNodes.require(ExclusiveUse.of(replicas), "");
       confirmation.require(
           ("All events, snapshots, states, subscriptions and settings of keyspace '%s' are deleted."
                   + " All nodes of Holdfast must have ended.")
               .formatted(replicas.keyspace()),
           this::tell);
+      // The keyspace may have been migrated before the answer came.
+      ExclusiveUse store = ExclusiveUse.of(replicas);
       try (StoppedNodes stopped = StoppedNodes.lock(store, "prepare-restore", "", this::tell)) {
         stopped.run(() -> preparation.run(this::tell));
       }

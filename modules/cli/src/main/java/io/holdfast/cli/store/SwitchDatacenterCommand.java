@@ -33,8 +33,7 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
   public Integer call() {
     try (AllReplicas replicas = AllReplicas.connect(connection().config(), connection().store())) {
       DatacenterSwitch change = new DatacenterSwitch(replicas, lost, connection().datacenter());
-      ExclusiveUse store = ExclusiveUse.of(replicas);
-      StoppedNodes.require(store, "");
+      StoppedNodes.require(ExclusiveUse.of(replicas), "");
       confirmation.require(
           ("Keyspace '%s' is switched from '%s' to '%s'. %s`nodetool repair -full` must have run on"
                   + " every Cassandra node since the last node of Holdfast ended.")
@@ -44,6 +43,8 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
                   change.to(),
                   lost ? "Events that only the former has are lost. " : ""),
           this::tell);
+      // The keyspace may have been migrated before the answer came.
+      ExclusiveUse store = ExclusiveUse.of(replicas);
       try (StoppedNodes stopped = StoppedNodes.lock(store, "switch-datacenter", "", this::tell)) {
         stopped.run(change::run);
       }

@@ -4,7 +4,6 @@ package io.holdfast.internal.cassandra.tool;
 import static io.holdfast.internal.cassandra.schema.LostDatacenters.LOST;
 import static io.holdfast.internal.cassandra.schema.LostDatacenters.hasNodes;
 
-import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
 import io.holdfast.internal.cassandra.schema.Schema;
@@ -81,13 +80,13 @@ public final class DatacenterSwitch {
       replicas.execute(SettingsTable.insert(keyspace, LOST + from, Instant.now().toString()));
     }
     replicas.execute(SettingsTable.change(keyspace, Schema.LOCAL_DATACENTER, from, to));
-    for (Row row : replicas.execute(SettingsTable.selectAll(keyspace))) {
-      if (Schema.LOCAL_DATACENTER.equals(row.getString("name"))
-          && !to.equals(row.getString("value"))) {
-        throw new IllegalArgumentException(
-            "keyspace '%s' was switched to '%s' meanwhile. Run the command again"
-                .formatted(keyspace, row.getString("value")));
-      }
+    String stored =
+        StoredSettings.of(replicas.execute(SettingsTable.selectAll(keyspace)))
+            .getOrDefault(Schema.LOCAL_DATACENTER, to);
+    if (!stored.equals(to)) {
+      throw new IllegalArgumentException(
+          "keyspace '%s' was switched to '%s' meanwhile. Run the command again"
+              .formatted(keyspace, stored));
     }
   }
 

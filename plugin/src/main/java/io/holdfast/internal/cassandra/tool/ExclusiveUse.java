@@ -105,10 +105,12 @@ public final class ExclusiveUse {
       LockRequests requests = atQuorum(session, given);
       if (!requests.has(StoreLockTable.DEFINITION)) {
         throw new IllegalArgumentException(
-            "keyspace '%s' has no table store_lock, so no command can have locked it. Check --keyspace"
+            ("keyspace '%s' has no table store_lock, so no command can have locked it. Check"
+                    + " --keyspace, and that `nodetool describecluster` shows one schema version")
                 .formatted(given.keyspace()));
       }
-      Map<String, String> stored = requests.readSettings();
+      Map<String, String> stored =
+          requests.has(SettingsTable.DEFINITION) ? requests.readSettings() : Map.of();
       CassandraSettings agreed =
           CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store);
       return new StoreLock(atQuorum(session, agreed), agreed.keyspace())

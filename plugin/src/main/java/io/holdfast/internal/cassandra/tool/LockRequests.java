@@ -42,11 +42,9 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
         .isEmpty();
   }
 
-  /** The rows of the table {@code settings}, by name. Empty without that table. */
+  /** The rows of the table {@code settings}, by name. Fails without that table. */
   Map<String, String> readSettings() {
-    return has(SettingsTable.DEFINITION)
-        ? StoredSettings.of(run(new TableStatement(SettingsTable.selectAll(settings.keyspace()))))
-        : Map.of();
+    return StoredSettings.of(run(new TableStatement(SettingsTable.selectAll(settings.keyspace()))));
   }
 
   List<Row> run(TableStatement statement, @Nullable Object... values) {
