@@ -56,6 +56,7 @@ final class Operator {
       subscriber.awaitPaused();
     } else {
       subscriber.awaitCaughtUp();
+      subscriber.awaitUnparked();
       expected.ahead().forEach(model::passed);
       expected.catchUp(model.isHealed);
     }

@@ -52,6 +52,20 @@ record Subscriber(
     until(() -> all(this::isCaughtUp));
   }
 
+  /**
+   * A transactional handler's offset is in the status as soon as it is committed. The row of a
+   * parked event that the transaction has handled is removed only afterwards.
+   */
+  void awaitUnparked() {
+    if (model.counts.isPresent()) {
+      until(
+          () ->
+              get(subscription.parked()).stream()
+                  .map(ExpectedModel.Parked::of)
+                  .noneMatch(row -> model.effects().stream().anyMatch(row::covers)));
+    }
+  }
+
   /** Also ends if the obstacle is left out. */
   void awaitObstacle() {
     until(
