@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.ParkedEvent;
@@ -27,6 +29,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.data.jpa.JpaRepositoriesAutoConfiguration;
 import org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -135,6 +138,32 @@ class JpaReadModelTest {
   }
 
   @Test
+  void theExampleHasARowForEachEventWhateverItsIds() {
+    application
+        .withUserConfiguration(JpaReadModels.class)
+        .run(
+            context -> {
+              pay("1", "a/b", 1);
+              pay("1/a", "b", 2);
+              pay("2", "b", 3);
+              assertThat(receiptsWhenCaughtUp(context)).containsExactlyInAnyOrder(1L, 2L, 3L);
+
+              pay("3".repeat(490), "c".repeat(500), 4);
+              assertThat(receiptsWhenCaughtUp(context)).containsExactlyInAnyOrder(1L, 2L, 3L, 4L);
+            });
+  }
+
+  private void pay(String orderId, String eventId, long cents) throws Exception {
+    NewEvent<OrderPaid> event = NewEvent.of(new OrderPaid("Ada", cents)).withId(eventId);
+    get(orders.append(orderId, ExpectedVersion.any(), event));
+  }
+
+  private List<Long> receiptsWhenCaughtUp(ApplicationContext context) throws Exception {
+    get(context.getBean(JdbcReadModel.class).subscription().awaitCaughtUp(Patience.LIMIT));
+    return jdbc.queryForList("SELECT cents FROM receipt", Long.class);
+  }
+
+  @Test
   void parksOnlyTheEventWhoseEntityIsRefusedAtTheCommit() {
     jdbc.execute("CREATE TABLE calls (nr INT)");
     application
@@ -151,7 +180,7 @@ class JpaReadModelTest {
                   .extracting(ParkedEvent::streamId)
                   .containsExactly("Order|2");
               assertThat(context.getBean(Receipts.class).findAll())
-                  .extracting(row -> row.id)
+                  .extracting(row -> row.customer)
                   .containsExactlyInAnyOrder("Ada", "Bo");
               assertThat(jdbc.queryForList("SELECT nr FROM calls")).hasSize(2);
             });

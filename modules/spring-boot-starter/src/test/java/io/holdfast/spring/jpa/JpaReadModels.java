@@ -15,9 +15,7 @@ class JpaReadModels {
         database,
         "receipts",
         store.streams("Order", OrderPaid.class),
-        (connection, event) -> {
-          String key = event.streamId() + "/" + event.id(); // Ids are unique only within a stream.
-          receipts.save(new Receipt(key, event.payload().cents()));
-        });
+        (connection, event) ->
+            receipts.save(new Receipt(event.payload().customer(), event.payload().cents())));
   }
 }

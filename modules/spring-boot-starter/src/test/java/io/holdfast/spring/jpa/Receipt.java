@@ -3,16 +3,18 @@ package io.holdfast.spring.jpa;
 
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import java.util.UUID;
 
 @Entity
 class Receipt {
-  @Id String id = "";
+  @Id UUID id = UUID.randomUUID();
+  String customer = "";
   long cents;
 
   Receipt() {}
 
-  Receipt(String id, long cents) {
-    this.id = id;
+  Receipt(String customer, long cents) {
+    this.customer = customer;
     this.cents = cents;
   }
 }
