@@ -20,7 +20,11 @@ import java.util.stream.Stream;
 public record Release(String commit) {
   /** The releases whose nodes may run beside those of this build, oldest first. */
   public static final List<Release> RECENT =
-      List.of(new Release("7cf624b5"), new Release("1908ca47"), new Release("00a1a07d"));
+      List.of(
+          new Release("7cf624b5"),
+          new Release("1908ca47"),
+          new Release("00a1a07d"),
+          new Release("a7b76198"));
 
   private interface Content {
     void writeTo(Path folder) throws IOException;
