@@ -88,7 +88,13 @@ public final class Writer<R> {
     this.fence = new Fence(storage, id, cache, clocks, settings, listener);
     this.log =
         new CommitLog(
-            storage, id, clocks, settings.maxOpenLogRows(), listener::logged, fence::confirmLog);
+            storage,
+            id,
+            clocks,
+            settings.maxOpenLogRows(),
+            settings.minVoidDelay(),
+            listener::logged,
+            fence::confirmLog);
     this.bidding = new Bidding(storage, id, clocks, log);
     ColdStreams cold = new ColdStreams(storage, settings);
     Claim claim = new Claim(storage, id, clocks, log, cold, bidding, settings, listener);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.writerlog.CommitLog;
+import java.time.Duration;
+
 /**
  * The settings of a writer.
  *
@@ -10,17 +13,35 @@ package io.holdfast.internal.fence;
  * @param maxBatchSize the most sequence numbers in a batch, including filled ones
  * @param maxRememberedStreams how many idle streams to remember, so that their next use costs less
  * @param trustsSeals whether claims rely on the seals of other writers
+ * @param minVoidDelay the shortest time for which an early log entry waits for its event
  */
 public record WriterSettings(
     int maxOverlappingFenceReads,
     int maxOpenLogRows,
     int maxBatchSize,
     int maxRememberedStreams,
-    boolean trustsSeals) {
+    boolean trustsSeals,
+    Duration minVoidDelay) {
   /**
    * The highest value of {@code maxOpenLogRows}. A log may lack as many rows when its writer dies.
    */
   public static final int MOST_OPEN_LOG_ROWS = 100;
+
+  /** The settings of a writer with the default delay for early entries. */
+  public WriterSettings(
+      int maxOverlappingFenceReads,
+      int maxOpenLogRows,
+      int maxBatchSize,
+      int maxRememberedStreams,
+      boolean trustsSeals) {
+    this(
+        maxOverlappingFenceReads,
+        maxOpenLogRows,
+        maxBatchSize,
+        maxRememberedStreams,
+        trustsSeals,
+        CommitLog.MIN_VOID_DELAY);
+  }
 
   /** The settings of a writer that relies on seals. */
   public WriterSettings(

@@ -37,7 +37,9 @@ public record JournalSettings(
             advanced.integer("max-overlapping-fence-reads", 1, 100),
             journal.flag("feed") ? maxOpenLogRows : 0,
             Math.min(maxBatchSize, partitionSize),
-            advanced.integer("max-remembered-streams", 0, 10_000_000)),
+            advanced.integer("max-remembered-streams", 0, 10_000_000),
+            true,
+            advanced.positiveTime("min-void-delay")),
         maxBatchSize <= partitionSize
             ? journal.pathOf("max-batch-size")
             : store.pathOf("cassandra.partition-size"),

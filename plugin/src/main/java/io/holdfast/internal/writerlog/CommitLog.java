@@ -60,6 +60,9 @@ public final class CommitLog {
   /** Delay before a marker row is written. */
   static final Duration MARKER_DELAY = Duration.ofMillis(10);
 
+  /** The default of the shortest wait before an early entry without its rows becomes void. */
+  public static final Duration MIN_VOID_DELAY = Duration.ofMillis(10);
+
   private static final Duration MAX_WRITE_TIME = Duration.ofMillis(100);
 
   /** Delay before a row that got no answer is sent again. */
@@ -73,6 +76,7 @@ public final class CommitLog {
   private final UUID writer;
   private final Clocks clocks;
   private final int maxOpenRows;
+  private final Duration minVoidDelay;
   private final WriterRegistration registration;
   private final IssuedBatches issued;
   private final Consumer<LogRow> onRowStored;
@@ -114,6 +118,8 @@ public final class CommitLog {
   /**
    * @param maxOpenRows the most rows that are in flight, or wait for the outcome of their batches,
    *     at a time; 0 for no log
+   * @param minVoidDelay the shortest time for which an early entry in a stored row waits for the
+   *     rows of its batch
    * @param onRowStored gets each stored row. Must be quick and must not throw
    * @param confirmation completes if a read that begins after the call finds that nobody closes
    *     this log
@@ -123,6 +129,7 @@ public final class CommitLog {
       UUID writer,
       Clocks clocks,
       int maxOpenRows,
+      Duration minVoidDelay,
       Consumer<LogRow> onRowStored,
       Supplier<CompletionStage<Void>> confirmation) {
     this.enabled = maxOpenRows > 0;
@@ -130,6 +137,7 @@ public final class CommitLog {
     this.writer = writer;
     this.clocks = clocks;
     this.maxOpenRows = maxOpenRows;
+    this.minVoidDelay = minVoidDelay;
     this.registration = new WriterRegistration(storage, writer, clocks);
     this.issued = new IssuedBatches(storage);
     this.onRowStored = onRowStored;
@@ -565,7 +573,8 @@ public final class CommitLog {
       }
     }
     if (awaitsRows) {
-      clocks.pause(writeTime).thenAccept(paused -> withdraw(stored));
+      Duration delay = Duration.ofNanos(Math.max(minVoidDelay.toNanos(), nanos));
+      clocks.pause(delay).thenAccept(paused -> withdraw(stored));
     }
     settle();
     acknowledged.forEach(batch -> batch.answer.complete(null));

@@ -122,6 +122,7 @@ class CommitLogTest {
               return pause;
             }),
         maxOpenRows,
+        CommitLog.MIN_VOID_DELAY,
         row -> {},
         () -> completedFuture(null));
   }

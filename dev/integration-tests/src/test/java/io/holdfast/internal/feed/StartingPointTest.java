@@ -14,6 +14,7 @@ import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.WriterLogs;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,15 +52,16 @@ class StartingPointTest {
   void areAwaitedAsLongAsTheirEventsMayBeAcknowledged() throws Exception {
     String keyspace = KEYSPACES.empty();
     try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
-        JournalSystem writing = JournalSystem.start(CASSANDRA, keyspace, gate.settings());
+        JournalSystem writing =
+            JournalSystem.start(CASSANDRA, keyspace, gate.settings() + WriterLogs.NO_VOIDING);
         JournalSystem reading = JournalSystem.start(CASSANDRA, keyspace, "")) {
       writing.store("a", 1, "x");
       CassandraStorage storage = new CassandraStorage(reading.system());
       UUID writer = get(storage.readWriters(1)).get(0).id();
-      gate.holdAnswers(CqlRequest.FENCE_READ.of("a"));
+      gate.holdAnswers(CqlRequest.FENCE_READ);
       CompletableFuture<Void> appending =
           CompletableFuture.runAsync(() -> writing.store("a", 2, "y"));
-      await().until(() -> hasEntry(get(storage.readLog(writer, 1)), 2));
+      await().until(() -> gate.heldAnswers() > 0 && hasEntry(get(storage.readLog(writer, 1)), 2));
 
       FeedSnapshot place =
           new FeedSnapshot(new KnownWriters(), 1, Map.of(writer, get(storage.readLogEnd(writer))));

@@ -665,7 +665,14 @@ class ThreeReplicasTest {
       UUID id = CassandraStorage.newWriterId();
       logs.put(
           id,
-          new CommitLog(storage, id, Clocks.system(), 1, row -> {}, () -> completedFuture(null)));
+          new CommitLog(
+              storage,
+              id,
+              Clocks.system(),
+              1,
+              CommitLog.MIN_VOID_DELAY,
+              row -> {},
+              () -> completedFuture(null)));
     }
     get(
         CompletableFuture.allOf(

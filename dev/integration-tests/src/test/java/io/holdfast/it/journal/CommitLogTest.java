@@ -36,7 +36,7 @@ class CommitLogTest {
   private final String id = "actor-" + UUID.randomUUID();
 
   private static JournalSystem start() {
-    return JournalSystem.start(CASSANDRA, KEYSPACE, "");
+    return JournalSystem.start(CASSANDRA, KEYSPACE, WriterLogs.NO_VOIDING);
   }
 
   private static StoredHeader event(String persistenceId, long sequenceNr) {
@@ -110,10 +110,7 @@ class CommitLogTest {
                 assertThat(entry.eventTypes()).hasSize(1);
               });
       assertThat(entries.get(2).tags()).containsExactlyInAnyOrder("a", "b");
-      assertThat(rows.stream().flatMap(row -> row.entries().stream()))
-          .as("only an early entry can be withdrawn")
-          .containsOnlyOnce(entries.get(1))
-          .isSubsetOf(entries);
+      assertThat(rows.stream().flatMap(row -> row.entries().stream())).isEqualTo(entries);
       assertThat(merged(journal, writer)).containsExactly("1-1", "2-3", "4-4");
       assertThat(event(id, 4).logPosition()).isPositive().isLessThan(rows.size());
     }

@@ -52,7 +52,10 @@ class DeletedLogRowsTest {
   @BeforeEach
   void start() {
     journal =
-        JournalSystem.start(CASSANDRA, keyspace, "holdfast.advanced.feed.max-events-ahead = 1");
+        JournalSystem.start(
+            CASSANDRA,
+            keyspace,
+            WriterLogs.NO_VOIDING + "holdfast.advanced.feed.max-events-ahead = 1");
     storage = new CassandraStorage(journal.system());
     reader = Reader.of(journal);
   }

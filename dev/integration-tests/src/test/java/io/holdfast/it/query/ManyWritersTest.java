@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestEvent;
@@ -41,7 +40,7 @@ class ManyWritersTest {
 
   private final String keyspace = KEYSPACES.empty();
   private final RetiredWriters retired = new RetiredWriters(CASSANDRA.session(), keyspace);
-  private JournalSystem journal = JournalSystem.start(CASSANDRA, keyspace, "");
+  private JournalSystem journal = JournalSystem.start(CASSANDRA, keyspace, WriterLogs.NO_VOIDING);
 
   @AfterEach
   void stop() {
@@ -50,7 +49,7 @@ class ManyWritersTest {
 
   private void restart() {
     journal.close();
-    journal = JournalSystem.start(CASSANDRA, keyspace, "");
+    journal = JournalSystem.start(CASSANDRA, keyspace, WriterLogs.NO_VOIDING);
     WriterLogs.endAll(new CassandraStorage(journal.system()));
   }
 
@@ -139,15 +138,7 @@ class ManyWritersTest {
     journal.store("living", 2, "x");
     List<EventEnvelope<TestEvent>> all = current(FeedOffset.beginning());
     assertThat(events(all)).containsExactly("first:1", "living:1", "living:2");
-    // A slow event has a void entry before its valid one, which is then not in the first row.
-    CassandraStorage storage = new CassandraStorage(journal.system());
-    long row =
-        WriterLogs.read(storage, get(storage.readWriters(302)).get(0).id()).stream()
-            .filter(one -> one.entries().stream().anyMatch(entry -> entry.lastSequenceNr() == 1))
-            .mapToLong(LogRow::position)
-            .max()
-            .orElseThrow();
-    assertThat(all.get(1).offset()).asString().endsWith(":303:302." + (row + 1));
+    assertThat(all.get(1).offset()).asString().endsWith(":303:302.2");
   }
 
   @Test
