@@ -20,8 +20,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -115,10 +117,11 @@ class HintedLogsTest {
       assertThat(get(logs.read(writer, 1, false))).hasSize(1);
       assertThat(logs.storedTo(writer)).isEqualTo(3);
 
-      gate.holdAnswers(request -> request.cql().contains(".commit_log WHERE"));
+      Queue<CqlGate.Request> requests = new ConcurrentLinkedQueue<>();
+      gate.watch(requests::add);
       logs.hinted(writer, 4);
       get(logs.readWriters());
-      assertThat(gate.heldAnswers()).isZero();
+      assertThat(requests).noneMatch(request -> request.cql().contains(".commit_log WHERE"));
     }
   }
 

@@ -16,6 +16,7 @@ import io.holdfast.eventstore.protocol.StreamActors;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.metrics.HoldfastMetrics;
@@ -116,7 +117,7 @@ class NodeLimitsTest {
   @Test
   void aBurstIsRefusedBeyondTheLimitWithNothingStored() throws IOException {
     double refusedBefore = refused();
-    gate.holdAnswers(request -> request.cql().matches("INSERT INTO .*\\.events .*"));
+    gate.holdAnswers(CqlRequest.EVENT_WRITE);
     List<String> streams = ids("Burst", 150);
     List<CompletionStage<AppendOutcome>> outcomes = new ArrayList<>();
     streams.subList(0, CONCURRENT).forEach(id -> outcomes.add(store.tryAppend(event(id))));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestConfig;
@@ -158,8 +159,7 @@ class HealthCheckTest {
             JournalSystem.start(
                 CASSANDRA, CASSANDRA.newKeyspaceName(), gate.settings() + timeout)) {
       journal.store("a", 1, "first");
-      gate.holdAnswers(
-          request -> request.cql().startsWith("INSERT") && request.cql().contains("commit_log"));
+      gate.holdAnswers(CqlRequest.LOG_WRITE);
       assertThat(journal.write(JournalSystem.atomic("a", 2, "second")).stored()).isEmpty();
       awaitProblem(journal.system(), "log-stuck", "row \\d+ of the log .* could not be stored for");
       gate.releaseAnswers();

@@ -81,13 +81,13 @@ class ShortPagesTest {
       SMALL.forEach(stream -> get(writer.appendBatch(batch(stream, "Noted", 1))));
     }
     gate = CqlGate.start(CASSANDRA.contactPoint());
-    gate.shortenPages(
+    gate.watch(
         request -> {
           if (SMALL.stream().filter(request::mentions).count() > 1) {
             wereReadTogether = true;
           }
-          return request.cql().contains(" FROM " + keyspace + ".");
         });
+    gate.shortenPages(request -> request.cql().contains(" FROM " + keyspace + "."));
     cluster =
         TestCluster.start(
             CASSANDRA, keyspace, 1, gate.settings() + SETTINGS, ShortPagesTest::summing);

@@ -42,7 +42,7 @@ class ColdReadsTest {
       append(earlier, SEALED, 2);
     }
     gate = CqlGate.start(CASSANDRA.contactPoint());
-    gate.holdRequests(request -> !REQUESTS.add(request)); // notes each request, and holds none
+    gate.watch(REQUESTS::add);
     owner = TestCluster.start(CASSANDRA, keyspace, 1, "");
     reader = TestCluster.start(CASSANDRA, keyspace, 1, gate.settings());
     get(reader.store(0).streamExists("Order|none"));

@@ -26,15 +26,17 @@ import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Log rows that overtake their events, on a Cassandra with the durable settings of the manual. */
 @Tag("slow")
@@ -50,7 +52,7 @@ class EarlyEntriesTest {
 
   private final String type = "T" + UUID.randomUUID().toString().replace("-", "");
   private final String id = type + "|slow";
-  private CqlGate gate;
+  private final CqlGate gate = CqlGate.start(durable.contactPoint());
   private JournalSystem writing;
   private UUID writer;
 
@@ -64,16 +66,17 @@ class EarlyEntriesTest {
             .setting("concurrent_writes", "128")
             .start();
     open = CqlGate.start(durable.contactPoint());
-    reading = start(open);
+    reading = start(open, "");
     storage = new CassandraStorage(reading.system());
     get(storage.connect());
   }
 
-  private static JournalSystem start(CqlGate through) {
+  private static JournalSystem start(CqlGate through, String settings) {
     return JournalSystem.start(
         CASSANDRA,
         KEYSPACE,
         through.settings()
+            + settings
             + "holdfast.cassandra.require-commitlog-sync = on\nholdfast.advanced.feed.settle-delay = 200 ms\n");
   }
 
@@ -84,10 +87,9 @@ class EarlyEntriesTest {
     durable.close();
   }
 
-  @BeforeEach
-  void writeTheFirstEvent() {
-    gate = CqlGate.start(durable.contactPoint());
-    writing = start(gate);
+  /** With {@code NO_VOIDING}, a held event leaves the log as a frozen writer does. */
+  private void writeTheFirstEvent(String settings) {
+    writing = start(gate, settings);
     writing.store(id, 1, "1");
     writer = get(storage.readBatch(id, 1)).orElseThrow().writer();
     await().until(() -> isAcknowledged(1));
@@ -102,7 +104,7 @@ class EarlyEntriesTest {
 
   @Test
   void aSlowEventHoldsUpNoOtherStream() throws IOException {
-    gate.holdRequests(CqlRequest.EVENT_WRITE.of(id));
+    writeTheFirstEvent("");
     Supplier<JournalSystem.Written> slow = sendUntilLogged();
 
     writing.store(type + "|quick", 1, "1");
@@ -115,10 +117,15 @@ class EarlyEntriesTest {
     await().until(() -> isAcknowledged(2));
   }
 
-  @Test
-  void anEventThatAReaderHasPassedIsNotAcknowledgedAndStillDelivered() throws IOException {
-    holdAllButOneLogRow();
-    Supplier<JournalSystem.Written> slow = sendUntilLogged();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEventThatAReaderHasPassedIsNotAcknowledgedAndStillDelivered(boolean isVoidForItsWriter)
+      throws IOException {
+    writeTheFirstEvent(isVoidForItsWriter ? "" : WriterLogs.NO_VOIDING);
+    // The marker would tell the reader that the entry is void.
+    Supplier<JournalSystem.Written> slow =
+        sendUntilLogged(CqlRequest.EVENT_WRITE.of(id).or(CqlRequest.marker()));
+    await().until(() -> gate.heldAnswers() == (isVoidForItsWriter ? 2 : 1));
 
     List<FeedRow> before = read(FeedOffset.beginning());
     assertThat(names(before)).containsExactly("slow 1");
@@ -131,7 +138,7 @@ class EarlyEntriesTest {
 
   @Test
   void aReaderOfTheStreamsGetsAnEventThatArrivesAfterItsScan() throws IOException {
-    holdAllButOneLogRow();
+    writeTheFirstEvent(WriterLogs.NO_VOIDING);
     Supplier<JournalSystem.Written> slow = sendUntilLogged();
     FeedOffset begin = get(feed().find(FeedOffset.streamsFirst()));
     assertThat(names(read(begin))).containsExactly("slow 1");
@@ -145,7 +152,7 @@ class EarlyEntriesTest {
 
   @Test
   void aReaderFromNowGetsAnEventThatIsStoredAfterItsStart() throws IOException {
-    holdAllButOneLogRow();
+    writeTheFirstEvent(WriterLogs.NO_VOIDING);
     Supplier<JournalSystem.Written> slow = sendUntilLogged();
     FeedOffset now;
     try (JournalSystem impatient =
@@ -162,6 +169,7 @@ class EarlyEntriesTest {
 
   @Test
   void aMigrationNeedsNoRestart() {
+    writeTheFirstEvent(WriterLogs.NO_VOIDING);
     writing.close();
     try (CqlSession session =
         CqlSession.builder()
@@ -171,7 +179,7 @@ class EarlyEntriesTest {
             .build()) {
       try {
         setVersion(session, 8);
-        writing = start(gate);
+        writing = start(gate, WriterLogs.NO_VOIDING);
         assertThat(writing.replay(id).texts()).containsExactly("1");
         assertThat(new CassandraStorage(writing.system()).logsEarly(1)).isFalse();
       } finally {
@@ -183,13 +191,12 @@ class EarlyEntriesTest {
     await().until(() -> new CassandraStorage(writing.system()).logsEarly(1));
 
     writer = get(storage.readOwnership(id)).orElseThrow().owner();
-    gate.holdRequests(CqlRequest.EVENT_WRITE.of(id));
     sendUntilLogged();
   }
 
   @Test
   void aWriterMayDieBetweenItsLogRowAndItsEvent() {
-    holdAllButOneLogRow();
+    writeTheFirstEvent(WriterLogs.NO_VOIDING);
     sendUntilLogged();
     gate.kill();
 
@@ -200,6 +207,7 @@ class EarlyEntriesTest {
 
   @Test
   void theEntryOfAFailedWriteIsVoid() {
+    writeTheFirstEvent(WriterLogs.NO_VOIDING);
     gate.timeOut(CqlRequest.EVENT_WRITE.of(id), CqlGate.Side.BEFORE);
     assertThat(writing.write(JournalSystem.atomic(id, 2, "2")).stored()).isEmpty();
 
@@ -209,7 +217,7 @@ class EarlyEntriesTest {
 
   @Test
   void aReaderThatCannotRevokeWaits() throws IOException {
-    holdAllButOneLogRow();
+    writeTheFirstEvent(WriterLogs.NO_VOIDING);
     long position = get(storage.readLogEnd(writer));
     Supplier<JournalSystem.Written> slow = sendUntilLogged();
     LogRow row = get(storage.readLog(writer, position)).get(0);
@@ -230,18 +238,13 @@ class EarlyEntriesTest {
             .formatted(KEYSPACE, version));
   }
 
-  /** The writer seems to be frozen just after its log row has left. */
-  private void holdAllButOneLogRow() {
-
-    gate.holdRequests(
-        CqlRequest.EVENT_WRITE
-            .of(id)
-            .or(
-                request ->
-                    request.cql().matches("INSERT INTO .*commit_log .*") && !request.mentions(id)));
+  /** Sends the second event, which is held back, and waits for its entry. */
+  private Supplier<JournalSystem.Written> sendUntilLogged() {
+    return sendUntilLogged(CqlRequest.EVENT_WRITE.of(id));
   }
 
-  private Supplier<JournalSystem.Written> sendUntilLogged() {
+  private Supplier<JournalSystem.Written> sendUntilLogged(Predicate<CqlGate.Request> held) {
+    gate.holdRequests(held);
     Supplier<JournalSystem.Written> answer = writing.send(JournalSystem.atomic(id, 2, "2"));
     await()
         .until(
@@ -249,6 +252,7 @@ class EarlyEntriesTest {
                 WriterLogs.read(storage, writer).stream()
                     .flatMap(row -> row.entries().stream())
                     .anyMatch(entry -> entry.firstSequenceNr() == 2));
+    await().until(() -> gate.heldAnswers() > 0);
     assertThat(get(storage.readBatch(id, 2))).isEmpty();
     return answer;
   }

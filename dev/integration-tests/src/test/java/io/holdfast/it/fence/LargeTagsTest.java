@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestEvent;
@@ -15,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.PoisonPill;
@@ -85,8 +85,6 @@ class LargeTagsTest {
 
   private static final int TAGS = 1_000;
 
-  private static final Pattern LOG_ROW = Pattern.compile("INSERT INTO .*\\.commit_log ");
-
   private static ActorRef open(JournalSystem journal, String id, TestKit observer) {
     return journal
         .system()
@@ -124,7 +122,7 @@ class LargeTagsTest {
       actors.forEach(actor -> observer.expectMsg(Patience.LIMIT, "persisted"));
 
       // While one row of the log has no answer, all that is stored waits for the next.
-      gate.holdAnswers(request -> LOG_ROW.matcher(request.cql()).lookingAt());
+      gate.holdAnswers(CqlRequest.LOG_WRITE);
       ActorRef first = open(journal, "first", observer);
       observer.expectMsg(Patience.LIMIT, "recovered 0");
       first.tell(event(1), ActorRef.noSender());

@@ -98,7 +98,7 @@ class SealedWritersTest {
             CASSANDRA.contactPoint(),
             () -> new TcpRelay.Connection(InputStream::transferTo, SealedWritersTest::count));
     gate = CqlGate.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), counter.port()));
-    gate.holdRequests(request -> !REQUESTS.add(request)); // notes each request, and holds none
+    gate.watch(REQUESTS::add);
     claimer = JournalSystem.start(CASSANDRA, keyspace, gate.settings());
     storage = new CassandraStorage(claimer.system());
     get(storage.connect());

@@ -62,12 +62,12 @@ class UnloggedBatchesTest {
     }
 
     /** The entry leaves beside the event, and never arrives. */
-    void dieAfterStoring(String id, long sequenceNr) throws InterruptedException {
+    void dieAfterStoring(String id, long sequenceNr) {
       gate.holdRequests(CqlRequest.LOG_WRITE.of(id));
-      dieAfter(
-          CqlRequest.EVENT_WRITE,
-          id,
-          () -> journal.send(JournalSystem.atomic(id, sequenceNr, "unlogged")));
+      gate.holdAnswers(CqlRequest.EVENT_WRITE.of(id));
+      journal.send(JournalSystem.atomic(id, sequenceNr, "unlogged"));
+      await().until(() -> gate.heldAnswers() == 2);
+      gate.kill();
     }
 
     void storeWithoutAnswer(String id) {

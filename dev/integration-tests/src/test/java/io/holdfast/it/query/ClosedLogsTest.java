@@ -154,7 +154,7 @@ class ClosedLogsTest {
 
   @Test
   @Tag("slow")
-  void theLastSweepFindsABatchThatArrivesAfterTheEnd() throws InterruptedException {
+  void theLastSweepFindsABatchThatArrivesAfterTheEnd() {
     get(storage.connect());
     try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
         JournalSystem dying = JournalSystem.start(CASSANDRA, keyspace, gate.settings())) {
@@ -162,9 +162,9 @@ class ClosedLogsTest {
       WriterLogs.awaitSettled(storage, entry(1).id());
       closeLog(1);
       gate.holdRequests(CqlRequest.LOG_WRITE.of("a"));
-      gate.freezeAt(CqlRequest.EVENT_WRITE.of("a"), 1, CqlGate.Side.AFTER);
+      gate.holdAnswers(CqlRequest.EVENT_WRITE.of("a"));
       dying.send(JournalSystem.atomic("a", 2, "x"));
-      gate.awaitFrozen();
+      await().until(() -> gate.heldAnswers() == 2);
       gate.kill();
     }
     assertThat(feed()).containsExactly("a:1");

@@ -220,7 +220,7 @@ class EventCopiesTest {
     KillSwitch earlier = follow("joined", new CopyOnWriteArrayList<>());
     try {
       await("its event and its stream's row").until(() -> gate.heldAnswers() == 2);
-      gate.holdAnswers(request -> false);
+      gate.holdNoMore();
       withoutCopies.deleteTo("joined-1", 1);
       assertThat(read(node, "joined")).isEmpty();
     } finally {

@@ -5,6 +5,7 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
@@ -34,7 +35,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.persistence.query.typed.EventEnvelope;
@@ -51,15 +51,6 @@ class OpenRowsTest {
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
   private static final FeedFilter ALL = FeedFilter.all();
-  private static final Predicate<CqlGate.Request> LOG_ROW =
-      request -> request.cql().matches("INSERT INTO .*commit_log .*");
-
-  /**
-   * While these are held, writes that must succeed have two events: a slow single one needs a
-   * marker.
-   */
-  private static final Predicate<CqlGate.Request> MARKER =
-      LOG_ROW.and(request -> !request.mentions("Order|"));
 
   private final String keyspace = KEYSPACES.empty();
   private final CqlGate readerGate = CqlGate.start(CASSANDRA.contactPoint());
@@ -82,7 +73,8 @@ class OpenRowsTest {
     storage = new CassandraStorage(reading.system());
     get(storage.connect());
     reader = Reader.of(reading);
-    writing = JournalSystem.start(CASSANDRA, keyspace, fenceGate.settings());
+    writing =
+        JournalSystem.start(CASSANDRA, keyspace, fenceGate.settings() + WriterLogs.NO_VOIDING);
     writing.store("Order|s", 1, "one");
     writer = get(storage.readWriter(1)).orElseThrow().id();
     WriterLogs.awaitSettled(storage, writer);
@@ -90,17 +82,17 @@ class OpenRowsTest {
 
   @AfterEach
   void stop() {
-    fenceGate.close();
-    writerGate.close();
+    fenceGate.kill();
+    writerGate.kill();
     writing.close();
     reading.close();
-    readerGate.close();
+    assertAll(readerGate::close, fenceGate::close, writerGate::close);
   }
 
   @Test
   void aReaderResumesWithinARowAfterTheEndOfAClosedLog() throws IOException {
-    writerGate.holdRequests(LOG_ROW);
-    fenceGate.holdAnswers(CqlRequest.FENCE_READ.of("Order|s"));
+    writerGate.holdRequests(CqlRequest.LOG_WRITE);
+    fenceGate.holdAnswers(CqlRequest.FENCE_READ);
     Supplier<JournalSystem.Written> batch =
         writing.send(JournalSystem.atomic("Order|s", 2, "two", "three"));
     await().until(() -> writerGate.heldAnswers() > 0 && fenceGate.heldAnswers() > 0);
@@ -146,9 +138,10 @@ class OpenRowsTest {
           .forEach(written -> assertThat(written.get().stored()).hasSize(1));
     }
     WriterLogs.awaitSettled(storage, writer);
-    writerGate.holdRequests(MARKER.or(CqlRequest.EVENT_WRITE.of("Order|s")));
+    writerGate.holdRequests(CqlRequest.EVENT_WRITE.of("Order|s"));
+    long end = get(storage.readLogEnd(writer));
     writing.send(JournalSystem.atomic("Order|s", 2, "never stored"));
-    await().until(() -> writerGate.heldAnswers() == 2);
+    await().until(() -> writerGate.heldAnswers() == 1 && get(storage.readLogEnd(writer)) > end);
     writerGate.kill();
     assertThat(current(ALL, FeedOffset.beginning())).hasSize(others + 1);
     assertThat(get(storage.readRevocations(writer, "Order|s"))).isNotEmpty();
@@ -167,8 +160,8 @@ class OpenRowsTest {
   void allAcknowledgedEventsAreReadableWhileNoWriteSucceeds() throws IOException {
     writing.store("Order|other", 1, "before");
     WriterLogs.awaitSettled(storage, writer);
-    writerGate.holdRequests(MARKER.or(CqlRequest.EVENT_WRITE.of("Order|s")));
-    fenceGate.holdAnswers(CqlRequest.FENCE_READ.of(""));
+    writerGate.holdRequests(CqlRequest.EVENT_WRITE.of("Order|s"));
+    fenceGate.holdAnswers(CqlRequest.FENCE_READ);
     writing.send(JournalSystem.atomic("Order|ahead", 1, "ahead", "too"));
     await().until(() -> fenceGate.heldAnswers() > 0);
     Supplier<JournalSystem.Written> slow = writing.send(JournalSystem.atomic("Order|s", 2, "slow"));
@@ -210,9 +203,7 @@ class OpenRowsTest {
   @Test
   @Tag("slow")
   void aFollowingRebuildWaitsForTheClaimOfALastBatchInDoubt() {
-    writerGate.holdRequests(MARKER);
-    writing.store("Order|s", 2, "two", "three");
-    writerGate.kill();
+    dieBeforeTheMarker("Order|s", 2, "two", "three");
     get(
         storage.revoke(
             writer,
@@ -239,9 +230,7 @@ class OpenRowsTest {
 
   @Test
   void aFilterSkipsADamagedEventOfTheLastRow() {
-    writerGate.holdRequests(MARKER);
-    writing.store("Order|damaged", 1, "damaged", "intact");
-    writerGate.kill();
+    dieBeforeTheMarker("Order|damaged", 1, "damaged", "intact");
     CASSANDRA
         .session()
         .execute(
@@ -277,6 +266,13 @@ class OpenRowsTest {
                     .contains(
                         "row %s of the log of writer %s"
                             .formatted(get(storage.readLogEnd(writer)), writer)));
+  }
+
+  private void dieBeforeTheMarker(String stream, long first, String... texts) {
+    writerGate.holdRequests(CqlRequest.marker());
+    writing.store(stream, first, texts);
+    await().until(() -> writerGate.heldAnswers() == 1);
+    writerGate.kill();
   }
 
   private List<EventEnvelope<TestEvent>> current(FeedFilter filter, FeedOffset from) {

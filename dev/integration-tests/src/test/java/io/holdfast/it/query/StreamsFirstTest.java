@@ -29,10 +29,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.pekko.persistence.query.typed.EventEnvelope;
@@ -188,7 +189,7 @@ class StreamsFirstTest {
 
   @AfterEach
   void openGate() throws IOException {
-    gate.shortenPages(request -> false);
+    gate.stopShorteningPages();
     gate.releaseAnswers();
   }
 
@@ -243,14 +244,12 @@ class StreamsFirstTest {
 
   @Test
   void readsNoPlainStreamByItself() {
-    AtomicInteger singleReads = new AtomicInteger();
-    gate.holdAnswers(
-        request -> {
-          singleReads.addAndGet(request.cql().contains(".events WHERE persistence_id = ?") ? 1 : 0);
-          return false;
-        });
+    Queue<CqlGate.Request> requests = new ConcurrentLinkedQueue<>();
+    gate.watch(requests::add);
     assertReadsHistory(ALL.entityType("Plain"));
-    assertThat(singleReads).hasValue(0);
+    assertThat(requests)
+        .anyMatch(StreamsFirstTest::isGroupRead)
+        .noneMatch(request -> request.cql().contains(".events WHERE persistence_id = ?"));
   }
 
   @Test
