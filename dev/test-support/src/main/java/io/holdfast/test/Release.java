@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.test;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 
 /**
  * An earlier release, from the history of this repository. It needs {@code git}, {@code tar} and a
@@ -48,11 +56,11 @@ public record Release(String commit) {
 
   /**
    * A class path with the release's plugin and the {@link #libraries} of this JVM. These must
-   * include the plugin's optional dependencies.
+   * include Micrometer and OpenTelemetry.
    */
   public String pluginClassPath() throws IOException {
     Path main = sources().resolve("plugin/src/main");
-    Path classes = cached("plugin", folder -> compile(main.resolve("java"), libraries(), folder));
+    Path classes = cached("plugin", folder -> compile(main.resolve("java"), toCompile(), folder));
     return String.join(
         File.pathSeparator, classes.toString(), main.resolve("resources").toString(), libraries());
   }
@@ -69,29 +77,60 @@ public record Release(String commit) {
 
   /** Compiles one Java file, or all that are below a folder, into an existing folder. */
   public static void compile(Path sources, String classPath, Path classes) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "javac").toString());
-    command.addAll(List.of("-J-Xmx1g", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-nowarn"));
-    command.addAll(List.of("-g", "-parameters", "-encoding", "UTF-8"));
-    command.addAll(List.of("-cp", classPath, "-d", classes.toString()));
-    try (Stream<Path> files = Files.walk(sources)) {
-      files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(command::add);
-    }
-    run(Path.of("."), command.toArray(String[]::new));
+    javac(sources, "-cp", classPath, "-d", classes.toString());
   }
 
-  /** The folder appears only when it is complete. */
+  /** The folder of one of the release's modules, such as {@code sample-app}. */
+  Path folderOf(String module) throws IOException {
+    return requireNonNull(find(sources(), 3, module + "/pom.xml").get(0).getParent());
+  }
+
+  /** A folder with only the test classes of a module, which are compiled against the release. */
+  Path testClassesOf(String module) throws IOException {
+    Path tests = folderOf(module).resolve("src/test/java");
+    String main =
+        find(sources(), 5, "src/main/java").stream()
+            .map(Path::toString)
+            .collect(joining(File.pathSeparator));
+    return cached(
+        "tests-of-" + module,
+        folder -> javac(tests, "-sourcepath", main, "-cp", toCompile(), "-d", folder.toString()));
+  }
+
+  private static String toCompile() throws IOException {
+    return OptionalLibraries.after(libraries(), root().resolve("pom.xml"));
+  }
+
+  private static void javac(Path sources, String... options) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of(options));
+    arguments.addAll(List.of("-proc:none", "-implicit:none", "-nowarn", "-Xlint:none"));
+    arguments.addAll(List.of("-g", "-parameters", "-encoding", "UTF-8"));
+    find(sources, Integer.MAX_VALUE, ".java").forEach(file -> arguments.add(file.toString()));
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    if (ToolProvider.getSystemJavaCompiler()
+            .run(null, errors, errors, arguments.toArray(String[]::new))
+        != 0) {
+      throw new IOException(errors.toString(StandardCharsets.UTF_8));
+    }
+  }
+
+  private static List<Path> find(Path root, int depth, String ending) throws IOException {
+    try (Stream<Path> paths = Files.walk(root, depth)) {
+      return paths.filter(path -> path.toString().endsWith(ending)).sorted().toList();
+    }
+  }
+
+  /** One JVM writes the folder while the others wait. It appears only when it is complete. */
   private Path cached(String name, Content content) throws IOException {
     Path release = Files.createDirectories(root().resolve("target/releases").resolve(commit));
     Path folder = release.resolve(name);
-    if (!Files.isDirectory(folder)) {
-      Path unfinished = Files.createTempDirectory(release, name);
-      content.writeTo(unfinished);
-      try {
-        Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
-      } catch (IOException e) {
-        if (!Files.isDirectory(folder)) { // Otherwise another JVM was faster.
-          throw e;
+    synchronized (Release.class) { // A lock on a file does not exclude other threads.
+      try (FileChannel file = FileChannel.open(release.resolve(name + ".lock"), CREATE, WRITE)) {
+        var unused = file.lock(); // Closing the file releases it.
+        if (!Files.isDirectory(folder)) {
+          Path unfinished = Files.createTempDirectory(release, name);
+          content.writeTo(unfinished);
+          Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
         }
       }
     }

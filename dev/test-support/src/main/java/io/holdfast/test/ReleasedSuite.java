@@ -1,42 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.test;
 
-import static java.util.Objects.requireNonNull;
-
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 
 /**
  * Runs tests of a release against this build. They are compiled against the release's sources, as
- * the programs of its users were. They run in a JVM of their own, in the release's folder, so they
- * read its manual and its examples. Tests with the tag {@code exhaustive} are left out.
+ * the programs of its users were. They run in JVMs of their own, in the release's folder, so they
+ * read its manual and its examples.
  *
- * <p>A test may fail only if {@code src/test/differences/COMMIT.txt} has a line {@code
- * Class#method: text}, and its failure contains that text. The text {@code not run} leaves out a
- * test that would wait in vain. The system property {@code holdfast.released.only} takes a pattern
- * for a part of {@code COMMIT/Class#method}.
+ * <p>A test may fail only if it is among the {@link Differences} in {@code
+ * src/test/differences/COMMIT.txt}. A listed test always runs, and must fail. Other tests with the
+ * tag {@code exhaustive} are left out. The system property {@code holdfast.released.only} takes a
+ * pattern for a part of {@code Class#method}, which may follow {@code COMMIT/}.
  *
  * @param module the name of the release's module, such as {@code sample-app}
- * @param classes a pattern for the full names of the test classes
- * @param fixture the source of a helper that calls internal classes. It replaces that of the
+ * @param classes patterns for the full names of the test classes. Each pattern has a JVM, and these
+ *     run at the same time
+ * @param fixtures the sources of helpers that call internal classes. They replace those of the
  *     release
  */
-public record ReleasedSuite(Release release, String module, String classes, Path fixture) {
+public record ReleasedSuite(
+    Release release, String module, List<String> classes, List<Path> fixtures) {
   private static final String ONLY = System.getProperty("holdfast.released.only", "");
+  private static final String ONLY_TESTS = ONLY.substring(ONLY.indexOf('/') + 1);
 
   /** The releases whose tests are asked for. */
   public static Stream<Release> releases() {
@@ -46,139 +43,90 @@ public record ReleasedSuite(Release release, String module, String classes, Path
 
   /** Runs the tests. Returns each failure that is not listed, and each listed one that is gone. */
   public List<String> surprises() throws IOException, InterruptedException {
-    return surprises(true, ONLY);
+    return surprisesWithSlowTestsOf(".*");
   }
 
-  /** The same for all those tests that were in the release's fast tier. */
+  /** The same for those tests that were in the release's fast tier. */
   public List<String> surprisesInFastTests() throws IOException, InterruptedException {
-    return surprises(false, "");
+    return surprisesWithSlowTestsOf("");
   }
 
-  private List<String> surprises(boolean withSlowTests, String only)
+  /** The same for the fast tests, and the slow ones of the classes whose full names match. */
+  public List<String> surprisesWithSlowTestsOf(String slowClasses)
       throws IOException, InterruptedException {
+    Path list = Path.of("src/test/differences", release + ".txt").toAbsolutePath();
+    Differences differences = Differences.read(list);
     Path output =
         Files.createTempDirectory(
             Files.createDirectories(Path.of("target/released-suites").toAbsolutePath()),
             release + "-");
-    Path folder =
-        requireNonNull(find(release.sources(), 3, module + "/pom.xml").get(0).getParent());
-    compile(folder.resolve("src/test/java"), output.resolve("classes"));
-    Release.compile(fixture, System.getProperty("java.class.path"), output.resolve("classes"));
-    Map<String, String> listed = listed();
-    StringBuilder asked = new StringBuilder("^");
-    for (String test : List.copyOf(listed.keySet())) {
-      if (listed.remove(test, "not run")) {
-        asked.append("(?!.*/%s$)".formatted(test));
+    List<String> java = java(output);
+    List<Process> jvms = new ArrayList<>();
+    Map<String, List<String>> failures = new HashMap<>();
+    try {
+      for (int i = 0; i < classes.size(); i++) {
+        List<String> command = new ArrayList<>(java);
+        command.add(output.resolve(i + ".properties").toString());
+        command.add(release.testClassesOf(module).toString());
+        command.addAll(List.of(classes.get(i), ONLY_TESTS, slowClasses, list.toString()));
+        jvms.add(start(command, output.resolve(i + ".log")));
       }
-    }
-    asked.append(".*(?:%s)".formatted(only));
-    Properties results =
-        run(folder, output, asked.toString(), withSlowTests ? "exhaustive" : "exhaustive | slow");
-    List<String> surprises = new ArrayList<>();
-    for (String test : new TreeSet<>(results.stringPropertyNames())) {
-      String failure = results.getProperty(test);
-      String expected = listed.remove(test);
-      if (expected == null
-          ? !failure.isEmpty()
-          : !Stream.of(failure.split(SuiteMain.END)).allMatch(one -> one.contains(expected))) {
-        surprises.add(test + ": " + (failure.isEmpty() ? "is listed, but passes" : failure));
+      for (int i = 0; i < classes.size(); i++) {
+        Process jvm = jvms.get(i);
+        if (!jvm.waitFor(Patience.WHOLE_JOB.multipliedBy(2).toSeconds(), TimeUnit.SECONDS)
+            || jvm.exitValue() != 0) {
+          throw new IOException(
+              "the tests of %s did not run to their end; see %s".formatted(release, output));
+        }
+        Map<String, List<String>> ofJvm = SuiteMain.read(output.resolve(i + ".properties"));
+        if (ofJvm.isEmpty() && ONLY_TESTS.isEmpty()) {
+          throw new IOException("%s has no tests in '%s'".formatted(release, classes.get(i)));
+        }
+        ofJvm.forEach(
+            (test, more) -> failures.computeIfAbsent(test, name -> new ArrayList<>()).addAll(more));
       }
+    } finally {
+      jvms.forEach(Process::destroy);
     }
-    if (withSlowTests && only.isEmpty()) {
-      listed.keySet().forEach(test -> surprises.add(test + ": is listed, but did not run"));
+    if (failures.isEmpty()) {
+      throw new IOException("%s has no test that matches '%s'".formatted(release, ONLY_TESTS));
     }
-    return surprises;
+    System.out.printf("%s tests of %s ran; see %s%n", failures.size(), release, output);
+    return differences.surprises(failures, Pattern.compile(ONLY_TESTS).asPredicate());
   }
 
-  private Map<String, String> listed() throws IOException {
-    Map<String, String> listed = new TreeMap<>();
-    Path file = Path.of("src/test/differences", release + ".txt");
-    for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-      if (!line.isBlank() && !line.startsWith("#")) {
-        String[] parts = line.split(": ", 2);
-        listed.put(parts[0], parts[1]);
-      }
-    }
-    return listed;
-  }
-
-  private void compile(Path tests, Path target) throws IOException {
-    List<String> sources =
-        find(release.sources(), 5, "src/main/java").stream().map(Path::toString).toList();
-    List<String> arguments =
-        new ArrayList<>(
-            List.of("-proc:none", "-implicit:none", "-nowarn", "-g", "-encoding", "UTF-8"));
-    arguments.addAll(List.of("-sourcepath", String.join(File.pathSeparator, sources)));
-    arguments.addAll(List.of("-cp", Release.libraries(), "-d", target.toString()));
-    find(tests, Integer.MAX_VALUE, ".java").forEach(file -> arguments.add(file.toString()));
-    ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    if (ToolProvider.getSystemJavaCompiler()
-            .run(null, errors, errors, arguments.toArray(String[]::new))
-        != 0) {
-      throw new IOException(errors.toString(StandardCharsets.UTF_8));
-    }
-  }
-
-  private Properties run(Path folder, Path output, String only, String excludedTags)
-      throws IOException, InterruptedException {
-    List<String> classPath =
-        new ArrayList<>(
-            List.of(
-                output.resolve("classes").toString(),
-                folder.resolve("src/test/resources").toString()));
-    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-        .filter(entry -> !entry.endsWith("test-classes"))
-        .forEach(classPath::add);
-    if (module.equals("integration-tests")) { // The sample uses only the API.
-      classPath.add(formerInternals(output).toString());
-    }
+  /** The command for {@link SuiteMain} without its arguments. It has the tuning of this JVM. */
+  private List<String> java(Path output) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of(
-            "-Xmx1g",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:ReservedCodeCacheSize=240m",
-            "-ea"));
+    command.addAll(List.of("-Xmx1g", "-ea"));
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.startsWith("-XX:"))
+        .forEach(command::add);
     System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.matches("(holdfast|pekko|jdk\\.httpclient)\\..*"))
         .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
-    command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
-    command.addAll(
-        List.of(
-            SuiteMain.class.getName(),
-            output.toString(),
-            classes,
-            release + "/",
-            only,
-            excludedTags));
-    Path log = output.resolve("output.log");
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
-    builder
-        .environment()
-        .computeIfPresent(
-            "HOLDFAST_CONFIG",
-            (name, today) -> folder.resolve("src/test/resources/node.conf").toString());
-    Process process = builder.start();
-    try {
-      if (!process.waitFor(Patience.WHOLE_JOB.multipliedBy(2).toSeconds(), TimeUnit.SECONDS)
-          || process.exitValue() != 0) {
-        throw new IOException(
-            "the tests of %s did not run to their end; see %s".formatted(release, log));
-      }
-    } finally {
-      process.destroy();
+    command.addAll(List.of("-cp", classPath(output), SuiteMain.class.getName()));
+    return command;
+  }
+
+  private String classPath(Path output) throws IOException {
+    String today = System.getProperty("java.class.path");
+    Path replaced = Files.createDirectory(output.resolve("fixtures"));
+    for (Path fixture : fixtures) {
+      Release.compile(fixture, today, replaced);
     }
-    Properties results = new Properties();
-    try (Reader reader = Files.newBufferedReader(output.resolve(SuiteMain.RESULTS))) {
-      results.load(reader);
+    List<String> classPath = new ArrayList<>();
+    classPath.add(replaced.toString());
+    classPath.add(release.testClassesOf(module).toString());
+    classPath.add(release.folderOf(module).resolve("src/test/resources").toString());
+    Stream.of(today.split(File.pathSeparator))
+        .filter(entry -> !entry.endsWith("test-classes"))
+        .forEach(classPath::add);
+    if (module.equals("integration-tests")) { // The others hardly use internal classes.
+      classPath.add(formerInternals(output).toString());
     }
-    return results;
+    return String.join(File.pathSeparator, classPath);
   }
 
   /**
@@ -194,9 +142,18 @@ public record ReleasedSuite(Release release, String module, String classes, Path
     return root;
   }
 
-  private static List<Path> find(Path root, int depth, String ending) throws IOException {
-    try (Stream<Path> paths = Files.walk(root, depth)) {
-      return paths.filter(path -> path.toString().endsWith(ending)).sorted().toList();
-    }
+  private Process start(List<String> command, Path log) throws IOException {
+    Path folder = release.folderOf(module);
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile());
+    builder
+        .environment()
+        .computeIfPresent(
+            "HOLDFAST_CONFIG",
+            (name, today) -> folder.resolve("src/test/resources/node.conf").toString());
+    return builder.start();
   }
 }

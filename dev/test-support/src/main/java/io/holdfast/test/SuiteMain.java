@@ -1,45 +1,84 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.test;
 
+import static org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder.request;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Reader;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestSource;
+import org.junit.platform.engine.TestTag;
+import org.junit.platform.engine.discovery.ClassSelector;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.PostDiscoveryFilter;
-import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/**
- * The JVM of a {@link ReleasedSuite}. It records each test's failure, which is empty if it passes.
- */
+/** A JVM of a {@link ReleasedSuite}. It records the failures of each test that runs to its end. */
 final class SuiteMain implements TestExecutionListener {
-  static final String RESULTS = "results.properties";
-
   /** Ends the failure of each invocation of a test. */
-  static final String END = "\f";
+  private static final String END = "\f";
+
+  private static final String TEST_TIMEOUT =
+      "junit.jupiter.execution.timeout.testable.method.default";
+  private static final Duration VAIN_WAIT = Duration.ofSeconds(10);
 
   private final Properties results = new Properties();
+
+  /**
+   * The tests to run among those of the selected classes.
+   *
+   * @param only finds a part of their {@code Class#method}
+   * @param slowClasses matches the full names of the classes whose slow tests run, too
+   * @param listed tests, or classes whose setup fails, that run whatever their tags are
+   */
+  record Selection(String only, String slowClasses, Differences listed) {
+    PostDiscoveryFilter ofThoseThatWaitInVain(boolean inVain) {
+      return test -> {
+        if (!(test.getSource().orElse(null) instanceof MethodSource method)) {
+          return FilterResult.included("no method");
+        }
+        String name = name(test.getSource(), test.getDisplayName());
+        Predicate<String> hasTag = tag -> test.getTags().contains(TestTag.create(tag));
+        boolean isListed = listed.has(name) || listed.has(method.getJavaClass().getSimpleName());
+        boolean isInTier =
+            !hasTag.test("exhaustive")
+                && (!hasTag.test("slow") || method.getClassName().matches(slowClasses));
+        return FilterResult.includedIf(
+            (isListed || isInTier)
+                && listed.waitsInVain(name) == inVain
+                && Pattern.compile(only).matcher(name).find());
+      };
+    }
+  }
 
   private SuiteMain() {}
 
   /**
-   * Takes the output folder, a pattern for classes, a prefix of test names, a pattern for these,
-   * and an expression for the tags to leave out.
+   * Takes the file for the results, the folder of the classes, a pattern for their full names, and
+   * the components of a {@link Selection}, with the file of its list.
    */
   public static void main(String[] arguments) throws IOException {
     ProcessHandle.current()
@@ -48,36 +87,59 @@ final class SuiteMain implements TestExecutionListener {
             parent -> {
               var unused = parent.onExit().thenRun(() -> System.exit(1));
             });
-    Path output = Path.of(arguments[0]);
-    Pattern only = Pattern.compile(arguments[3]);
-    PostDiscoveryFilter isAskedFor =
-        test ->
-            FilterResult.includedIf(
-                only.matcher(arguments[2] + name(test.getSource(), test.getDisplayName())).find());
-    // Classes are selected by name, because a scan would pass over those that cannot be linked.
-    Path classes = output.resolve("classes");
-    LauncherDiscoveryRequestBuilder request =
-        LauncherDiscoveryRequestBuilder.request()
-            .filters(isAskedFor, TagFilter.excludeTags(arguments[4]));
-    try (Stream<Path> files = Files.walk(classes)) {
-      files
-          .map(
-              file ->
-                  classes
-                      .relativize(file)
-                      .toString()
-                      .replace(".class", "")
-                      .replace(File.separatorChar, '.'))
-          .filter(name -> name.matches(arguments[1]))
+    Selection selection =
+        new Selection(arguments[3], arguments[4], Differences.read(Path.of(arguments[5])));
+    List<ClassSelector> classes = classes(Path.of(arguments[1]), arguments[2]);
+    run(() -> request().selectors(classes), selection, VAIN_WAIT, Path.of(arguments[0]));
+    System.exit(0);
+  }
+
+  /** Classes are selected by name, because a scan would pass over those that cannot be linked. */
+  private static List<ClassSelector> classes(Path folder, String pattern) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files
+          .map(file -> folder.relativize(file).toString())
+          .map(file -> file.replace(".class", "").replace(File.separatorChar, '.'))
+          .filter(name -> name.matches(pattern))
           .sorted()
-          .forEach(name -> request.selectors(DiscoverySelectors.selectClass(name)));
+          .map(DiscoverySelectors::selectClass)
+          .toList();
     }
+  }
+
+  static void run(
+      Supplier<LauncherDiscoveryRequestBuilder> classes,
+      Selection selection,
+      Duration vainWait,
+      Path results)
+      throws IOException {
     SuiteMain main = new SuiteMain();
-    LauncherFactory.create().execute(request.build(), main);
-    try (Writer writer = Files.newBufferedWriter(output.resolve(RESULTS))) {
+    Launcher launcher = LauncherFactory.create();
+    launcher.execute(classes.get().filters(selection.ofThoseThatWaitInVain(false)).build(), main);
+    launcher.execute(
+        classes
+            .get()
+            .filters(selection.ofThoseThatWaitInVain(true))
+            .configurationParameter(TEST_TIMEOUT, vainWait.toMillis() + " ms")
+            .build(),
+        main);
+    try (Writer writer = Files.newBufferedWriter(results)) {
       main.results.store(writer, null);
     }
-    System.exit(main.results.isEmpty() ? 1 : 0);
+  }
+
+  /** The failures of each test in a file of results. */
+  static Map<String, List<String>> read(Path file) throws IOException {
+    Properties results = new Properties();
+    try (Reader reader = Files.newBufferedReader(file)) {
+      results.load(reader);
+    }
+    Map<String, List<String>> failures = new HashMap<>();
+    for (String test : results.stringPropertyNames()) {
+      Stream<String> parts = Stream.of(results.getProperty(test).split(END, -1));
+      failures.put(test, parts.filter(failure -> !failure.isEmpty()).toList());
+    }
+    return failures;
   }
 
   private static String name(Optional<TestSource> source, String otherwise) {
@@ -89,7 +151,8 @@ final class SuiteMain implements TestExecutionListener {
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
     boolean hasFailed = result.getStatus() == TestExecutionResult.Status.FAILED;
-    if (test.isTest() || hasFailed) {
+    if (hasFailed
+        || (test.isTest() && result.getStatus() == TestExecutionResult.Status.SUCCESSFUL)) {
       StringWriter failure = new StringWriter();
       if (hasFailed) {
         result.getThrowable().orElseThrow().printStackTrace(new PrintWriter(failure));
@@ -97,7 +160,7 @@ final class SuiteMain implements TestExecutionListener {
       }
       String name = name(test.getSource(), test.getDisplayName());
       results.setProperty(name, results.getProperty(name, "") + failure);
-      System.out.println(result.getStatus() + " " + name + " " + failure);
+      System.out.println(Instant.now() + " " + result.getStatus() + " " + name + " " + failure);
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.test.Release;
 import io.holdfast.test.ReleasedSuite;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +19,7 @@ class FormerHttpSuitesTest {
   private static final String CLASSES = ".*\\.http\\.\\w+Test";
 
   private static ReleasedSuite suite(Release release) {
-    return new ReleasedSuite(release, "sample-app", CLASSES, FIXTURE);
+    return new ReleasedSuite(release, "sample-app", List.of(CLASSES), List.of(FIXTURE));
   }
 
   @Test

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Replaces the nodes of a release by those of this build, and back, one after the other. Each node
@@ -39,10 +41,12 @@ class RollingUpgradeTest {
     upgradeAndReturn(Release.latest(), folder);
   }
 
-  @Test
+  /** These releases have the schema versions 8 and 9, so the migration adds tables under load. */
+  @ParameterizedTest
   @Tag("exhaustive")
-  void maySkipARelease(@TempDir Path folder) throws Exception {
-    upgradeAndReturn(Release.RECENT.get(Release.RECENT.size() - 2), folder);
+  @ValueSource(strings = {"1908ca47", "00a1a07d"})
+  void maySkipReleases(String commit, @TempDir Path folder) throws Exception {
+    upgradeAndReturn(new Release(commit), folder);
   }
 
   private void upgradeAndReturn(Release release, Path folder) throws Exception {
