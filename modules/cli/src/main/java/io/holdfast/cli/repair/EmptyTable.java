@@ -4,6 +4,7 @@ package io.holdfast.cli.repair;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.verify.Finding;
+import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.internal.cassandra.Tables;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Empties a table whose rows can be computed from events. After a restore, it may be ahead of the
  * events: a saved state would then stand for other events with the same versions, and no deletion
- * would find a copy. No verification can tell, so this change has no finding.
+ * would find a copy.
  */
 record EmptyTable(
     String name,
@@ -46,7 +47,7 @@ record EmptyTable(
 
   @Override
   public List<Finding> findings() {
-    return List.of();
+    return List.of(new Finding(FindingKind.DERIVED_ROWS, name, 0, 0, ""));
   }
 
   @Override

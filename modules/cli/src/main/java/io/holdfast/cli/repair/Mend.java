@@ -6,9 +6,9 @@ import io.holdfast.cli.verify.Finding;
 import java.util.List;
 import java.util.Optional;
 
-/** A change that mends a keyspace. */
+/** A change that mends one or more findings. */
 interface Mend {
-  /** The faults that it mends; empty for a precaution. */
+  /** At least one. */
   List<Finding> findings();
 
   /** The stream, writer or snapshot of the first finding. */

@@ -9,7 +9,6 @@ import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.repair.Planner.Plan;
-import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.Report;
 import io.holdfast.cli.verify.VerifyOptions;
 import io.holdfast.internal.cassandra.tool.ExclusiveUse;
@@ -119,8 +118,7 @@ public final class RepairCommand extends KeyspaceCommand {
 
   private void confirm(Repair repair, int places) {
     for (Result planned : repair.results()) {
-      List<Finding> findings = planned.mend().findings();
-      tell((findings.isEmpty() ? "" : findings.get(0) + ": ") + planned.mend().change());
+      tell(planned.mend().findings().get(0) + ": " + planned.mend().change());
     }
     confirmation.require(
         "The keyspace is changed in %s.".formatted(Plural.of(places, "place")), this::tell);

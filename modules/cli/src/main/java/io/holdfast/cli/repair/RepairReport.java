@@ -38,8 +38,7 @@ record RepairReport(List<Result> results, Report left) {
       for (Finding finding : result.mend().findings()) {
         out.println(Printable.of("%s: %s".formatted(finding.kind(), finding)));
       }
-      out.println(
-          (result.mend().findings().isEmpty() ? "" : "  ") + Printable.of(result.toString()));
+      out.println("  " + Printable.of(result.toString()));
       states.merge(result.state(), 1, Integer::sum);
     }
     if (results.isEmpty()) {

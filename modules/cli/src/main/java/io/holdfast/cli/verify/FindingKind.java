@@ -200,7 +200,15 @@ public enum FindingKind {
       "",
       "These are the parts of a large snapshot that does not exist: a node died while it saved or"
           + " deleted the snapshot. They take space.",
-      "Run `holdfast repair`, which deletes them.");
+      "Run `holdfast repair`, which deletes them."),
+  /** No verification can tell, so only {@code repair --restored} reports it. */
+  DERIVED_ROWS(
+      Level.LEFTOVER,
+      Subject.TABLE,
+      "",
+      "The rows of this table are computed from events. After a restore, they may be ahead of the"
+          + " events.",
+      "Run `holdfast repair --restored`, which empties the table.");
 
   /** How bad it is. */
   public enum Level {

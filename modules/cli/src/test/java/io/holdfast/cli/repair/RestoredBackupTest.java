@@ -175,6 +175,9 @@ class RestoredBackupTest {
     Tool.Result planned = run("repair", "--restored");
     assertThat(planned.code()).isEqualTo(ExitCode.FINE);
     assertThat(planned.out()).contains("planned: empty the table stream_snapshots");
+    assertThat(run("repair", "--restored", "--json").json().get("changes"))
+        .extracting(change -> change.at("/findings/0/table").asText())
+        .containsExactly("event_copies", "stream_snapshots");
     assertThat(tool.answering("n", "repair", "--restored", "--apply").err()).contains("--yes");
     assertThat(execute("SELECT * FROM %s.stream_snapshots")).hasSize(1);
 

@@ -20,8 +20,10 @@ import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,6 +51,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class VerificationTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  /** All that a verification can find. */
+  private static final Set<FindingKind> KINDS =
+      EnumSet.complementOf(EnumSet.of(FindingKind.DERIVED_ROWS));
 
   private static final int FILTER_BYTES = 1 << 20;
 
@@ -140,7 +146,7 @@ class VerificationTest {
     for (int revision = 1; revision <= 3; revision++) {
       get(states.deleteObject("state", revision));
     }
-    for (FindingKind kind : FindingKind.values()) {
+    for (FindingKind kind : KINDS) {
       first.append(Damages.stream(kind), 3);
       first.append(Damages.stream(kind), 1);
       first.append(Damages.stream(kind), 1);
@@ -171,7 +177,7 @@ class VerificationTest {
   void findsNothingInAHealthyKeyspace() {
     Report report = healthy();
     assertThat(report.findings()).isEmpty();
-    assertThat(report.streams()).isEqualTo(24 + FindingKind.values().length);
+    assertThat(report.streams()).isEqualTo(24 + KINDS.size());
     assertThat(report.events()).isGreaterThan(300);
     assertThat(report.hasDamage()).isFalse();
   }
@@ -249,7 +255,7 @@ class VerificationTest {
     try (KeyspaceReader reader = tool.open()) {
       planted = new Damages(CASSANDRA.session(), reader).plantAll();
     }
-    assertThat(planted).extracting(Finding::kind).contains(FindingKind.values());
+    assertThat(planted).extracting(Finding::kind).containsAll(KINDS);
     assertThat(verify(Duration.ofMillis(100)).findings())
         .containsExactlyInAnyOrderElementsOf(planted);
   }
