@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.test.Jmx;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,11 @@ public final class Nodetool {
 
   private final Jmx jmx = new Jmx();
 
-  /** The JVM options that each node needs. */
+  /** The JVM options that each node needs. A disposable node would register no MBeans. */
   public List<String> jvmOptions() {
-    return jmx.jvmOptions();
+    List<String> options = new ArrayList<>(jmx.jvmOptions());
+    options.add("-Dorg.apache.cassandra.disable_mbean_registration=false");
+    return options;
   }
 
   /**

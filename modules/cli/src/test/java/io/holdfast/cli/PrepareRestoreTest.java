@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.tool.AllReplicas;
@@ -60,7 +58,7 @@ class PrepareRestoreTest {
     List<String> schema = schema();
     Map<String, UUID> ids = ids();
 
-    interruptAfterDropOf("writers");
+    interruptAfterDropOf(tool, "writers");
     try (Application early = Application.start(CASSANDRA.config(), tool.keyspace())) {
       assertThatThrownBy(() -> get(new CassandraStorage(early.system()).readWriters(1)))
           .hasMessageContaining("`holdfast prepare-restore` has not finished");
@@ -99,7 +97,7 @@ class PrepareRestoreTest {
 
     setSchemaVersion(9);
     assertThat(tool.answering("n\n", "prepare-restore").err()).contains("nobody confirmed it");
-    interruptAfterDropOf("settings");
+    interruptAfterDropOf(tool, "settings");
     Tool.Result prepared = tool.run("prepare-restore", "--yes");
     assertThat(prepared.code()).as(prepared.err()).isEqualTo(ExitCode.FINE);
     assertThat(execute("SELECT * FROM %s.events")).isEmpty();
@@ -110,12 +108,8 @@ class PrepareRestoreTest {
         "UPDATE %s.settings SET value = '" + version + "' WHERE name = 'schema-version' IF EXISTS");
   }
 
-  private void interruptAfterDropOf(String table) {
-    Config config =
-        ConfigFactory.load(
-            ConfigFactory.parseMap(Map.of("holdfast.cassandra.keyspace", tool.keyspace()))
-                .withFallback(CASSANDRA.config()));
-    try (AllReplicas replicas = AllReplicas.connect(config, "holdfast")) {
+  static void interruptAfterDropOf(Tool tool, String table, String... options) {
+    try (AllReplicas replicas = tool.connectToAllReplicas(options)) {
       RestorePreparation preparation = new RestorePreparation(replicas);
       assertThatThrownBy(
               () ->

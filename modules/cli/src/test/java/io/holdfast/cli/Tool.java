@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.common.ConnectionOptions;
+import io.holdfast.internal.cassandra.tool.AllReplicas;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -28,8 +29,7 @@ public record Tool(InetSocketAddress cassandra, String keyspace) {
 
   /** Runs a command with the options that name the keyspace. */
   public Result run(String... arguments) {
-    return exactly(
-        Stream.concat(Stream.of(arguments), Stream.of(connection())).toArray(String[]::new));
+    return exactly(withConnection(arguments));
   }
 
   /** Runs a command with no other options than these. */
@@ -82,6 +82,17 @@ public record Tool(InetSocketAddress cassandra, String keyspace) {
   /** Connects to the keyspace as commands do. */
   public KeyspaceReader open() {
     return CommandLine.populateCommand(new ConnectionOptions(), connection()).open();
+  }
+
+  /** Connects as {@code prepare-restore} does, with these further options. */
+  AllReplicas connectToAllReplicas(String... options) {
+    ConnectionOptions connection =
+        CommandLine.populateCommand(new ConnectionOptions(), withConnection(options));
+    return AllReplicas.connect(connection.config(), connection.store());
+  }
+
+  private String[] withConnection(String... arguments) {
+    return Stream.concat(Stream.of(arguments), Stream.of(connection())).toArray(String[]::new);
   }
 
   private String[] connection() {

@@ -60,7 +60,9 @@ public final class RestorePreparation {
           "keyspace '%s' does not have the tables of Holdfast. To restore into a new keyspace, create it with the statements of `holdfast schema print`"
               .formatted(keyspace));
     }
-    SchemaRights.require(replicas, signs.get(0).replaceFirst("\\..*", ""));
+    List<String> dropped =
+        Stream.concat(tables().stream(), Stream.of(PLAN)).filter(names::contains).toList();
+    SchemaRights.require(replicas, signs.get(0).replaceFirst("\\..*", ""), dropped);
     // Refuses a table that cannot be dropped, before the command locks the store.
     tables().stream().filter(names::contains).forEach(this::describe);
   }
@@ -82,7 +84,8 @@ public final class RestorePreparation {
   public void run(Consumer<String> progress) {
     replicas.awaitSchema(); // An interrupted run may have left a change on its way.
     List<String> plan = plan();
-    for (String table : tables()) {
+    // The rights on a table have ended with it, and Cassandra checks them in spite of IF EXISTS.
+    for (String table : tables().stream().filter(replicas.names()::contains).toList()) {
       replicas.beginSchemaChange("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, table));
       progress.accept("Dropped " + table);
     }
