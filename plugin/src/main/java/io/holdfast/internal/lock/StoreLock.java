@@ -23,6 +23,12 @@ public record StoreLock(Storage storage, String keyspace) {
 
     /** Puts the notice into a writer's inbox that fails all its later fence reads. */
     void stop(UUID writer);
+
+    /**
+     * Whether the keyspace certainly has this version, and no interrupted request can still change
+     * it. False if that cannot be found out.
+     */
+    boolean confirmSchemaVersion(int version);
   }
 
   /**
@@ -75,17 +81,28 @@ public record StoreLock(Storage storage, String keyspace) {
   }
 
   /**
-   * Ends what an interrupted command has left. Nodes that it has shut out stay out.
+   * Ends what an interrupted command has left. Nodes that it has shut out stay out. The minimum
+   * version falls only to a confirmed version of the keyspace.
    *
-   * @param schemaVersion the keyspace's present one
+   * @param schemaVersion as a read has shown it, which may be outdated; 0 if it has shown none
    * @return whether there was anything to end
+   * @throws IllegalArgumentException if the version is needed, and is not confirmed
    */
   public boolean withdraw(int schemaVersion) {
     LockState before =
         change(
-            found ->
-                new LockState(
-                    found.generation(), null, Math.min(found.minSchemaVersion(), schemaVersion)));
+            found -> {
+              int min = Math.min(found.minSchemaVersion(), schemaVersion);
+              if (min < found.minSchemaVersion() && !storage.confirmSchemaVersion(min)) {
+                throw new IllegalArgumentException(
+                    ("Nothing was changed: keyspace '%s' is reserved for schema version %s, and its"
+                            + " present version cannot be confirmed. Run the command again, in the"
+                            + " data centre that the nodes use, when `nodetool describecluster`"
+                            + " shows one schema version.")
+                        .formatted(keyspace, found.minSchemaVersion()));
+              }
+              return new LockState(found.generation(), null, min);
+            });
     return before.holder() != null || before.minSchemaVersion() > schemaVersion;
   }
 

@@ -47,7 +47,9 @@ class LockSearchTest {
     "READS_SETTINGS_BEFORE_THE_LOCK, SWITCH, APPEND",
     "RESTORE_DROPS_THE_NOTICES, RESTORE, APPEND",
     "OVERLOOKS_OTHER_QUORUMS, SWITCH, BID",
-    "NEVER_UNLOCKS, SWITCH, APPEND"
+    "NEVER_UNLOCKS, SWITCH, APPEND",
+    "TAKES_AN_UNKNOWN_VERSION_FOR_ZERO, MIGRATE, APPEND",
+    "OVERLOOKS_A_PENDING_RAISE, MIGRATE, APPEND"
   })
   void findsAPlantedBug(Bug bug, Command command, Write write) {
     assertThat(search(command, write, bug)).isNotEmpty();

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /**
  * One run of a command beside a node that starts and writes. Before each request of the command,
  * the node may make any number of its own, and the command may die. One registration of the node
- * may fail.
+ * may fail. A withdrawal may once find no schema version, as on a Cassandra node that lags.
  *
  * <p>Each row has one copy, because the command's requests overlap the node's quorum. An append is
  * reduced to its admission, its rows and its fence read. {@code StoreLockTest} of the tool tests
@@ -49,7 +49,9 @@ final class LockWorld {
     READS_SETTINGS_BEFORE_THE_LOCK,
     RESTORE_DROPS_THE_NOTICES,
     OVERLOOKS_OTHER_QUORUMS,
-    NEVER_UNLOCKS
+    NEVER_UNLOCKS,
+    TAKES_AN_UNKNOWN_VERSION_FOR_ZERO,
+    OVERLOOKS_A_PENDING_RAISE
   }
 
   /** Decides how a run goes on. */
@@ -81,7 +83,11 @@ final class LockWorld {
 
   private boolean hasTables = true;
   private boolean isExclusive;
-  private int minVersion;
+  private int schemaVersion = OLD_VERSION;
+
+  /** Whether Cassandra may still complete the write that raises the version. */
+  private boolean isRaising;
+
   private boolean mayDie = true;
   private boolean mayFail = true;
   private int acknowledged;
@@ -99,10 +105,11 @@ final class LockWorld {
     try {
       runCommand();
     } catch (CancellationException died) {
-      if (hasTables && minVersion == 0 && choose("withdraw", 2) == 0) {
+      if (hasTables && choose("withdraw", 2) == 0) {
         isExclusive = false;
         seen("withdraws");
-        new StoreLock(new CommandStorage(), "shop").withdraw(OLD_VERSION);
+        withdraw(command == Command.MIGRATE && seen(choose("lags", 2)) == 1 ? 0 : schemaVersion);
+        decideRaise(true);
       } else {
         runCommand();
       }
@@ -111,7 +118,7 @@ final class LockWorld {
 
     mayFail = false;
     acknowledged = 0;
-    new Node(Math.max(OLD_VERSION, minVersion)).start();
+    new Node(schemaVersion).start();
     finishRequests();
     if (acknowledged < 2) {
       violations.add("a new node makes no progress");
@@ -123,7 +130,11 @@ final class LockWorld {
     StoreLock lock = new StoreLock(new CommandStorage(), "shop");
     if (command == Command.MIGRATE) {
       lock.requireSchemaVersion(OLD_VERSION + 1);
-      minVersion = OLD_VERSION + 1;
+      pause();
+      isRaising = true;
+      pause();
+      decideRaise(true);
+      pause();
       return;
     }
     UUID generation = newId();
@@ -146,13 +157,30 @@ final class LockWorld {
     }
   }
 
+  /** After a refusal, the operator runs the command again. */
+  private void withdraw(int readVersion) {
+    try {
+      new StoreLock(new CommandStorage(), "shop").withdraw(seen(readVersion));
+    } catch (IllegalArgumentException refused) {
+      withdraw(schemaVersion);
+    }
+  }
+
+  private void decideRaise(boolean isApplied) {
+    if (isRaising && isApplied) {
+      schemaVersion = OLD_VERSION + 1;
+    }
+    isRaising = false;
+  }
+
   private int choose(String question, int bound) {
     return choices.choose(
         bound,
         () ->
             List.of(question, seenByCommand, seenByNode, state, registrations, notices, violations)
                 + "/"
-                + List.of(inFlight.size(), ids, settings, hasTables, isExclusive, mayDie, mayFail));
+                + List.of(inFlight.size(), ids, settings, hasTables, isExclusive, mayDie, mayFail)
+                + List.of(schemaVersion, isRaising));
   }
 
   private <T> T seen(T answer) {
@@ -236,6 +264,17 @@ final class LockWorld {
         notices.add(writer);
       }
     }
+
+    @Override
+    public boolean confirmSchemaVersion(int version) {
+      pause();
+      if (version == 0) {
+        return bug == Bug.TAKES_AN_UNKNOWN_VERSION_FOR_ZERO;
+      } else if (isRaising && bug != Bug.OVERLOOKS_A_PENDING_RAISE) {
+        decideRaise(choose("raise", 2) == 1);
+      }
+      return seen(version == schemaVersion);
+    }
   }
 
   /** Starts, and writes twice. A writer that finds a notice is replaced. */
@@ -293,7 +332,7 @@ final class LockWorld {
             if (!hasTables) {
               throw new StorageException("no such table", Effect.NONE);
             }
-            return !isExclusive && seenSettings == settings && version >= minVersion;
+            return !isExclusive && seenSettings == settings && version >= schemaVersion;
           });
     }
 

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiFunction;
 
 /**
  * Finds the running nodes of a store, and keeps nodes out with its {@link StoreLock}. Methods
@@ -97,24 +98,39 @@ public final class ExclusiveUse {
    * @return whether there was anything to withdraw
    */
   public static boolean withdraw(Config config, String store) {
+    return connected(config, store, ExclusiveUse::withdrawAt);
+  }
+
+  private boolean withdrawAt(SchemaVersion version) {
+    if (!hasLock()) {
+      throw new IllegalArgumentException(
+          ("keyspace '%s' has no table store_lock, so no command can have locked it. Check"
+                  + " --keyspace, and that `nodetool describecluster` shows one schema version")
+              .formatted(lock.keyspace()));
+    }
+    return lock.withdraw(version.number());
+  }
+
+  /** Connects, and returns the {@link #recordedNodes()}. It needs only a quorum, and no table. */
+  public static List<String> findRecordedNodes(Config config, String store) {
+    return connected(config, store, (use, version) -> use.recordedNodes());
+  }
+
+  /** Runs a task at the stored consistency. It gets version 0 if no settings are found. */
+  private static <T> T connected(
+      Config config, String store, BiFunction<ExclusiveUse, SchemaVersion, T> task) {
     CassandraSettings given = CassandraSettings.of(config, store);
     CqlSession session = KeyspaceSession.connect(config, given);
     try {
       // Explains an unknown data centre, in which no request would find a node.
       new DriverCheck(session, given).run();
       LockRequests requests = atQuorum(session, given);
-      if (!requests.has(StoreLockTable.DEFINITION)) {
-        throw new IllegalArgumentException(
-            ("keyspace '%s' has no table store_lock, so no command can have locked it. Check"
-                    + " --keyspace, and that `nodetool describecluster` shows one schema version")
-                .formatted(given.keyspace()));
-      }
       Map<String, String> stored =
           requests.has(SettingsTable.DEFINITION) ? requests.readSettings() : Map.of();
       CassandraSettings agreed =
           CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store);
-      return new StoreLock(atQuorum(session, agreed), agreed.keyspace())
-          .withdraw(SchemaVersion.of(stored).number());
+      ExclusiveUse use = new ExclusiveUse(atQuorum(session, agreed), false);
+      return task.apply(use, SchemaVersion.of(stored));
     } catch (RuntimeException e) {
       throw KeyspaceSession.explained(given, Stages.unwrap(e));
     } finally {

@@ -7,10 +7,12 @@ import static java.util.Objects.requireNonNull;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.holdfast.internal.cassandra.events.RevocationsTable;
+import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import io.holdfast.internal.cassandra.schema.StoredSettings;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.Consistency;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.lock.LockState;
@@ -87,6 +89,28 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
                     requireNonNull(row.getUuid("writer_id"), "writer_id"),
                     row.getInt("schema_version")))
         .toList();
+  }
+
+  /**
+   * A conditional write that changes nothing decides an interrupted one. It says nothing about the
+   * writes of another data centre's quorum.
+   */
+  @Override
+  public boolean confirmSchemaVersion(int version) {
+    if (!has(SettingsTable.DEFINITION) || !hasQuorumOfNodes()) {
+      return false;
+    }
+    String value = Integer.toString(version);
+    String same = SettingsTable.change(settings.keyspace(), Schema.SCHEMA_VERSION, value, value);
+    return run(new TableStatement(same)).get(0).getBoolean("[applied]");
+  }
+
+  private boolean hasQuorumOfNodes() {
+    String used = readSettings().get(Schema.LOCAL_DATACENTER);
+    TableStatement own = new TableStatement("SELECT data_center FROM system.local");
+    return settings.consistency() == Consistency.QUORUM
+        || used == null
+        || used.equals(run(own).get(0).getString(0));
   }
 
   /** Without the table, every fence read fails anyway. */
