@@ -14,11 +14,17 @@ import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A switch from "west" to "east", while a node in "west" is ready and has written nothing. */
 @Tag("slow")
@@ -27,9 +33,13 @@ class SwitchRaceTest {
   private static final int RACES = 80;
 
   @Test
-  void theNodeIsSeenOrElseLosesEveryRace() throws Exception {
+  void theNodeIsSeenOrElseLosesEveryRace(@TempDir Path folder) throws Exception {
     try (EmbeddedCassandraCluster cluster =
-            EmbeddedCassandraCluster.builder().datacenters("west", "east").heap("512m").start();
+            EmbeddedCassandraCluster.builder()
+                .datacenters("west", "east")
+                .heap("512m")
+                .disposable()
+                .start();
         Application west = start(cluster.node(0))) {
       Tool tool = new Tool(cluster.node(1).contactPoint(), KEYSPACE);
       try (CqlSession session = RunbookTest.connect(cluster.node(0))) {
@@ -42,8 +52,8 @@ class SwitchRaceTest {
         assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
         UnseenNodes.hide(session, KEYSPACE);
       }
-      Tool.Result switched = tool.run("switch-datacenter", "--yes");
-      assertThat(switched.code()).as(switched.toString()).isEqualTo(ExitCode.FINE);
+      assertSwitchesToTheConfiguredDatacenter(cluster.node(0), folder);
+      assertThat(tool.run("switch-datacenter", "--yes").out()).contains("already used in 'east'");
 
       try (Application east = start(cluster.node(1))) {
         List<CompletionStage<Boolean>> ofWest = new ArrayList<>();
@@ -65,7 +75,42 @@ class SwitchRaceTest {
               .containsExactly("east");
         }
       }
+      assertOnlyEastWithdrawsAMigration(cluster.node(0), tool);
     }
+  }
+
+  /** The file of the nodes in "east" has its contact point in "west". */
+  private static void assertSwitchesToTheConfiguredDatacenter(EmbeddedCassandra west, Path folder)
+      throws IOException {
+    String settings =
+        """
+        holdfast.cassandra.keyspace = shop
+        datastax-java-driver.basic.contact-points = ["%s:%s"]
+        datastax-java-driver.basic.load-balancing-policy.local-datacenter = east
+        """
+            .formatted(west.contactPoint().getHostString(), west.contactPoint().getPort());
+    String file = Files.writeString(folder.resolve("east.conf"), settings).toString();
+    Tool.Result ambiguous =
+        new Tool(west.contactPoint(), KEYSPACE).run("switch-datacenter", "--yes", "--config", file);
+    assertThat(ambiguous.err()).contains("the contact points are in [west]", "--datacenter");
+    assertThat(ambiguous.code()).isEqualTo(ExitCode.WRONG_USE);
+
+    Tool.Result switched = Tool.exactly("switch-datacenter", "--yes", "--config", file);
+    assertThat(switched.code()).as(switched.toString()).isEqualTo(ExitCode.FINE);
+    assertThat(switched.out()).contains("is used in 'east'");
+  }
+
+  /** "west" may not have heard that the version was raised. */
+  private static void assertOnlyEastWithdrawsAMigration(EmbeddedCassandra west, Tool inEast) {
+    try (CqlSession session = RunbookTest.connect(west)) {
+      UnseenNodes.execute(
+          session,
+          "UPDATE shop.store_lock SET schema_version = %s WHERE node_id = %s AND writer_id = %s"
+              .formatted(Schema.VERSION + 1, StoreLockTable.STATE, StoreLockTable.STATE));
+    }
+    Tool.Result refused = new Tool(west.contactPoint(), KEYSPACE).run("unlock", "--yes");
+    assertThat(refused.err()).contains("Nothing was changed", "data centre that the nodes use");
+    assertThat(inEast.run("unlock", "--yes").out()).contains("is unlocked");
   }
 
   /** Completes with whether the append was acknowledged. */

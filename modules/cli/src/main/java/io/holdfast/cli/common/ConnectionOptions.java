@@ -177,6 +177,11 @@ public final class ConnectionOptions {
     return Optional.ofNullable(datacenter);
   }
 
+  /** Whether the command line names contact points. */
+  public boolean namesContactPoints() {
+    return !contactPoints.isEmpty();
+  }
+
   /** The path of the store's sections in {@link #config}. */
   public String store() {
     return store;

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "switch-datacenter",
     description =
-        "Makes the data centre of the contact points the one whose replicas count. Stop all nodes"
-            + " and repair the keyspace before.")
+        "Makes the local data centre, that of the configuration or else of the contact points, the"
+            + " one whose replicas count. Stop all nodes and repair the keyspace before.")
 public final class SwitchDatacenterCommand extends HoldfastCommand {
   /** The result. */
   record Switched(String keyspace, String from, String to) {}
@@ -33,6 +33,10 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
   public Integer call() {
     try (AllReplicas replicas = AllReplicas.connect(connection().config(), connection().store())) {
       DatacenterSwitch change = new DatacenterSwitch(replicas, lost, connection().datacenter());
+      // Such contact points may be meant to replace the data centre of the file, and do not.
+      if (connection().namesContactPoints() && connection().datacenter().isEmpty()) {
+        change.checkContactPoints();
+      }
       StoppedNodes.require(ExclusiveUse.of(replicas), "");
       confirmation.require(
           ("Keyspace '%s' is switched from '%s' to '%s'. %s`nodetool repair -full` must have run on"

@@ -36,7 +36,7 @@ public final class DatacenterSwitch {
    * Changes nothing yet.
    *
    * @param isLost whether the present data centre is given up
-   * @param named the data centre that is to take over; empty for that of the contact points
+   * @param named the data centre that is to take over; empty for the driver's local one
    * @throws IllegalArgumentException if the switch is not safe
    */
   public DatacenterSwitch(AllReplicas replicas, boolean isLost, Optional<String> named) {
@@ -44,7 +44,7 @@ public final class DatacenterSwitch {
     this.keyspace = replicas.keyspace();
     this.isLost = isLost;
     this.to = replicas.localDatacenter().orElseThrow(this::hasNone);
-    checkIsMeant(named);
+    named.ifPresent(this::checkIsMeant);
     Replication replication = replicas.replication();
     if (!hasReplicas(replication, to)) {
       throw new IllegalArgumentException(
@@ -90,16 +90,20 @@ public final class DatacenterSwitch {
     }
   }
 
-  /** The driver uses the data centre of its configuration, wherever the contact points are. */
-  private void checkIsMeant(Optional<String> named) {
-    if (named.isPresent()) {
-      if (!named.get().equals(to)) {
-        throw new IllegalArgumentException(
-            "--datacenter is '%s', but the driver's profile '%s' has '%s' as its local-datacenter: remove that setting"
-                .formatted(named.get(), replicas.settings().driverProfile(), to));
-      }
-      return;
+  private void checkIsMeant(String named) {
+    if (!named.equals(to)) {
+      throw new IllegalArgumentException(
+          "--datacenter is '%s', but the driver's profile '%s' has '%s' as its local-datacenter: remove that setting"
+              .formatted(named, replicas.settings().driverProfile(), to));
     }
+  }
+
+  /**
+   * The driver uses the data centre of its configuration, wherever the contact points are.
+   *
+   * @throws IllegalArgumentException if no contact point is in that data centre
+   */
+  public void checkContactPoints() {
     InternalDriverContext driver = (InternalDriverContext) replicas.session().getContext();
     List<String> contacted =
         driver.getMetadataManager().getContactPoints().stream()
