@@ -17,11 +17,13 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.tool.AllReplicas;
 import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that need the store for themselves. {@link SwitchRaceTest} has two data centres. */
+@Tag("slow")
 class StoreLockTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -67,7 +70,6 @@ class StoreLockTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
-  @Tag("slow")
   void anUnseenOwnerAcknowledgesNothing(String feed) throws Exception {
     config = ConfigFactory.parseString("holdfast.journal.feed = " + feed).withFallback(config);
     CompletableFuture<?> late;
@@ -87,7 +89,6 @@ class StoreLockTest {
   }
 
   @Test
-  @Tag("slow")
   void anUnseenOwnerAcknowledgesNoDeletion() throws Exception {
     try (Application owner = start()) {
       owner.append("Order|1", 2);
@@ -100,7 +101,6 @@ class StoreLockTest {
   }
 
   @Test
-  @Tag("slow")
   void anInterruptedCommandIsRepeatedOrWithdrawn() throws Exception {
     start().close();
     interruptARepair();
@@ -142,7 +142,6 @@ class StoreLockTest {
   }
 
   @Test
-  @Tag("slow")
   void aNewSchemaVersionShutsOutOnlyWritersThatDoNotSupportIt() throws Exception {
     CompletableFuture<?> late;
     try (Application fit = start();
@@ -172,7 +171,6 @@ class StoreLockTest {
   }
 
   @Test
-  @Tag("slow")
   void aScriptCanTellThatTheVersionStayed() throws Exception {
     start().close();
     execute("UPDATE %s.settings SET value = '9' WHERE name = 'schema-version' IF EXISTS");
@@ -182,10 +180,44 @@ class StoreLockTest {
     assertThat(strict.err()).contains("node old supports only version 9", "has schema version 9");
     assertThat(strict.code()).isEqualTo(ExitCode.NEGATIVE);
 
+    execute("ALTER TABLE %s.durable_states DROP refused_writes");
+    Tool.Result stopped = run("schema migrate --yes --stopped --earlier-builds-ended");
+    assertThat(stopped.err()).contains("The node old was still running", "leave out --stopped");
+    assertThat(stopped.code()).isEqualTo(ExitCode.WRONG_USE);
+    assertThat(run("schema migrate --yes").err()).contains("missing: durable_states.refused");
+
     // The test's own session is an unrelated Java client.
     UnseenNodes.hide(CASSANDRA.session(), tool.keyspace());
     execute("UPDATE %s.settings SET value = '8' WHERE name = 'schema-version' IF EXISTS");
     assertDone(run("schema migrate --yes --require-latest"));
+  }
+
+  @Test
+  void unlockLowersTheMinimumOnlyToAVersionThatItCanRead() throws Exception {
+    start().close();
+    execute("UPDATE %s.settings SET value = '9' WHERE name = 'schema-version' IF EXISTS");
+    assertDone(run("schema migrate --yes --require-latest"));
+    assertThat(run("unlock --yes").out()).contains("was not locked");
+    assertThat(minimumVersion()).isEqualTo(Schema.VERSION);
+
+    // The tool gets the same answer from a Cassandra node whose schema lags.
+    execute("DROP TABLE %s.settings");
+    Tool.Result refused = run("unlock --yes");
+    assertThat(minimumVersion()).isEqualTo(Schema.VERSION);
+    assertThat(refused.err()).contains("Nothing was changed", "nodetool describecluster");
+    assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
+
+    // An interrupted restore has dropped the table, too.
+    execute("CREATE TABLE %s.restore_preparation (id int PRIMARY KEY)");
+    try (AllReplicas replicas = tool.connectToAllReplicas()) {
+      ExclusiveUse.of(replicas).lock("prepare-restore", UUID.randomUUID());
+    }
+    assertThat(run("unlock --yes").out()).contains("is unlocked");
+  }
+
+  private int minimumVersion() {
+    List<Row> rows = execute(StoreLockTable.SELECT_STATE.cql());
+    return StoreLockTable.state(rows.isEmpty() ? null : rows.get(0)).minSchemaVersion();
   }
 
   private Application start() throws Exception {

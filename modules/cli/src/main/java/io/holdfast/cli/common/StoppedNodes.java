@@ -34,12 +34,7 @@ public final class StoppedNodes implements AutoCloseable {
    * @throws IllegalArgumentException if a node runs
    */
   public static void require(ExclusiveUse store, String otherwise) {
-    List<String> nodes = store.recordedNodes();
-    if (!nodes.isEmpty()) {
-      throw new IllegalArgumentException(
-          "The node %s was still running in the last minute. Stop all nodes, and wait a minute if one was killed%s."
-              .formatted(nodes.get(0), otherwise));
-    }
+    requireNone(store.recordedNodes(), otherwise);
     for (WriterRow writer : store.earlierWriters()) {
       if (WriterState.of(writer.entry(), Instant.now()) == WriterState.WRITING) {
         throw new IllegalArgumentException(
@@ -50,6 +45,15 @@ public final class StoppedNodes implements AutoCloseable {
                     writer.entry().lastHeartbeat(),
                     otherwise));
       }
+    }
+  }
+
+  /** Like {@link #require}, but only for nodes that record themselves. */
+  public static void requireNone(List<String> recordedNodes, String otherwise) {
+    if (!recordedNodes.isEmpty()) {
+      throw new IllegalArgumentException(
+          "The node %s was still running in the last minute. Stop all nodes, and wait a minute if one was killed%s."
+              .formatted(recordedNodes.get(0), otherwise));
     }
   }
 

@@ -4,6 +4,7 @@ package io.holdfast.cli.store;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
+import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.tool.EarlierBuilds;
@@ -14,13 +15,15 @@ import io.holdfast.internal.cassandra.tool.SchemaDiff.Difference;
 import io.holdfast.internal.cassandra.tool.SchemaDiff.Kind;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
  * Brings the live tables to this version, in two steps: nodes of an earlier build may run during
- * the first one, and not during the second one. Then shows the differences that are left.
+ * the first one, and not during the second one. So a run takes only one step, unless all nodes are
+ * stopped. Then shows the differences that are left.
  */
 @Command(
     name = "migrate",
@@ -42,29 +45,52 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
       description = "Exits with 1 unless the keyspace has the latest schema version afterwards.")
   private boolean requiresLatest;
 
+  @Option(
+      names = "--stopped",
+      description =
+          "Adds what is missing and changes the schema version in one run. Refused while a node"
+              + " runs.")
+  private boolean areNodesStopped;
+
   @Override
   public Integer call() {
     List<Difference> found = SchemaDiff.read(connection().config(), connection().store());
     boolean isPossible = found.stream().noneMatch(SchemaMigrateCommand::needsOperator);
     List<Difference> missing = statements(found, Kind.MISSING);
-    List<Difference> changes = missing.isEmpty() ? statements(found, Kind.WARNING) : missing;
-    if (isPossible && !changes.isEmpty()) {
+    List<Difference> raise =
+        missing.isEmpty() || areNodesStopped ? statements(found, Kind.WARNING) : List.of();
+    if (isPossible && !(missing.isEmpty() && raise.isEmpty())) {
+      if (areNodesStopped) {
+        StoppedNodes.requireNone(
+            ExclusiveUse.findRecordedNodes(connection().config(), connection().store()),
+            "; or leave out --stopped");
+      }
       found.forEach(this::tell);
-      confirmation.require(
-          missing.isEmpty()
-              ? "The schema version is changed. All nodes of earlier builds must have ended, and"
-                  + " cannot start any more. Nodes of this build may go on running."
-              : "What is missing is added. Any condition in parentheses above must hold. Settings"
-                  + " come from --config, or else are the defaults.",
-          this::tell);
+      confirm(!missing.isEmpty(), !raise.isEmpty());
       if (!missing.isEmpty()) {
-        SchemaDiff.remove(connection().config(), connection().store(), changes);
-      } else if (haveEarlierBuildsEnded || findsNoEarlierBuild()) {
-        raiseVersion(changes);
+        SchemaDiff.remove(connection().config(), connection().store(), missing);
+      }
+      if (!raise.isEmpty() && (haveEarlierBuildsEnded || findsNoEarlierBuild())) {
+        raiseVersion(raise);
       }
     }
     int code = super.call();
-    return code == ExitCode.FINE && requiresLatest ? requireLatest() : code;
+    return code == ExitCode.FINE && (requiresLatest || areNodesStopped) ? requireLatest() : code;
+  }
+
+  private void confirm(boolean adds, boolean raises) {
+    StringJoiner changes = new StringJoiner(" ");
+    if (adds) {
+      changes.add(
+          "What is missing is added. Any condition in parentheses above must hold. Settings come"
+              + " from --config, or else are the defaults.");
+    }
+    if (raises) {
+      changes.add(
+          "The schema version is changed. All nodes of earlier builds must have ended, and cannot"
+              + " start any more. Nodes of this build may go on running.");
+    }
+    confirmation.require(changes.toString(), this::tell);
   }
 
   private void raiseVersion(List<Difference> changes) {
@@ -85,16 +111,23 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
     }
   }
 
-  /** An earlier build is no failure: a repeated job must not stop the rollout that replaces it. */
+  /**
+   * Without {@code --stopped}, an earlier build is no failure: a repeated job must not stop the
+   * rollout that replaces it.
+   */
   private boolean findsNoEarlierBuild() {
     try (EarlierBuilds builds = new EarlierBuilds(connection().config(), connection().store())) {
       List<String> obstacles = VersionObstacles.find(builds, this::tell);
       if (!obstacles.isEmpty()) {
         tell("The schema version is not changed, because an earlier build may still run:");
         obstacles.forEach(obstacle -> tell("  " + Printable.of(obstacle)));
-        tell(
-            "Run this command again when all nodes run this build. If none of the above is a node"
-                + " of this store, add --earlier-builds-ended.");
+        String otherwise =
+            " If none of the above is a node of this store, add --earlier-builds-ended.";
+        if (areNodesStopped) {
+          throw new IllegalArgumentException(
+              "Stop all nodes, and run this command again." + otherwise);
+        }
+        tell("Run this command again when all nodes run this build." + otherwise);
       }
       return obstacles.isEmpty();
     }

@@ -4,9 +4,12 @@ package io.holdfast.cli.store;
 import static io.holdfast.cli.Application.get;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.Application;
+import io.holdfast.cli.Tool;
+import io.holdfast.cli.common.ExitCode;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
@@ -42,8 +45,11 @@ final class KeptHistory {
 
   private KeptHistory() {}
 
-  /** Writes with two nodes, one after the other. Partitions have ten events. */
-  static void write(Callable<Application> nodes, Path folder) throws Exception {
+  /**
+   * Writes with two nodes, one after the other. Partitions have ten events. From version 10 on, the
+   * first node leaves a seal, and the second one takes {@code Order|1} with a bid.
+   */
+  static void write(Callable<Application> nodes, Tool tool, Path folder) throws Exception {
     try (Application first = nodes.call()) {
       EventStore store = first.store();
       get(store.appendBatch(events("Order|1", 1, 8)));
@@ -70,6 +76,7 @@ final class KeptHistory {
       await().until(() -> handled.contains(13L));
       await().until(() -> get(mail.status()).instances().get(0).lag().events() == 0);
     }
+    writeSinceVersion10(tool);
   }
 
   private static void writeSinceVersion5(Application node) throws Exception {
@@ -85,6 +92,12 @@ final class KeptHistory {
     EventStore store = encrypting(node, folder);
     get(store.appendBatch(events("Person|1", 1, 2)));
     get(store.subjects().erase("person-2"));
+  }
+
+  /** Leaves a generation in the store's lock. */
+  private static void writeSinceVersion10(Tool tool) {
+    Tool.Result repaired = tool.run("repair", "--stopped", "--apply", "--yes");
+    assertThat(repaired.code()).as(repaired.toString()).isEqualTo(ExitCode.FINE);
   }
 
   static AppendBatchInput events(String stream, int first, int last) {

@@ -34,7 +34,11 @@ final class KeptKeyspace {
           "subscriptions",
           "subscription_instances",
           "durable_states",
-          "subject_keys");
+          "subject_keys",
+          "store_lock");
+
+  /** Columns of these tables that have plain writes. Their write times decide which ones stay. */
+  private static final Set<String> PLAIN = Set.of("streams.bids", "streams.contested");
 
   private KeptKeyspace() {}
 
@@ -81,8 +85,8 @@ final class KeptKeyspace {
       Map<String, List<String>> byTime = new TreeMap<>();
       for (String cell : cells) {
         if (!row.isNull(cell)) {
-          String time =
-              CONDITIONAL.contains(table) ? "" : " USING TIMESTAMP " + row.getLong("at_" + cell);
+          boolean isPlain = !CONDITIONAL.contains(table) || PLAIN.contains(table + "." + cell);
+          String time = isPlain ? " USING TIMESTAMP " + row.getLong("at_" + cell) : "";
           byTime.computeIfAbsent(time, first -> new ArrayList<>(keys)).add(cell);
         }
       }

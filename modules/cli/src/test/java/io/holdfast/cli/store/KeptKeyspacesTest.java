@@ -5,18 +5,22 @@ import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.test.Release;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Keyspaces as earlier builds left them after {@link KeptHistory}. Each file is named {@code
@@ -69,56 +74,121 @@ class KeptKeyspacesTest {
   }
 
   @Test
-  void hasAKeyspaceOfEachEarlierVersion() throws IOException {
+  void hasAKeyspaceOfEachEarlierVersionAndRelease() throws IOException {
     assertThat(kept().stream().map(KeptKeyspacesTest::versionOf))
         .as("keep a keyspace with the last commit of each schema version: see this test's Javadoc")
         .containsAll(IntStream.range(2, Schema.VERSION).boxed().toList());
+    for (Release release : Release.RECENT) {
+      assertThat(kept()).anyMatch(file -> file.endsWith("-" + release.commit() + ".cql"));
+    }
   }
 
   @Test
   @EnabledIfSystemProperty(named = "holdfast.test.keep", matches = ".+")
   void keepsTheKeyspaceOfThisBuild() throws Exception {
-    KeptHistory.write(() -> Application.start(CASSANDRA.config(), keyspace), folder);
+    Tool tool = new Tool(CASSANDRA.contactPoint(), keyspace);
+    KeptHistory.write(() -> Application.start(CASSANDRA.config(), keyspace), tool, folder);
     String file = "%s-%s.cql".formatted(Schema.VERSION, System.getProperty("holdfast.test.keep"));
     assertThat(KEPT.resolve(file)).doesNotExist();
     KeptKeyspace.save(CASSANDRA.session(), keyspace, KEPT.resolve(file));
   }
 
+  /** As in a rolling upgrade. The second node is the first to write to some of the streams. */
   @Tag("slow")
   @ParameterizedTest
   @MethodSource("kept")
-  void opensWholeAfterOneMigration(String file) throws Exception {
+  void opensWholeAsItIsAndAtTheLatestVersion(String file) throws Exception {
     Tool tool = load(file);
-    Tool.Result migrated = tool.run("schema", "migrate", "--yes");
-    assertThat(migrated.code()).as(migrated.toString()).isEqualTo(ExitCode.FINE);
-
-    Config production = ConfigFactory.parseString("holdfast.cassandra.schema.create = off");
-    try (Application node =
-        Application.start(production.withFallback(CASSANDRA.config()), keyspace)) {
-      get(node.store().ready());
-      assertStreams(node);
-      assertLaterFeatures(node, versionOf(file));
-
-      ActorRef notebook = Notebook.open(node.system().classicSystem());
-      assertThat(Notebook.ask(notebook, "c")).isEqualTo(KeptHistory.PAGE + "abc");
-
-      List<Long> handled = new CopyOnWriteArrayList<>();
-      DurableSubscription mail = KeptHistory.subscribe(node, handled);
-      get(node.store().appendBatch(KeptHistory.events("Order|1", 14, 14).withExpectedVersion(13)));
-      assertThat(node.append("New|1", 2)).isEqualTo(2);
-      await().until(() -> handled.contains(14L));
-      assertThat(handled).containsExactly(14L);
-      assertThat(get(mail.parked())).extracting(parked -> parked.version()).containsExactly(2L);
-      new Application(node.system(), KeptHistory.encrypting(node, folder))
-          .assertWhole(List.of("Order|1", "Truncated|1", "Closed|1", "Deleted|1", "New|1"));
+    int version = versionOf(file);
+    try (Application node = start(CASSANDRA.config(), Math.max(version, Schema.CLAIMING_VERSION))) {
+      assertWholeAndGoOn(node, version, 0);
     }
-    Tool.Result verified = tool.run("verify");
-    assertThat(verified.code()).as(verified.toString()).isEqualTo(ExitCode.FINE);
+    assertDone(tool.run("verify"));
+    if (new SchemaVersion(version).hasBids()) {
+      String claimed = "SELECT owner, contested FROM %s.streams WHERE persistence_id = 'Order|1'";
+      assertThat(execute(claimed))
+          .as("the kept seal and bid need no full claim")
+          .singleElement()
+          .matches(row -> row.isNull("owner") && row.isNull("contested"));
+    }
+
+    assertWholeAtTheLatestVersion(tool, version, 1);
   }
 
-  private static void assertStreams(Application node) throws Exception {
+  /** One run of the tool also adds the tables and columns. */
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"2-7e87b16.cql", "9-00a1a07d.cql"})
+  void opensWholeAfterOneMigration(String file) throws Exception {
+    assertWholeAtTheLatestVersion(load(file), versionOf(file), 0);
+  }
+
+  private void assertWholeAtTheLatestVersion(Tool tool, int version, int earlierNodes)
+      throws Exception {
+    // Without records of nodes, the session of this test could be an idle node.
+    assertDone(
+        new SchemaVersion(version).recordsNodes()
+            ? tool.run("schema", "migrate", "--stopped", "--yes")
+            : tool.run("schema", "migrate", "--stopped", "--yes", "--earlier-builds-ended"));
+    Config production = ConfigFactory.parseString("holdfast.cassandra.schema.create = off");
+    try (Application node = start(production.withFallback(CASSANDRA.config()), Schema.VERSION)) {
+      assertWholeAndGoOn(node, version, earlierNodes);
+      assertThat(node.append("Truncated|1", 1)).isEqualTo(4);
+      assertThat(node.append("Limited|1", 1)).isEqualTo(4);
+    }
+    assertDone(tool.run("verify"));
+  }
+
+  /** Starts a node, and asserts the schema version at which it has opened the keyspace. */
+  private Application start(Config config, int version) throws Exception {
+    Application node = Application.start(config, keyspace);
+    try {
+      get(node.store().ready());
+      assertThat(execute("SELECT value FROM %s.settings WHERE name = 'schema-version'"))
+          .extracting(row -> row.getString(0))
+          .containsExactly(Integer.toString(version));
+      return node;
+    } catch (Exception | AssertionError e) {
+      node.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Reads all that was kept, and appends to it.
+   *
+   * @param earlierNodes how many nodes have done so before
+   */
+  private void assertWholeAndGoOn(Application node, int version, int earlierNodes)
+      throws Exception {
+    int last = 13 + earlierNodes;
+    assertStreams(node, last);
+    assertLaterFeatures(node, version);
+
+    ActorRef notebook = Notebook.open(node.system().classicSystem());
+    assertThat(Notebook.ask(notebook, "c"))
+        .isEqualTo(KeptHistory.PAGE + "abc" + "c".repeat(earlierNodes));
+
+    List<Long> handled = new CopyOnWriteArrayList<>();
+    DurableSubscription mail = KeptHistory.subscribe(node, handled);
+    AppendBatchInput next = KeptHistory.events("Order|1", last + 1, last + 1);
+    get(node.store().appendBatch(next.withExpectedVersion(last)));
+    assertThat(node.append("New|" + last, 2)).isEqualTo(2);
+    await().until(() -> handled.contains(last + 1L));
+    await().until(() -> get(mail.status()).instances().get(0).lag().events() == 0);
+    assertThat(handled).containsExactly(last + 1L);
+    assertThat(get(mail.parked())).extracting(parked -> parked.version()).containsExactly(2L);
+    new Application(node.system(), KeptHistory.encrypting(node, folder))
+        .assertWhole(List.of("Order|1", "Truncated|1", "Closed|1", "Deleted|1", "New|" + last));
+  }
+
+  private static void assertDone(Tool.Result result) {
+    assertThat(result.code()).as(result.toString()).isEqualTo(ExitCode.FINE);
+  }
+
+  private static void assertStreams(Application node, int lastOfOrder) throws Exception {
     EventStore store = node.store();
-    assertEvents(store, "Order|1", 1, 13);
+    assertEvents(store, "Order|1", 1, lastOfOrder);
     assertEvents(store, "Truncated|1", 3, 3);
     assertEvents(store, "Closed|1", 1, 3);
     assertEvents(store, "Deleted|1", 4, 3);
@@ -219,7 +289,7 @@ class KeptKeyspacesTest {
     assertThat(left.out()).contains(reason, "missing: streams.births", "missing: the setting feed");
   }
 
-  private void execute(String statement) {
-    CASSANDRA.session().execute(String.format(Locale.ROOT, statement, keyspace));
+  private List<Row> execute(String statement) {
+    return CASSANDRA.session().execute(String.format(Locale.ROOT, statement, keyspace)).all();
   }
 }
