@@ -49,6 +49,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** All commands on a keyspace that a node uses. */
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CommandsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
@@ -207,7 +208,6 @@ class CommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void doesNotShowAnIdleSubscriptionAsBehind() throws Exception {
     node.append("Unwanted|1", 3);
     await()
@@ -271,7 +271,6 @@ class CommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void resetsAndRescalesASubscriptionOfARunningNode() throws Exception {
     List<String> streams = List.of("Again|1", "Again|2");
     for (String stream : streams) {

@@ -23,7 +23,8 @@ class LaggingSchemaTest {
 
   @Test
   void noCommandRunsWithoutTheLock() throws Exception {
-    var builder = EmbeddedCassandraCluster.builder().datacenters("west", "east").heap("512m");
+    var builder =
+        EmbeddedCassandraCluster.builder().datacenters("west", "east").heap("512m").disposable();
     nodetool.jvmOptions().forEach(builder::jvmOption);
     // A node that has run for longer than this delay postpones its pulls of the schema. Such a
     // pull would bring the new tables to "east" even without gossip.

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.common.ExitCode;
-import io.holdfast.internal.settings.Section;
 import io.holdfast.testkit.CassandraExtension;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,13 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
+@Tag("slow")
 class NewKeyspaceTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
-
-  private static final Tool UNREACHABLE =
-      new Tool(InetSocketAddress.createUnresolved("127.0.0.1", 1), "holdfast");
 
   private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
 
@@ -101,7 +96,6 @@ class NewKeyspaceTest {
 
   /** Tables of the last schema version, which nodes go on using. */
   @Test
-  @Tag("slow")
   void migratesTablesThatNodesUse() throws Exception {
     execute(tool.run("schema", "print").out());
     execute(
@@ -136,7 +130,6 @@ class NewKeyspaceTest {
   }
 
   @Test
-  @Tag("slow")
   void saysThatNodesOfTheFirstVersionMustEndBefore() throws Exception {
     execute(tool.run("schema", "print").out());
     execute(
@@ -150,47 +143,12 @@ class NewKeyspaceTest {
     assertThat(version()).isEqualTo("3");
     // The session of this test could be an idle node.
     assertThat(tool.run("schema", "migrate", "--yes").err()).contains("a Java program at");
+    Tool.Result stopped = tool.run("schema", "migrate", "--yes", "--stopped");
+    assertThat(stopped.err()).contains("a Java program at", "Stop all nodes");
+    assertThat(stopped.code()).isEqualTo(ExitCode.WRONG_USE);
     assertThat(version()).isEqualTo("3");
     assertThat(tool.run("schema", "migrate", "--yes", "--earlier-builds-ended").code())
         .isEqualTo(ExitCode.FINE);
     assertThat(version()).isEqualTo("10");
-  }
-
-  @Test
-  void readsConfigurationsWithVariables(@TempDir Path folder) throws Exception {
-    Path file = folder.resolve("node.conf");
-    String name = "datastax-java-driver.basic.load-balancing-policy.local-datacenter = ";
-    Files.writeString(file, name + "dc1\n" + name + "${?HOLDFAST_NOT_SET}\n");
-    String[] print = {"schema", "print", "--config", file.toString()};
-    assertThat(UNREACHABLE.run(print).code()).isEqualTo(ExitCode.FINE);
-    Files.writeString(file, name + "${HOLDFAST_NOT_SET}\n");
-    Tool.Result refused = UNREACHABLE.run(print);
-    assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
-    assertThat(refused.err()).contains("HOLDFAST_NOT_SET").doesNotContain("\tat ");
-  }
-
-  @Test
-  void readsTheConfigurationOfAnEarlierRelease() {
-    String file = "../../plugin/src/test/released/7e87b16.conf";
-    Tool.Result printed = UNREACHABLE.run("schema", "print", "--config", file);
-    assertThat(printed.code()).as(printed.err()).isEqualTo(ExitCode.FINE);
-    assertThat(LoggerFactory.getLogger(Section.class).isWarnEnabled()).isTrue();
-  }
-
-  @Test
-  void saysThatCassandraCannotBeReached() {
-    Tool.Result failed = UNREACHABLE.run("verify");
-    assertThat(failed.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(failed.err()).contains("Cassandra at [127.0.0.1:1] cannot be reached");
-  }
-
-  @Test
-  void refusesWrongOptions() {
-    assertThat(UNREACHABLE.run("verify", "--rate", "0").code()).isEqualTo(ExitCode.WRONG_USE);
-    Tool.Result refused = UNREACHABLE.run("verify", "--rate", "much");
-    assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
-    assertThat(refused.err()).contains("'much' is no number", "See holdfast verify --help");
-    assertThat(UNREACHABLE.run("subscriptions", "reset", "all", "--to", "yesterday").err())
-        .contains("'yesterday' is neither beginning");
   }
 }

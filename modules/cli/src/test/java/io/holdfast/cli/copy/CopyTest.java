@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Copies a keyspace to one with smaller partitions, while nodes run on both. */
+@Tag("slow")
 class CopyTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -95,7 +96,6 @@ class CopyTest {
   }
 
   @Test
-  @Tag("slow")
   void copiesKeysAndLogsWhatAnEarlierCopyHasOnlyStoredButCopiesNothingChanged() throws Exception {
     try (Application original = Application.start(CASSANDRA.config(), source.keyspace());
         Application copy = Application.start(CASSANDRA.config(), target.keyspace())) {

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ class ImportTest {
   private static final String ODD = "Konto|ü '%s\"\n😀|";
 
   @Test
+  @Tag("slow")
   void importsInPasses(@TempDir Path folder) throws Exception {
     Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
     OldTables old = new OldTables(CASSANDRA.session(), CASSANDRA.newKeyspaceName());
@@ -153,6 +155,7 @@ class ImportTest {
   }
 
   @Test
+  @Tag("slow")
   void dryRunNamesTheSettingsThatNeedAction(@TempDir Path folder) throws Exception {
     Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
     OldTables old = new OldTables(CASSANDRA.session(), CASSANDRA.newKeyspaceName());

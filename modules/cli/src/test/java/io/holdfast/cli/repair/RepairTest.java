@@ -45,6 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A keyspace that is damaged with CQL, and repaired. */
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RepairTest {
@@ -154,7 +155,6 @@ class RepairTest {
 
   @Test
   @Order(2)
-  @Tag("slow")
   void mendsWhatHasOneRightEnd(@TempDir Path folder) throws Exception {
     node.close();
     try (KeyspaceReader reader = tool.open()) {
