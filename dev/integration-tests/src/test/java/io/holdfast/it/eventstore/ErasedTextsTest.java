@@ -34,13 +34,16 @@ import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.eventstore.tracing.TracingEventStore;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Page;
+import io.holdfast.it.fixtures.StatusHistory;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.MasterKey;
 import io.holdfast.serialization.SerializationException;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.opentelemetry.sdk.testing.junit5.OpenTelemetryExtension;
 import java.io.IOException;
@@ -114,6 +117,8 @@ class ErasedTextsTest {
       "holdfast.subscription { max-attempts = 2, min-backoff = 10 ms }";
 
   private static String keyspace;
+  private static CqlGate gate;
+  private static StatusHistory statuses;
   private static TestCluster cluster;
   private static MasterKey masterKey;
 
@@ -141,13 +146,16 @@ class ErasedTextsTest {
     String key = Base64.getEncoder().encodeToString(new byte[32]);
     masterKey = MasterKey.ofFile(Files.writeString(folder.resolve("master-key"), key));
     keyspace = KEYSPACES.empty();
-    cluster = TestCluster.start(CASSANDRA, keyspace, 1, SETTINGS);
+    gate = CqlGate.start(CASSANDRA.contactPoint());
+    statuses = new StatusHistory(gate);
+    cluster = TestCluster.start(CASSANDRA, keyspace, 1, gate.settings() + SETTINGS);
     get(cluster.store(0).ready());
   }
 
   @AfterAll
   static void stop() {
     cluster.close();
+    gate.close();
   }
 
   @BeforeEach
@@ -160,6 +168,7 @@ class ErasedTextsTest {
   void findsTheMarkerNowhereAfterAnErasure() {
     root.detachAppender(log);
     get(store.subjects().erase(ann));
+    texts.addAll(statuses.errors());
     TRACES.getSpans().forEach(span -> texts.add(span.toString()));
     for (Row table :
         CASSANDRA
@@ -226,21 +235,10 @@ class ErasedTextsTest {
     return get(subscription.parked()).stream().map(ParkedEvent::error).toList();
   }
 
-  private String instanceError(DurableSubscription subscription) {
-    String select =
-        "SELECT error FROM %s.subscription_instances WHERE name = ? AND instance = 0"
-            .formatted(keyspace);
-    String error =
-        await()
-            .until(
-                () ->
-                    Optional.ofNullable(
-                            CASSANDRA.session().execute(select, subscription.name()).one())
-                        .map(row -> row.getString(0)),
-                Optional::isPresent)
-            .orElseThrow();
-    texts.add(error);
-    return error;
+  private static String firstError(DurableSubscription subscription) {
+    return await()
+        .until(() -> statuses.errorsOf(subscription.name()), errors -> !errors.isEmpty())
+        .get(0);
   }
 
   private static CompletionStage<?> quote(FeedEvent event) {
@@ -315,8 +313,20 @@ class ErasedTextsTest {
     DurableSubscription subscription =
         subscription("")
             .start(system(), store, event -> hasFailed.getAndSet(true) ? retry : quote(event));
-    assertThat(instanceError(subscription)).contains("IllegalStateException");
+    String error = firstError(subscription);
+    assertThat(error).contains("IllegalStateException");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(get(subscription.status()).instances().get(0).error()).contains(error));
     retry.complete(null);
+    get(subscription.awaitHandled(stream, 1, Patience.LIMIT));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(statuses.of(subscription.name()))
+                    .extracting(StatusHistory.Report::state)
+                    .containsSubsequence("RETRYING", "RUNNING"));
   }
 
   @Test
@@ -333,7 +343,7 @@ class ErasedTextsTest {
             if (aborted.isEmpty()) {
               return super.offset(instance);
             }
-            // The failure of a retry replaces that of the transaction in the status.
+            // An instance reports only its latest failure, so the retry waits for the first report.
             return (hasFailed.getAndSet(true) ? retry : completedFuture(null))
                 .thenCompose(now -> failedFuture(new IllegalStateException(aborted)));
           }
@@ -349,14 +359,14 @@ class ErasedTextsTest {
         };
     DurableSubscription subscription =
         subscription("").startInTransactions(system(), store, 10, broken);
-    assertThat(instanceError(subscription))
+    assertThat(firstError(subscription))
         .contains("IllegalArgumentException", "cannot read its offset", "IllegalStateException");
     retry.complete(null);
     await()
         .untilAsserted(
             () ->
-                assertThat(instanceError(subscription))
-                    .startsWith("java.lang.IllegalStateException"));
+                assertThat(statuses.errorsOf(subscription.name()))
+                    .anyMatch(error -> error.startsWith("java.lang.IllegalStateException")));
     get(subscription.pause());
   }
 
