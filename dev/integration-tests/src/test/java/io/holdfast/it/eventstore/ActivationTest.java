@@ -15,6 +15,8 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.QueryLog;
@@ -22,10 +24,12 @@ import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -193,36 +197,36 @@ class ActivationTest {
   }
 
   @Test
-  void newStreamsShareRequests() {
-    try (TestCluster cluster =
-        TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, QueryLog.SETTING)) {
+  void newStreamsShareRequests() throws IOException {
+    try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+        TestCluster cluster = TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, gate.settings())) {
       EventStore store = cluster.store(0);
-      int streams = 200;
-      // How many of those that are under way together share one depends on the machine.
-      await()
-          .until(
-              () -> {
-                String round = UUID.randomUUID().toString();
-                QueryLog.QUERIES.clear();
-                createAtOnce(store, round, streams);
-                return count(ActivationTest::readsOwner) < streams
-                    && count(query -> query.contains("SET births = ")) < streams;
-              });
+      get(store.ready());
+      Queue<CqlGate.Request> requests = new ConcurrentLinkedQueue<>();
+      gate.watch(requests::add);
+      List<String> streams = IntStream.range(0, 200).mapToObj(i -> "new-" + i).toList();
+      NewEvent<String> event = NewEvent.of("Noted", "x");
+
+      // Requests are shared only while others are in flight, however fast Cassandra is.
+      gate.holdAnswers(CqlRequest.BIRTH);
+      List<CompletionStage<AppendResult<String>>> answers =
+          streams.stream()
+              .map(id -> store.append(AppendEventInput.of(id, event).withExpectedVersion(0)))
+              .toList();
+      await().until(() -> keysOf(requests, CqlRequest.BIRTH).containsAll(streams));
+      gate.releaseAnswers();
+
+      assertThat(answers).allSatisfy(answer -> assertThat(get(answer).currentVersion()).isOne());
+      for (CqlRequest kind : List.of(CqlRequest.BIRTH, CqlRequest.OWNERSHIP_READ)) {
+        assertThat(keysOf(requests, kind)).hasSameElementsAs(streams);
+        assertThat(requests).filteredOn(kind).hasSizeLessThan(streams.size());
+      }
+      streams.forEach(stream -> assertThat(get(store.getStreamVersion(stream))).isOne());
     }
   }
 
-  private static void createAtOnce(EventStore store, String round, int streams) {
-    NewEvent<String> event = NewEvent.of("Noted", "x");
-    List<CompletionStage<AppendResult<String>>> answers =
-        IntStream.range(0, streams)
-            .mapToObj(
-                stream ->
-                    store.append(AppendEventInput.of(round + stream, event).withExpectedVersion(0)))
-            .toList();
-    assertThat(answers).allSatisfy(answer -> assertThat(get(answer).currentVersion()).isOne());
-    for (int stream = 0; stream < streams; stream++) {
-      assertThat(get(store.getStreamVersion(round + stream))).isOne();
-    }
+  private static List<String> keysOf(Queue<CqlGate.Request> requests, CqlRequest kind) {
+    return requests.stream().filter(kind).flatMap(request -> request.keys().stream()).toList();
   }
 
   private static long count(Predicate<String> queries) {

@@ -17,17 +17,21 @@ import io.holdfast.eventstore.StreamClosedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.testkit.TestClock;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.UniqueKillSwitch;
 import org.apache.pekko.stream.javadsl.Keep;
@@ -71,6 +75,7 @@ class LifecycleGuideTest {
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
   private final TestClock clock = TestClock.at(Instant.parse("2026-01-01T00:00:00Z"));
+  private final CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
   private String keyspace;
   private TestCluster cluster;
   private EventStore store;
@@ -83,7 +88,7 @@ class LifecycleGuideTest {
             CASSANDRA,
             keyspace,
             2,
-            "holdfast.event-store.max-read-bytes = 16 KiB",
+            gate.settings() + "holdfast.event-store.max-read-bytes = 16 KiB",
             builder ->
                 builder
                     .serializer(JsonEventSerializer.builder().register(Measured.class).build())
@@ -97,6 +102,7 @@ class LifecycleGuideTest {
   @AfterAll
   void stop() {
     cluster.close();
+    gate.close();
   }
 
   private static AppendEventInput<Measured> input(String stream, int value) {
@@ -128,12 +134,7 @@ class LifecycleGuideTest {
   }
 
   @Test
-  void takesAppendsWhileItDeletesManyEvents() {
-    // A test that is held up looks only when the deletion is over, and tries another stream.
-    await().until(() -> rowsAfterAppendToExpiredStream() > 1);
-  }
-
-  private long rowsAfterAppendToExpiredStream() {
+  void takesAppendsWhileItDeletesManyEvents() throws IOException {
     String stream = "Sensor|" + UUID.randomUUID();
     get(store.setStreamMetadata(stream, StreamMetadata.none().withMaxAge(Duration.ofDays(30))));
     String text = "x".repeat(5_000);
@@ -141,8 +142,16 @@ class LifecycleGuideTest {
       get(store.append(AppendEventInput.of(stream, "Noted", text)));
     }
     clock.advance(Duration.ofDays(31));
-    get(store.append(AppendEventInput.of(stream, "Noted", "new")));
-    return rows(stream);
+    // The deletion has some twenty parts, and stops at the fifth.
+    AtomicInteger parts = new AtomicInteger();
+    gate.holdRequests(CqlRequest.DELETION.of(stream).and(part -> parts.incrementAndGet() == 5));
+    try {
+      get(store.append(AppendEventInput.of(stream, "Noted", "new")));
+      await().until(() -> gate.heldAnswers() == 1);
+      assertThat(rows(stream)).isBetween(2L, 60L);
+    } finally {
+      gate.releaseAnswers();
+    }
   }
 
   @Test

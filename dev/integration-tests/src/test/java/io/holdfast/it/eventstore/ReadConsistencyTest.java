@@ -12,7 +12,6 @@ import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.Outcome;
@@ -21,21 +20,23 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.Keyspaces;
-import io.holdfast.it.fixtures.QueryLog;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
-import java.util.ArrayList;
+import java.io.IOException;
 import java.util.List;
-import java.util.UUID;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,13 +68,14 @@ class ReadConsistencyTest {
     CompletionStage<Long> ask(TestCluster cluster, String stream, ReadConsistency consistency);
   }
 
+  private final CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
   private TestCluster deposed;
   private TestCluster rival;
 
   @BeforeAll
   void start() {
     String keyspace = KEYSPACES.empty();
-    deposed = TestCluster.start(CASSANDRA, keyspace, 1, QueryLog.SETTING);
+    deposed = TestCluster.start(CASSANDRA, keyspace, 1, gate.settings());
     rival = TestCluster.start(CASSANDRA, keyspace, 1, "");
   }
 
@@ -81,6 +83,12 @@ class ReadConsistencyTest {
   void stop() {
     rival.close();
     deposed.close();
+    gate.close();
+  }
+
+  @AfterEach
+  void openGate() throws IOException {
+    gate.releaseAnswers();
   }
 
   static Stream<Question> questions() {
@@ -119,34 +127,30 @@ class ReadConsistencyTest {
 
   @ParameterizedTest
   @MethodSource("questions")
-  void aStreamThatWasTakenOver(Question question) {
-    boolean existence = question.name().equals("existence");
-    untilTheDeposedHasNotHeardByItself(
-        stream -> {
-          boolean remembers = get(question.ask().ask(deposed, stream, OWNER)) == 1;
-          assertThat(get(question.ask().ask(deposed, stream, LINEARIZABLE)))
-              .isEqualTo(existence ? 1 : 2);
-          // And the deposed one has come back with the truth.
-          assertThat(get(deposed.store(0).getStreamVersion(stream, OWNER))).isEqualTo(2);
-          return remembers;
-        });
+  void aStreamThatWasTakenOver(Question question) throws IOException {
+    String stream = "taken-over-" + question.name();
+    get(deposed.store(0).append(event(stream)));
+    takeOverUnheard(stream);
+
+    assertThat(get(question.ask().ask(deposed, stream, OWNER))).isEqualTo(1);
+    assertThat(afterAFenceRead(question.ask().ask(deposed, stream, LINEARIZABLE)))
+        .isEqualTo(question.name().equals("existence") ? 1 : 2);
+    // And the deposed one has come back with the truth.
+    assertThat(get(deposed.store(0).getStreamVersion(stream, OWNER))).isEqualTo(2);
   }
 
-  /**
-   * Takes streams over, each with one event before and one after. An idle node reads each few
-   * seconds what it has lost.
-   *
-   * @param test answers whether the deposed node went by its memory
-   */
-  private void untilTheDeposedHasNotHeardByItself(Predicate<String> test) {
-    await()
-        .until(
-            () -> {
-              String stream = "taken-over-" + UUID.randomUUID();
-              get(deposed.store(0).append(event(stream)));
-              get(rival.store(0).append(event(stream)));
-              return test.test(stream);
-            });
+  /** The rival appends. An idle node reads from time to time what it has lost; this one cannot. */
+  private void takeOverUnheard(String stream) {
+    gate.holdRequests(CqlRequest.FENCE_READ);
+    get(rival.store(0).append(event(stream)));
+  }
+
+  /** The result of a call that must wait until the deposed node can read what it has lost. */
+  private <T> T afterAFenceRead(CompletionStage<T> call) throws IOException {
+    await().until(() -> gate.heldAnswers() > 0 || call.toCompletableFuture().isDone());
+    assertThat(call).isNotDone();
+    gate.releaseAnswers();
+    return get(call);
   }
 
   @ParameterizedTest
@@ -162,75 +166,60 @@ class ReadConsistencyTest {
   }
 
   @Test
-  void aConflictIsNeverFoundAgainstAVersionOfThePast() {
+  void aConflictIsNeverFoundAgainstAVersionOfThePast() throws IOException {
+    String stream = "conflicting";
     EventStore store = deposed.store(0);
-    untilTheDeposedHasNotHeardByItself(
-        stream -> {
-          boolean remembers = get(store.getStreamVersion(stream, OWNER)) == 1;
-          // By the actor's memory a conflict, in truth none. The actor takes the stream back.
-          get(store.append(event(stream).withExpectedVersion(2)));
-          assertThatThrownBy(() -> get(store.append(event(stream).withExpectedVersion(1))))
-              .isInstanceOfSatisfying(
-                  ConcurrencyException.class,
-                  conflict -> assertThat(conflict.actualVersion()).isEqualTo(3));
-          return remembers;
-        });
+    get(store.append(event(stream)));
+    takeOverUnheard(stream);
+
+    assertThat(get(store.getStreamVersion(stream, OWNER))).isEqualTo(1);
+    // By the actor's memory a conflict, in truth none. The actor takes the stream back.
+    afterAFenceRead(store.append(event(stream).withExpectedVersion(2)));
+    assertThatThrownBy(() -> get(store.append(event(stream).withExpectedVersion(1))))
+        .isInstanceOfSatisfying(
+            ConcurrencyException.class,
+            conflict -> assertThat(conflict.actualVersion()).isEqualTo(3));
   }
 
   /**
    * The deposed node believes that the stream has no events, so that there is nothing to delete.
    */
   @Test
-  void aDeletionMeetsTheEventsOfOthers() {
+  void aDeletionMeetsTheEventsOfOthers() throws IOException {
+    String stream = "deleted";
     EventStore store = deposed.store(0);
-    await()
-        .until(
-            () -> {
-              String stream = "deleted-" + UUID.randomUUID();
-              get(store.append(event(stream)));
-              get(store.deleteStream(stream));
-              get(rival.store(0).append(event(stream)));
+    get(store.append(event(stream)));
+    get(store.deleteStream(stream));
+    takeOverUnheard(stream);
 
-              boolean remembered = get(store.getStreamVersion(stream, OWNER)) < 2;
-              assertThat(refusal(store, stream))
-                  .isInstanceOfSatisfying(
-                      ConcurrencyException.class,
-                      conflict -> assertThat(conflict.actualVersion()).isEqualTo(2));
-              return remembered;
-            });
-  }
-
-  private static EventStoreException refusal(EventStore store, String stream) {
-    Outcome<StreamInfo> deletion = get(store.tryDeleteStream(stream, ExpectedVersion.exactly(1)));
+    assertThat(get(store.getStreamVersion(stream, OWNER))).isLessThan(2);
+    Outcome<StreamInfo> deletion =
+        afterAFenceRead(store.tryDeleteStream(stream, ExpectedVersion.exactly(1)));
     assertThat(deletion).isInstanceOf(Outcome.Refused.class);
-    return ((Outcome.Refused<StreamInfo>) deletion).exception();
+    assertThat(((Outcome.Refused<StreamInfo>) deletion).exception())
+        .isInstanceOfSatisfying(
+            ConcurrencyException.class,
+            conflict -> assertThat(conflict.actualVersion()).isEqualTo(2));
   }
 
   @Test
-  void questionsShareTheirCost() {
+  void questionsShareTheirCost() throws IOException {
     String stream = "shared";
     EventStore store = deposed.store(0);
     get(store.append(event(stream)));
-    QueryLog.QUERIES.clear();
-    for (int i = 0; i < QUESTIONS; i++) {
-      assertThat(get(store.getStreamVersion(stream, OWNER))).isEqualTo(1);
-    }
-    // An idle system reads by itself, each few seconds.
-    assertThat(fenceReads()).isLessThan(QUESTIONS / 2L);
+    Queue<CqlGate.Request> requests = new ConcurrentLinkedQueue<>();
+    gate.watch(requests::add);
+    gate.holdRequests(CqlRequest.FENCE_READ);
 
-    // How many of those that are under way together share a read depends on the machine.
-    await()
-        .until(
-            () -> {
-              QueryLog.QUERIES.clear();
-              List<CompletionStage<Long>> answers = new ArrayList<>();
-              for (int i = 0; i < QUESTIONS; i++) {
-                answers.add(store.getStreamVersion(stream));
-              }
-              answers.forEach(answer -> assertThat(get(answer)).isEqualTo(1));
-              assertThat(fenceReads()).isPositive();
-              return fenceReads() <= QUESTIONS / 2L;
-            });
+    List<CompletionStage<Long>> answers =
+        Stream.generate(() -> store.getStreamVersion(stream)).limit(QUESTIONS).toList();
+    // This one needs no read. Its answer shows that the actor has got all the others.
+    assertThat(get(store.getStreamVersion(stream, OWNER))).isEqualTo(1);
+    assertThat(afterAFenceRead(answers.get(0))).isEqualTo(1);
+
+    answers.forEach(answer -> assertThat(get(answer)).isEqualTo(1));
+    // One for the first question, one for the others, and perhaps one of the idle node.
+    assertThat(requests).filteredOn(CqlRequest.FENCE_READ).hasSizeBetween(2, 3);
   }
 
   @Test
@@ -246,12 +235,6 @@ class ReadConsistencyTest {
       assertThat(get(question)).isBetween(version - 1, version);
       assertThat(get(store.getStreamVersion(stream))).isEqualTo(version);
     }
-  }
-
-  private static long fenceReads() {
-    return QueryLog.QUERIES.stream()
-        .filter(query -> query.startsWith("SELECT") && query.contains(".revocations"))
-        .count();
   }
 
   private static AppendEventInput<String> event(String stream) {
