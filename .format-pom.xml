@@ -18,6 +18,7 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <format.since>NONE</format.since>
   </properties>
 
   <dependencies>
@@ -44,6 +45,7 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <configuration>
+          <ratchetFrom>${format.since}</ratchetFrom>
           <java>
             <includes>
               <include>*/src/*/java/**/*.java</include>
@@ -70,4 +72,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- In a clone, only the files that differ from the last commit. -->
+      <id>changed-files</id>
+      <activation>
+        <file>
+          <exists>${basedir}/.git</exists>
+        </file>
+      </activation>
+      <properties>
+        <format.since>HEAD</format.since>
+      </properties>
+    </profile>
+    <profile>
+      <id>checks</id>
+      <properties>
+        <format.since>NONE</format.since>
+      </properties>
+    </profile>
+  </profiles>
 </project>

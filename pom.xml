@@ -32,7 +32,7 @@
     <tag>v${project.version}</tag>
   </scm>
 
-  <!-- The published modules, and what their tests need. The profile "all-modules" has the others. -->
+  <!-- The published modules, and what their tests need. The profiles "all-modules" and "tools" have the others. -->
   <modules>
     <module>modules/bom</module>
     <module>dev/test-support</module>
@@ -102,6 +102,14 @@
     <error-prone.version>2.42.0</error-prone.version>
     <!-- The costliest of its checks for libraries and annotations that Holdfast does not use. One line, for javac. -->
     <error-prone.off>-Xep:ASTHelpersSuggestions:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:CheckNotNullMultipleTimes:OFF -Xep:CompileTimeConstant:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:FloggerArgumentToString:OFF -Xep:ForOverride:OFF -Xep:FutureTransformAsync:OFF -Xep:Immutable:OFF -Xep:IncompatibleArgumentType:OFF -Xep:InlineMeInliner:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MissingTestCall:OFF -Xep:MockNotUsedInProduction:OFF -Xep:ParameterName:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:RedundantSetterCall:OFF -Xep:RxReturnValueIgnored:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthIncompatibleType:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryAssignment:OFF</error-prone.off>
+    <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false ${error-prone.off}</error-prone>
+    <!-- The checks of main sources, and of test sources. The profile "checks" turns the latter on. -->
+    <error-prone.main>${error-prone} -Xep:NullAway:ERROR</error-prone.main>
+    <error-prone.test />
+    <!-- "classfile": annotations of the libraries that are not on our class path. "processing": no processor claims the
+         test annotations. "serial": in a package named "internal", javac warns of each lambda for one of Pekko's
+         serializable interfaces. -->
+    <javac.lint>-Xlint:all,-processing,-classfile,-serial</javac.lint>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
@@ -114,6 +122,8 @@
     <!-- The tiers of tests: a test with one of these tags runs only in the profile of that name. -->
     <test.groups />
     <test.excluded-groups>slow,released,exhaustive</test.excluded-groups>
+    <!-- What the profile "exhaustive" leaves to the profile "alone". -->
+    <test.alone>alone</test.alone>
     <!-- Every forked test JVM; the two cores of a small machine are shared with Cassandra. -->
     <test.jvm.options>-Xmx1g -XX:+UseSerialGC</test.jvm.options>
     <!-- Most of them run little code often: the second compiler would take a fifth of their time. Without it, the JVM has
@@ -600,13 +610,10 @@
             <failOnWarning>true</failOnWarning>
             <parameters>true</parameters>
             <compilerArgs>
-              <!-- "classfile": annotations of the libraries that are not on our class path. "processing":
-                   no processor claims the test annotations. "serial": in a package named "internal", javac
-                   warns of each lambda for one of Pekko's serializable interfaces. -->
-              <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+              <arg>${javac.lint}</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false ${error-prone.off}</arg>
+              <arg>${error-prone.main}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -621,6 +628,19 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs>
+                  <arg>${javac.lint}</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>${error-prone.test}</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <!-- .format-pom.xml runs it, for all modules. -->
@@ -646,6 +666,7 @@
             <systemPropertyVariables>
               <holdfast.test.cassandra>${holdfast.test.cassandra}</holdfast.test.cassandra>
               <holdfast.test.patience-seconds>${holdfast.test.patience-seconds}</holdfast.test.patience-seconds>
+              <holdfast.test.reports>${project.build.directory}/surefire-reports</holdfast.test.reports>
               <!-- By default, an actor system does not start if a busy machine stalls for some seconds. -->
               <pekko.actor.creation-timeout>${holdfast.test.patience-seconds}s</pekko.actor.creation-timeout>
               <pekko.logger-startup-timeout>${holdfast.test.patience-seconds}s</pekko.logger-startup-timeout>
@@ -716,9 +737,52 @@
         <module>.format-pom.xml</module>
         <module>dev/integration-tests</module>
         <module>sample-app</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- Chaos runs and benchmarks. The fast tier does not build them. -->
+      <id>tools</id>
+      <activation>
+        <property>
+          <name>tools</name>
+        </property>
+      </activation>
+      <modules>
         <module>dev/chaos-testing</module>
         <module>dev/benchmarks</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- What CI checks beyond a plain build: Error Prone on test sources, and the format of unchanged files. -->
+      <id>checks</id>
+      <properties>
+        <error-prone.test>${error-prone} -Xep:NullAway:OFF</error-prone.test>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The compiler would skip the tests that a plain build has compiled. -->
+                <id>unchecked-tests</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- "mvn install -Dpublished" installs what a release would publish, without tests and checks. So it keeps its
@@ -757,8 +821,13 @@
           <name>test</name>
         </property>
       </activation>
+      <modules>
+        <module>dev/chaos-testing</module>
+        <module>dev/benchmarks</module>
+      </modules>
       <properties>
         <test.excluded-groups>exhaustive</test.excluded-groups>
+        <test.alone />
         <search.jvm.compiler />
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
@@ -793,11 +862,15 @@
     <profile>
       <!-- Only the tests with the tag "slow": processes, several replicas, outages, backups, larger searches. -->
       <id>slow</id>
+      <modules>
+        <module>dev/chaos-testing</module>
+        <module>dev/benchmarks</module>
+      </modules>
       <properties>
         <test.groups>slow</test.groups>
         <!-- Less inlining: the second compiler took a third of the time of these searches. -->
         <search.jvm.compiler>-XX:-StackTraceInThrowable -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800 -XX:FreqInlineSize=100</search.jvm.compiler>
-        <test.excluded-groups>exhaustive</test.excluded-groups>
+        <test.excluded-groups>exhaustive,alone</test.excluded-groups>
       </properties>
     </profile>
 
@@ -811,11 +884,25 @@
     </profile>
 
     <profile>
+      <!-- Only the tests with the tag "alone", which start several Cassandra nodes. Run it with -T1. -->
+      <id>alone</id>
+      <properties>
+        <test.groups>alone</test.groups>
+        <test.excluded-groups>exhaustive</test.excluded-groups>
+        <test.alone />
+      </properties>
+    </profile>
+
+    <profile>
       <id>exhaustive</id>
+      <modules>
+        <module>dev/chaos-testing</module>
+        <module>dev/benchmarks</module>
+      </modules>
       <properties>
         <!-- Some of these tests wait for large amounts, or for real timeouts of several minutes. -->
         <holdfast.test.patience-seconds>600</holdfast.test.patience-seconds>
-        <test.excluded-groups />
+        <test.excluded-groups>${test.alone}</test.excluded-groups>
         <search.jvm.compiler>-XX:-StackTraceInThrowable</search.jvm.compiler>
         <test.jvm.options>-Xmx6g -XX:+UseParallelGC</test.jvm.options>
       </properties>

@@ -217,12 +217,12 @@
 
   <build>
     <plugins>
-      <!-- Three processes, each with a Cassandra of its own. Tests wait a lot, and the time that Cassandra needs to
+      <!-- Two processes, each with a Cassandra of its own. Tests wait a lot, and the time that Cassandra needs to
            create a table grows with the number of tables that it has. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>3</forkCount>
+          <forkCount>2</forkCount>
           <!-- The tests that wait most begin, while other modules keep the cores busy. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
@@ -259,6 +259,19 @@
             <configuration>
               <forkCount>4</forkCount>
               <runOrder>alphabetical</runOrder>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>alone</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <forkCount>1</forkCount>
             </configuration>
           </plugin>
         </plugins>

@@ -27,6 +27,7 @@ final class SourceFiles {
             .matcher(Files.readString(root.resolve("pom.xml")))
             .results()
             .map(match -> match.group(1))
+            .distinct()
             .toList();
     List<Path> found = new ArrayList<>();
     for (String module : modules) {
