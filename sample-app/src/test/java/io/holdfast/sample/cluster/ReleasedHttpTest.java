@@ -26,6 +26,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.yaml.snakeyaml.Yaml;
@@ -35,6 +36,7 @@ import org.yaml.snakeyaml.Yaml;
  * node confirms each of them: a route refuses an unknown parameter before it does anything, and
  * names the parameters that it knows. A {@link ReleasedClient} checks the answers.
  */
+@Tag("slow")
 class ReleasedHttpTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

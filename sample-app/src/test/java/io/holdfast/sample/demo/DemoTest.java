@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole runs, as the command line starts them, against a real Cassandra. */
+@Tag("slow")
 class DemoTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -43,7 +44,6 @@ class DemoTest {
   }
 
   @Test
-  @Tag("slow")
   void saysWhatDiffersFromAnEarlierLog() {
     String stored =
         TestLogs.plain(folder, line("a", "1"), line("b", "2"), line("b", "3")).toString();
@@ -62,7 +62,6 @@ class DemoTest {
   }
 
   @Test
-  @Tag("slow")
   void skipsBrokenLinesOnlyIfAskedTo() {
     String otherSource =
         line("", "1").replace("\"test\"", "\"other\"").replace("\"of\":\"1\"", "\"of\":-0.0");

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The API of a cluster of processes, on a real Cassandra. */
+@Tag("slow")
 class ApiTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -319,7 +320,6 @@ class ApiTest {
   }
 
   @Test
-  @Tag("slow")
   void importsALogOnceAndExportsItAgain() throws IOException {
     RandomCloudEvents events = new RandomCloudEvents(1);
     List<ObjectNode> log = new ArrayList<>();
@@ -563,7 +563,6 @@ class ApiTest {
   }
 
   @Test
-  @Tag("slow")
   void readsAndContinuesStoredStreamsWhoseIdsHaveControlCharacters() throws Exception {
     String category = "c" + UUID.randomUUID().toString().replace("-", "");
     List<String> ids =

@@ -27,12 +27,14 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real nginx with the configuration of {@code sample-app/deploy/proxy}, in front of a node. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class ProxyTest {
   private static final Path CONFIGURATION = Path.of("deploy", "proxy", "nginx.conf");
   private static final int CONNECTIONS_OF_THE_NODE = 8;

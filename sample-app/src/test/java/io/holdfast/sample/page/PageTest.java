@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What users do on the page. */
+@Tag("slow")
 class PageTest extends PageFixture {
   /** Whether text of the data is ever taken for markup. */
   private static final String HOSTILE = "<img src=x onerror=alert(1)><script>alert(2)</script>";
 
   /** At another node, because the tab has the token for the first one. */
   @Test
-  @Tag("slow")
   void asksForTheTokenOnce() {
     String listed =
         "!document.querySelector('dialog') && document.querySelector('main .streams, main .empty')";
@@ -45,7 +45,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void findsAStreamByItsPrefixAndShowsItsEventsAsTheyAre() {
     append("meter-a", "Measured", "{\"value\":12345678901234567890,\"price\":1.10}");
     append("meter-a", "Noted", "{\"text\":\"" + HOSTILE + "\"}");
@@ -81,7 +80,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void pagesThroughALongStreamInBothDirections() {
     StringBuilder batch = new StringBuilder();
     for (int i = 1; i <= 120; i++) {
@@ -122,7 +120,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void listsStreamsByTheirLastChange() {
     append("recent-1", "Noted", "{}");
     post(
@@ -158,7 +155,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void showsTheCausesAndEffectsOfAnEvent() {
     post("/api/streams/basket-1", "{\"id\":\"click\",\"type\":\"CheckedOut\"}");
     String caused = "{\"id\":\"%s\",\"type\":\"%s\",\"metadata\":{\"causationId\":\"%s\"}}";
@@ -219,7 +215,6 @@ class PageTest extends PageFixture {
 
   /** An input field drops line breaks, and would then name another stream. */
   @Test
-  @Tag("slow")
   void showsAndContinuesAStreamWhoseIdHasALineBreak() throws Exception {
     api.appendWithJavaApi(List.of("broken-a\nb"));
     show("/ids?prefix=broken-");
@@ -236,7 +231,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void followsAStreamAndTheFeed() {
     append("tail-1", "Started", "{}");
     show("/streams/tail-1");
@@ -264,7 +258,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void goesOnToSayThatNoEventIsOfTheType() {
     append("typed-1", "Started", "{}");
     show("/streams/typed-1");
@@ -299,7 +292,6 @@ class PageTest extends PageFixture {
 
   /** The event comes after the node has answered, and before the page has the answer. */
   @Test
-  @Tag("slow")
   void losesNoEventWhileItReadsAStreamAgain() {
     append("again-1", "Started", "{}");
     show("/streams/again-1");
@@ -318,7 +310,6 @@ class PageTest extends PageFixture {
 
   /** The later page says that the stream is longer, but does not have its latest event. */
   @Test
-  @Tag("slow")
   void losesNoEventThatCameBeforeALaterPage() {
     post("/api/streams/pages-1", "[" + "{\"type\":\"A\"},".repeat(59) + "{\"type\":\"A\"}]");
     show("/streams/pages-1");
@@ -331,7 +322,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void takesAnOrderFromStepToStep() {
     show("/orders");
     tab.until("document.querySelector('main .empty, main table')");
@@ -370,7 +360,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void importsALogOnceAndExportsIt() throws IOException {
     Path log = folder.resolve("log.ndjson.gz");
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(log))) {
@@ -399,7 +388,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void showsTheOtherEventsOfATransaction() {
     post(
         "/api/streams",
@@ -411,7 +399,6 @@ class PageTest extends PageFixture {
   }
 
   @Test
-  @Tag("slow")
   void copiesThePayloadOfAnEventAndFoldsIt() {
     append("copied-1", "Noted", "{\"price\":1.10,\"by\":[{\"name\":\"Ada\",\"old\":true}]}");
     show("/streams/copied-1");
@@ -431,7 +418,6 @@ class PageTest extends PageFixture {
 
   /** The page reads through a relay, which breaks its connections. */
   @Test
-  @Tag("slow")
   void saysWhatItLeavesOutAndWhyItConnectsAgain() throws IOException {
     append("busy-1", "Noted", "{}");
     InetSocketAddress node =
