@@ -94,7 +94,7 @@ class HiddenChangesTest {
 
     assertThat(repair())
         .containsExactlyInAnyOrder(
-            "done: empty the table event_copies",
+            "done: derived-rows",
             "failed: missing-log-rows",
             "failed: missing-events",
             "failed: unknown-stream",
@@ -123,7 +123,7 @@ class HiddenChangesTest {
             "1");
     List<String> changes = new ArrayList<>();
     for (JsonNode change : repaired.json().get("changes")) {
-      JsonNode kind = change.at(change.get("findings").isEmpty() ? "/change" : "/findings/0/kind");
+      JsonNode kind = change.at("/findings/0/kind");
       changes.add(change.get("state").asText() + ": " + kind.asText());
       if (change.get("state").asText().equals("failed")) {
         assertThat(change.get("remark").asText()).contains("later write time");
