@@ -27,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which batches share a row, and what happens to later rows while one has no answer. */
 class CommitLogTest {
@@ -106,10 +108,15 @@ class CommitLogTest {
   private final Storage storage = new Storage();
   private final AtomicLong time = new AtomicLong();
   private final Deque<CompletableFuture<Void>> pauses = new ArrayDeque<>();
+  private final List<Duration> pauseLengths = new ArrayList<>();
   private final List<CompletableFuture<Void>> appended = new ArrayList<>();
   private final CommitLog log = log(1);
 
   private CommitLog log(int maxOpenRows) {
+    return log(maxOpenRows, CommitLog.MIN_VOID_DELAY);
+  }
+
+  private CommitLog log(int maxOpenRows, Duration minVoidDelay) {
     return new CommitLog(
         storage,
         ID,
@@ -119,10 +126,11 @@ class CommitLogTest {
             pausing -> {
               CompletableFuture<Void> pause = new CompletableFuture<>();
               pauses.add(pause);
+              pauseLengths.add(pausing);
               return pause;
             }),
         maxOpenRows,
-        CommitLog.MIN_VOID_DELAY,
+        minVoidDelay,
         row -> {},
         () -> completedFuture(null));
   }
@@ -224,6 +232,21 @@ class CommitLogTest {
     rows.completeExceptionally(new StorageException("too few replicas", Effect.NONE));
     assertThat(batch.handle((done, failure) -> StorageException.hasNoEffect(failure)))
         .isCompletedWithValue(true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 1, 10", "10, 30, 60", "10, 500, 100", "5000, 30, 5000"})
+  void anEarlyEntryWaitsForTwiceTheTimeOfItsRowWithinLimits(long least, long row, long wait) {
+    log(1, Duration.ofMillis(least))
+        .appendEarly(entry("a"), null, new CompletableFuture<Void>(), () -> completedFuture(null));
+    time.addAndGet(Duration.ofMillis(row).toNanos());
+    answer();
+    assertThat(pauseLengths).containsExactly(Duration.ofMillis(wait));
+
+    while (!pauses.isEmpty()) {
+      pauses.remove().complete(null);
+    }
+    assertThat(storage.sent.get(1).voided()).isEqualTo(Map.of(1L, Set.of(0)));
   }
 
   @Test
