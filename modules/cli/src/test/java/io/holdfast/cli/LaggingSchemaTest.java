@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * lock.
  */
 @Tag("slow")
+@Tag("alone")
 class LaggingSchemaTest {
   private final Nodetool nodetool = new Nodetool();
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * history, and is emptied with {@code TRUNCATE}.
  */
 @Tag("exhaustive")
+@Tag("alone")
 class RestoreInPlaceTest {
   private static final String PREPARED = "prepared";
   private static final String TRUNCATED = "truncated";

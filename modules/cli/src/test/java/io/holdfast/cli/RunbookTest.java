@@ -70,6 +70,7 @@ import org.slf4j.LoggerFactory;
  * <p>Needs 2.5 GB of memory, and some five minutes.
  */
 @Tag("exhaustive")
+@Tag("alone")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RunbookTest {

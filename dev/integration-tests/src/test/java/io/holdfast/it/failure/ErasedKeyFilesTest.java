@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * encrypted keys of erased subjects.
  */
 @Tag("exhaustive")
+@Tag("alone")
 class ErasedKeyFilesTest {
   // Only for the configuration that tests share; nothing here connects to it.
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

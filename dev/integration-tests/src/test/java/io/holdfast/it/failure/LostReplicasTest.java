@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>Needs 4.5 GB of memory.
  */
 @Tag("exhaustive")
+@Tag("alone")
 class LostReplicasTest {
   // Only for the configuration that tests share; nothing here connects to it.
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * its own process, because a JVM chooses its hosts file at start.
  */
 @Tag("exhaustive")
+@Tag("alone")
 class MovedCassandraTest {
   private static final String BEFORE = "127.0.59.1";
   private static final String AFTER = "127.0.59.11";

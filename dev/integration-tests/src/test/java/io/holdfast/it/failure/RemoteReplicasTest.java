@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * periodically and has a limit that is too low. The driver has no connection to it.
  */
 @Tag("exhaustive")
+@Tag("alone")
 class RemoteReplicasTest {
   // Only for the configuration that tests share; nothing here connects to it.
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

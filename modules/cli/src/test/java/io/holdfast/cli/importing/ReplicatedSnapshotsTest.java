@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The old plugin acknowledges a snapshot that only one of three replicas has. */
 @Tag("exhaustive")
+@Tag("alone")
 class ReplicatedSnapshotsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

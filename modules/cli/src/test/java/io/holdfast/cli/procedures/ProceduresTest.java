@@ -61,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and each has a new keyspace. The last one loses a data centre.
  */
 @Tag("exhaustive")
+@Tag("alone")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProceduresTest {
