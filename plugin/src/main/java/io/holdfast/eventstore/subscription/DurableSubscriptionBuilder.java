@@ -92,7 +92,8 @@ public final class DurableSubscriptionBuilder {
   /**
    * Limits the time for each call of the handler, until its stage has completed. By default there
    * is no limit. A call that takes longer counts as failed, and its thread is interrupted. Work
-   * that goes on nevertheless may take effect after later calls.
+   * that goes on nevertheless may take effect after later calls. But the next call of a {@link
+   * TransactionalFeedHandler} waits until the method has returned.
    *
    * @param timeout up to a day
    */

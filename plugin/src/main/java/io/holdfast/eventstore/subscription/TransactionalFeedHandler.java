@@ -12,8 +12,12 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>For a SQL database, use {@code JdbcReadModel} of the module {@code holdfast-jdbc} instead.
  *
- * <p>Both methods are called on threads of their own, and may block. An instance has one
- * transaction in flight at a time, but {@link #offset} may be called at any time.
+ * <p>{@link #offset} and {@link #handle} are called on threads of their own, and may block. A node
+ * makes one call at a time for each instance, so the handler may keep one connection for each. A
+ * call lasts until its stage has completed; after a {@linkplain
+ * DurableSubscriptionBuilder#handlerTimeout timeout} or an {@linkplain
+ * DurableSubscription#interrupt interrupt}, until its method has returned. The replay of a parked
+ * event is a call for the instance that has the event's stream.
  */
 public interface TransactionalFeedHandler {
   /**
@@ -50,5 +54,15 @@ public interface TransactionalFeedHandler {
    */
   default boolean allowsRescaling() {
     return true;
+  }
+
+  /**
+   * Whether calls for one instance may overlap; by default they never do. Return true if each call
+   * has a connection of its own. Reads of the offset and replays then do not wait for a
+   * transaction, and no call waits for one that ignores its timeout. The subscription asks once,
+   * when it starts.
+   */
+  default boolean allowsOverlappingCalls() {
+    return false;
   }
 }

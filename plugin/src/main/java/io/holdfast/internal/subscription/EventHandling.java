@@ -12,6 +12,7 @@ import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,16 +80,16 @@ public record EventHandling(
   }
 
   /** Passes events to the handler, without an offset. If there are none, it is not called. */
-  CompletionStage<?> handle(List<FeedEvent> events) {
+  CompletionStage<?> handle(Turn turn, List<FeedEvent> events) {
     return events.size() == 1 || (maxEvents != ONE_BY_ONE && !events.isEmpty())
-        ? handleTogether(events)
-        : InTurn.each(events, event -> handleTogether(List.of(event)));
+        ? handleTogether(turn, events)
+        : InTurn.each(events, event -> handleTogether(turn, List.of(event)));
   }
 
   /** A failure quotes no payload of a subject. */
-  private CompletionStage<?> handleTogether(List<FeedEvent> events) {
+  private CompletionStage<?> handleTogether(Turn turn, List<FeedEvent> events) {
     return Stages.translated(
-        calls.<Object>call(() -> handler.handle(events)),
+        calls.<Object>call(turn, () -> handler.handle(events)),
         failure -> HandlerException.at(events, failure));
   }
 

@@ -8,6 +8,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.SharedThreads;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +24,8 @@ import java.util.concurrent.FutureTask;
 
 /**
  * Calls a subscription's handler on threads that do no other work, and gives up calls that hang.
- * Each call in progress has a thread, so a handler that blocks delays only its own instance.
- * Thread-safe.
+ * Each call in progress has a thread, so a handler that blocks delays only its own instance. Calls
+ * with the same {@link Turn} run one after the other. Thread-safe.
  */
 public final class HandlerCalls {
   /** The subscription no longer waits for a call. */
@@ -33,6 +35,17 @@ public final class HandlerCalls {
     GivenUpException(String reason) {
       super(reason);
     }
+  }
+
+  /**
+   * The instance whose earlier calls a call waits for.
+   *
+   * @param awaitsReturn whether a call that is given up keeps the turn until its method returns.
+   *     Its stage is not awaited, because it may never complete
+   */
+  record Turn(int instance, boolean awaitsReturn) {
+    /** The call waits for none, and none waits for it. */
+    static final Turn NONE = new Turn(-1, false);
   }
 
   /** The most threads that may stay in calls which were given up. */
@@ -56,6 +69,7 @@ public final class HandlerCalls {
   private final Set<Call<?>> inProgress = new LinkedHashSet<>();
 
   private final Set<Call<?>> lost = ConcurrentHashMap.newKeySet();
+  private final Turns<Call<?>> turns = new Turns<>();
 
   public HandlerCalls(Executor executor, Clocks clocks, Optional<Duration> timeout) {
     this.executor = executor;
@@ -88,25 +102,22 @@ public final class HandlerCalls {
   }
 
   /** Calls the application. Its failure comes in the stage, as a {@link HandlerException}. */
-  <T> CompletionStage<T> call(Callable<? extends CompletionStage<? extends T>> handler) {
-    return call(
-        handler, timeout, "the handler has not completed within its handlerTimeout of %s ms");
+  <T> CompletionStage<T> call(Turn turn, Callable<? extends CompletionStage<? extends T>> handler) {
+    return submit(new Call<T>(turn, false, handler));
   }
 
   /** Like {@link #call}, for a read of offsets. */
-  <T> CompletionStage<T> ask(Callable<? extends CompletionStage<? extends T>> read) {
-    return call(
-        read,
-        Optional.of(
-            timeout.filter(time -> time.compareTo(MIN_READ_TIMEOUT) > 0).orElse(MIN_READ_TIMEOUT)),
-        "the handler has not read its offset within %s ms");
+  <T> CompletionStage<T> ask(Turn turn, Callable<? extends CompletionStage<? extends T>> read) {
+    return submit(new Call<T>(turn, true, read));
   }
 
-  private <T> CompletionStage<T> call(
-      Callable<? extends CompletionStage<? extends T>> handler,
-      Optional<Duration> limit,
-      String late) {
-    lost.removeIf(call -> !call.hasThread);
+  /** Whether a read of the instance's offset has to wait for more than other reads. */
+  public boolean isHandling(int instance) {
+    return turns.hasAny(instance, call -> !call.isRead);
+  }
+
+  private <T> CompletionStage<T> submit(Call<T> call) {
+    lost.removeIf(earlier -> !earlier.hasThread);
     if (lost.size() >= MAX_LOST_THREADS) {
       return failedFuture(
           HandlerException.of(
@@ -114,14 +125,21 @@ public final class HandlerCalls {
                   "%s earlier calls of the handler ignore their interrupts; end what blocks them, or restart the node"
                       .formatted(MAX_LOST_THREADS))));
     }
-    Call<T> call = new Call<>(handler);
+    boolean hasTurn = call.turn.equals(Turn.NONE) || turns.add(call.turn.instance(), call);
+    // The turn passes on before the caller's callbacks run, because those may block.
+    CompletableFuture<T> outcome = new CompletableFuture<>();
     CompletionStage<T> result = call.result;
+    result.handle(
+        (value, failure) -> {
+          ended(call);
+          call.passTurnIfOver();
+          return failure == null ? outcome.complete(value) : outcome.completeExceptionally(failure);
+        });
     began(call);
-    result.handle((value, failure) -> ended(call));
-    limit.ifPresent(
-        time -> clocks.onTimeout(result, time, () -> call.giveUp(late.formatted(time.toMillis()))));
-    executor.execute(call.task);
-    return result;
+    if (hasTurn) {
+      call.begin();
+    }
+    return outcome;
   }
 
   /** Calls the application on this thread. Each failure becomes a {@link HandlerException}. */
@@ -140,39 +158,83 @@ public final class HandlerCalls {
   }
 
   private synchronized void began(Call<?> call) {
-    inProgress.add(call);
+    if (!call.result.isDone()) {
+      inProgress.add(call);
+    }
   }
 
-  private synchronized boolean ended(Call<?> call) {
-    return inProgress.remove(call);
+  private synchronized void ended(Call<?> call) {
+    inProgress.remove(call);
   }
 
   /**
-   * An action that gives up the calls which are in progress now, unless they have completed by
-   * then.
+   * An action that gives up the calls which are in progress now or wait for their turn, unless they
+   * have completed by then.
    */
   public synchronized Runnable interruption(String reason) {
-    List<Call<?>> calls = List.copyOf(inProgress);
+    List<Call<?>> calls = new ArrayList<>(inProgress);
+    Collections.reverse(calls); // Otherwise a waiting call would begin just before its interrupt.
     return () -> calls.forEach(call -> call.giveUp(reason));
   }
 
   private final class Call<T> {
+    final Turn turn;
+    final boolean isRead;
     final CompletableFuture<T> result = new CompletableFuture<>();
     final FutureTask<Boolean> task;
     volatile boolean hasThread;
 
-    Call(Callable<? extends CompletionStage<? extends T>> handler) {
+    /** Is set before the last look at the result, so a call that has lost its turn never begins. */
+    private volatile boolean isInMethod;
+
+    Call(Turn turn, boolean isRead, Callable<? extends CompletionStage<? extends T>> handler) {
+      this.turn = turn;
+      this.isRead = isRead;
       this.task = new FutureTask<>(() -> run(handler), true);
+    }
+
+    /** The wait for the turn does not count towards the timeout. */
+    void begin() {
+      if (isRead) {
+        limit(
+            timeout.filter(time -> time.compareTo(MIN_READ_TIMEOUT) > 0).orElse(MIN_READ_TIMEOUT),
+            "the handler has not read its offset within");
+      } else {
+        timeout.ifPresent(
+            time -> limit(time, "the handler has not completed within its handlerTimeout of"));
+      }
+      executor.execute(task);
+    }
+
+    private void limit(Duration time, String late) {
+      clocks.onTimeout(result, time, () -> giveUp("%s %s ms".formatted(late, time.toMillis())));
     }
 
     private void run(Callable<? extends CompletionStage<? extends T>> handler) {
       hasThread = true;
       RUNNING.set(result);
       try {
-        callHere(handler, result);
+        callHere(() -> enter(handler), result);
       } finally {
         RUNNING.remove();
         hasThread = false;
+      }
+    }
+
+    private CompletionStage<? extends T> enter(
+        Callable<? extends CompletionStage<? extends T>> handler) throws Exception {
+      isInMethod = true;
+      try {
+        return result.isDone() ? result : handler.call();
+      } finally {
+        isInMethod = false;
+        passTurnIfOver();
+      }
+    }
+
+    void passTurnIfOver() {
+      if (!turn.equals(Turn.NONE) && result.isDone() && !(isInMethod && turn.awaitsReturn())) {
+        turns.remove(turn.instance(), this).ifPresent(Call::begin);
       }
     }
 

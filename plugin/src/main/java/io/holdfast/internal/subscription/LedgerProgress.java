@@ -9,6 +9,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
 import io.holdfast.internal.subscription.ProgressStore.Position;
@@ -46,7 +47,7 @@ final class LedgerProgress implements ProgressStore {
     this.calls = local.handling().calls();
     this.offsets = new TransactionalProgress(local, ledger);
     this.copies = new ParkedCopies(local, ledger);
-    this.reads = new SharedRead<>(() -> local.handling().calls().ask(ledger::read));
+    this.reads = new SharedRead<>(() -> local.handling().calls().ask(Turn.NONE, ledger::read));
   }
 
   static LedgerProgress attachedTo(LedgerStore ledger, LocalSubscription local) {
@@ -112,7 +113,7 @@ final class LedgerProgress implements ProgressStore {
             instance,
             () ->
                 chain
-                    .discreet(calls.<Contents>ask(() -> ledger.open(instance)))
+                    .discreet(calls.<Contents>ask(Turn.NONE, () -> ledger.open(instance)))
                     .thenCompose(
                         contents -> {
                           chain.beginAt(text(contents, instance), definition.instances());
@@ -139,7 +140,7 @@ final class LedgerProgress implements ProgressStore {
             offset,
             change ->
                 calls.<Object>call(
-                    () -> ledger.handle(new FeedBatch(events, Optional.of(change)))));
+                    Turn.NONE, () -> ledger.handle(new FeedBatch(events, Optional.of(change)))));
       }
 
       @Override
@@ -148,7 +149,8 @@ final class LedgerProgress implements ProgressStore {
             List.of(),
             event.offset(),
             change ->
-                calls.<Object>call(() -> ledger.park(change, event.streamId(), event.version())));
+                calls.<Object>call(
+                    Turn.NONE, () -> ledger.park(change, event.streamId(), event.version())));
       }
     };
   }
@@ -156,7 +158,7 @@ final class LedgerProgress implements ProgressStore {
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
     return calls
-        .<Object>call(() -> ledger.replay(event.streamId(), event.version(), parts))
+        .<Object>call(Turn.NONE, () -> ledger.replay(event.streamId(), event.version(), parts))
         .handle((done, failure) -> Optional.ofNullable(failure))
         .thenCompose(
             failure ->
@@ -203,6 +205,7 @@ final class LedgerProgress implements ProgressStore {
                             now.isHandoverOf(old)
                                 ? calls
                                     .<Object>call(
+                                        Turn.NONE,
                                         () ->
                                             ledger.replaceOffsets(
                                                 contents.offsets(), firsts(contents, old, finals)))

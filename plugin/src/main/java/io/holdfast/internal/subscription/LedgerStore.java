@@ -102,6 +102,12 @@ public interface LedgerStore extends TransactionalFeedHandler {
     HandlerCalls.whenGivenUp(action);
   }
 
+  /** The locks of its database keep the transactions apart. */
+  @Override
+  default boolean allowsOverlappingCalls() {
+    return true;
+  }
+
   /** Is called once, before all transactions. */
   void attach(Host host);
 

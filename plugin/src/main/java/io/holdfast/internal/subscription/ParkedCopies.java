@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
@@ -99,7 +100,7 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
                     ? local
                         .handling()
                         .calls()
-                        .<Object>call(() -> ledger.replay(stream, version, List.of()))
+                        .<Object>call(Turn.NONE, () -> ledger.replay(stream, version, List.of()))
                         .thenApply(done -> true)
                     : completedFuture(false));
   }

@@ -7,6 +7,7 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The progress of a handler without transactions: the offsets that the instances report. */
-record ReportedProgress(EventHandling handling) implements ProgressStore, ProgressStore.Session {
+record ReportedProgress(EventHandling handling) implements ProgressStore {
   @Override
   public boolean storesOffsets() {
     return false;
@@ -25,42 +26,43 @@ record ReportedProgress(EventHandling handling) implements ProgressStore, Progre
   @Override
   public CompletionStage<Optional<Position>> read(
       Subscription definition, int instance, Optional<Progress> reported) {
-    return current(definition.offsetOf(instance, reported));
+    return completedFuture(Optional.of(new Position(definition.offsetOf(instance, reported))));
   }
 
   @Override
   public Session session(Subscription definition, int instance) {
-    return this;
+    return new Session() {
+      @Override
+      public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
+        return completedFuture(Optional.of(reported));
+      }
+
+      @Override
+      public CompletionStage<Optional<Position>> current(FeedOffset reported) {
+        return completedFuture(Optional.of(new Position(reported)));
+      }
+
+      @Override
+      public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
+        return pass(new Turn(instance, false), events);
+      }
+
+      @Override
+      public CompletionStage<Commit> park(Delivery event) {
+        return completedFuture(new Commit.Committed());
+      }
+    };
   }
 
-  @Override
-  public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
-    return completedFuture(Optional.of(reported));
-  }
-
-  @Override
-  public CompletionStage<Optional<Position>> current(FeedOffset reported) {
-    return completedFuture(Optional.of(new Position(reported)));
-  }
-
-  @Override
-  public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
-    return handle(events);
-  }
-
-  @Override
-  public CompletionStage<Commit> park(Delivery event) {
-    return completedFuture(new Commit.Committed());
-  }
-
+  /** The instance goes on meanwhile, so a call of its handler may wait for a replay. */
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
-    return handle(parts);
+    return pass(Turn.NONE, parts);
   }
 
-  private CompletionStage<Commit> handle(List<FeedEvent> events) {
+  private CompletionStage<Commit> pass(Turn turn, List<FeedEvent> events) {
     return handling
-        .handle(events)
+        .handle(turn, events)
         .handle(
             (done, failure) ->
                 failure == null

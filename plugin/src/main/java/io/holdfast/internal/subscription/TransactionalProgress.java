@@ -11,6 +11,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
@@ -22,10 +23,15 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** The progress of an application's own {@link TransactionalFeedHandler}. */
-record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler handler)
+record TransactionalProgress(
+    LocalSubscription local, TransactionalFeedHandler handler, boolean allowsOverlap)
     implements ProgressStore {
   /** The most instances whose offsets a handler must store in one string. */
   private static final int MAX_MERGED = 32;
+
+  TransactionalProgress(LocalSubscription local, TransactionalFeedHandler handler) {
+    this(local, handler, handler.allowsOverlappingCalls());
+  }
 
   @Override
   public boolean storesOffsets() {
@@ -37,15 +43,20 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
     return true;
   }
 
-  private CompletionStage<Optional<String>> text(int instance) {
-    return local.handling().calls().ask(() -> handler.offset(instance));
+  private Turn turn(int instance) {
+    return allowsOverlap ? Turn.NONE : new Turn(instance, true);
   }
 
-  private CompletionStage<?> transaction(List<FeedEvent> events, Optional<OffsetChange> change) {
+  private CompletionStage<Optional<String>> text(int instance) {
+    return local.handling().calls().ask(turn(instance), () -> handler.offset(instance));
+  }
+
+  private CompletionStage<?> transaction(
+      int instance, List<FeedEvent> events, Optional<OffsetChange> change) {
     return local
         .handling()
         .calls()
-        .<Object>call(() -> handler.handle(new FeedBatch(events, change)));
+        .<Object>call(turn(instance), () -> handler.handle(new FeedBatch(events, change)));
   }
 
   @Override
@@ -84,7 +95,8 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
 
       @Override
       public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
-        return chain.commit(events, offset, change -> transaction(events, Optional.of(change)));
+        return chain.commit(
+            events, offset, change -> transaction(instance, events, Optional.of(change)));
       }
 
       @Override
@@ -114,9 +126,10 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
 
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
+    int instance = InstanceSlices.instanceOf(event.streamId(), local.definition().instances());
     return parts.isEmpty()
         ? completedFuture(new Commit.Committed())
-        : transaction(parts, Optional.empty())
+        : transaction(instance, parts, Optional.empty())
             .handle(
                 (done, failure) ->
                     failure == null
@@ -202,7 +215,8 @@ record TransactionalProgress(LocalSubscription local, TransactionalFeedHandler h
       int instance, Optional<String> before, OffsetText after) {
     return before.equals(Optional.of(after.text()))
         ? completedFuture(Optional.of(after))
-        : transaction(List.of(), Optional.of(new OffsetChange(instance, before, after.text())))
+        : transaction(
+                instance, List.of(), Optional.of(new OffsetChange(instance, before, after.text())))
             .thenApply(done -> Optional.of(after));
   }
 }

@@ -38,7 +38,7 @@ class EventHandlingTest {
 
   private static CompletableFuture<Done> handle(FeedEventHandler handler) {
     return EventHandling.oneByOne(handler)
-        .handle(List.of(((Delivery.Given) MemoryFeed.event(1)).event()))
+        .handle(HandlerCalls.Turn.NONE, List.of(((Delivery.Given) MemoryFeed.event(1)).event()))
         .thenApply(done -> Done.getInstance())
         .toCompletableFuture();
   }

@@ -135,10 +135,19 @@ public final class CatchUp {
       Optional<Progress> reported,
       Function<Position, CompletionStage<Optional<Duration>>> next) {
     Duration pause = local.settings().pollInterval();
-    return local
-        .progress()
-        .read(now, instance, reported)
-        .handle(
+    CompletionStage<Optional<Position>> read = local.progress().read(now, instance, reported);
+    // A read that waits for the handler must not keep the caller from learning the lag.
+    clocks.onTimeout(
+        read,
+        clocks.remaining(timeout, began),
+        () -> {
+          if (local.handling().calls().isHandling(instance)) {
+            EventsAhead.read(local.reads(now, instance), now.offsetOf(instance, reported))
+                .thenCompose(ahead -> behind(local, instance, reported, ahead.lag()))
+                .thenRun(this::giveUp);
+          }
+        });
+    return read.handle(
             (position, failure) -> {
               if (failure != null) {
                 return notYet(
@@ -161,16 +170,10 @@ public final class CatchUp {
       Optional<Progress> reported,
       Position from,
       EventsAhead ahead) {
-    State state = reported.map(new StatusReader(local)::state).orElse(State.UNKNOWN);
     if (ahead.lag().atLeast()) {
-      HandledAnswer.Behind behind =
-          new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), ahead.lag());
-      return notYet(
-          local.settings().heartbeatInterval(),
-          state,
-          ahead.lag(),
-          "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
+      return behind(local, instance, reported, ahead.lag());
     }
+    State state = state(local, reported);
     List<AwaitedEvents> events = List.copyOf(ahead.events().values());
     int lanes = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / now.instances()));
     return InTurn.together(
@@ -182,6 +185,22 @@ public final class CatchUp {
                         .toList(),
                     awaited -> handled(awaited.in(now.generation()))))
         .thenCompose(handled -> awaitReplays(local, now, instance, state, from));
+  }
+
+  private static State state(LocalSubscription local, Optional<Progress> reported) {
+    return reported.map(new StatusReader(local)::state).orElse(State.UNKNOWN);
+  }
+
+  private CompletionStage<Optional<Duration>> behind(
+      LocalSubscription local, int instance, Optional<Progress> reported, Lag lag) {
+    State state = state(local, reported);
+    HandledAnswer.Behind behind =
+        new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), lag);
+    return notYet(
+        local.settings().heartbeatInterval(),
+        state,
+        lag,
+        "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
   }
 
   /**

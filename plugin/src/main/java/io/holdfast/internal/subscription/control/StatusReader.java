@@ -68,7 +68,10 @@ public record StatusReader(LocalSubscription local) {
                                 lag)));
   }
 
-  /** The offset of the store counts, not the copy that the instance has reported. */
+  /**
+   * The offset of the store counts, not the copy that the instance has reported. But the status is
+   * needed most when a call of the handler hangs, and the read waits for its turn.
+   */
   private CompletionStage<Place> place(
       int instance, Subscription subscription, Optional<Progress> reported) {
     State state = reported.map(this::state).orElse(State.UNKNOWN);
@@ -81,10 +84,19 @@ public record StatusReader(LocalSubscription local) {
             failing.map(Progress::error));
     CompletableFuture<Optional<Position>> stored =
         Stages.unwrapped(local.progress().read(subscription, instance, reported));
-    local
-        .clocks()
-        .onTimeout(
-            stored, STORE_TIMEOUT, () -> stored.completeExceptionally(new TimeoutException()));
+    Runnable copyIfHandling =
+        () -> {
+          if (local.handling().calls().isHandling(instance)) {
+            stored.complete(Optional.empty());
+          }
+        };
+    Runnable giveUp =
+        () -> {
+          copyIfHandling.run();
+          stored.completeExceptionally(new TimeoutException());
+        };
+    local.clocks().onTimeout(stored, local.settings().pollInterval(), copyIfHandling);
+    local.clocks().onTimeout(stored, STORE_TIMEOUT, giveUp);
     return stored.handle(
         (position, failure) ->
             failure == null

@@ -87,6 +87,12 @@ final class ModelDatabase {
 
   boolean isDown;
 
+  /** Whether a transactional handler has a connection for each call. */
+  boolean hasPool;
+
+  /** From then on, a node may give up a call at any time. */
+  boolean wasInterrupted;
+
   ModelDatabase(
       World world,
       ModelLog log,
@@ -229,12 +235,20 @@ final class ModelDatabase {
   }
 
   EventHandling handling(World.Machine machine, Ledger ledger) {
+    ModelConnections connections = new ModelConnections(world, () -> wasInterrupted);
+    long limit = hasTimeout ? TIMEOUT.toMillis() : Integer.MAX_VALUE;
     FeedBatchHandler plain =
-        events ->
-            call(
-                machine,
-                events.size(),
-                draft -> commit(draft, new FeedBatch(events, Optional.empty())));
+        events -> {
+          CompletionStage<?> call =
+              call(
+                  machine,
+                  events.size(),
+                  draft -> commit(draft, new FeedBatch(events, Optional.empty())));
+          // Replays run beside the instance.
+          return ModelConnections.areOfFirstInstance(events) && !wasParked(events.get(0))
+              ? connections.use(0, limit, call)
+              : call;
+        };
     return switch (kind) {
       case ONE_BY_ONE -> EventHandling.oneByOne(event -> plain.handle(List.of(event)));
       case BATCHES -> EventHandling.inBatches(8, plain);
@@ -245,16 +259,33 @@ final class ModelDatabase {
               new TransactionalFeedHandler() {
                 @Override
                 public CompletionStage<Optional<String>> offset(int instance) {
-                  return machine.request(
-                      () -> Optional.ofNullable(contents().offsets().get(instance)));
+                  CompletionStage<Optional<String>> read =
+                      machine.request(
+                          () -> Optional.ofNullable(contents().offsets().get(instance)));
+                  return hasPool ? read : connections.use(instance, Integer.MAX_VALUE, read);
                 }
 
                 @Override
                 public CompletionStage<?> handle(FeedBatch batch) {
-                  return ledger.handle(batch);
+                  CompletionStage<?> call = ledger.handle(batch);
+                  Optional<Integer> instance = batch.offset().map(OffsetChange::instance);
+                  boolean isKnown =
+                      instance.isPresent() || ModelConnections.areOfFirstInstance(batch.events());
+                  return isKnown && !hasPool
+                      ? connections.use(instance.orElse(0), limit, call)
+                      : call;
+                }
+
+                @Override
+                public boolean allowsOverlappingCalls() {
+                  return hasPool || bug == PlantedBug.OVERLAPS_CALLS;
                 }
               });
     };
+  }
+
+  private boolean wasParked(FeedEvent given) {
+    return log.event(given.event().streamId(), given.event().version()).parkedUntil >= 0;
   }
 
   /** The database as a node reaches it. */

@@ -37,7 +37,9 @@ enum PlantedBug {
   /** A node knows only the removals that it has seen as a member. */
   MISSES_EARLIER_REMOVALS(Rule.WAITS_FOR_LOST_NODES),
   /** Reading the offsets applies a lost replay. */
-  REPAIRS_WHILE_READING(Rule.QUESTIONS_CHANGE_NOTHING);
+  REPAIRS_WHILE_READING(Rule.QUESTIONS_CHANGE_NOTHING),
+  /** A node takes each transactional handler for one that allows overlapping calls. */
+  OVERLAPS_CALLS(Rule.CALLS_IN_TURN);
 
   final @Nullable Rule breaks;
 

@@ -97,6 +97,7 @@ final class SubscriptionHistory {
     this.log = new ModelLog(world, bug);
     this.rows = new ModelRows(world, log, bug, 1 << world.random.nextInt(2));
     this.database = new ModelDatabase(world, log, bug, kind, policy.keepsOrder(), hasTimeout);
+    database.hasPool = seed % 3 == 0;
     this.tool = rows.from(world.outside);
     this.backedUpIn = rows.definition().generation();
     world.trace(
@@ -245,7 +246,7 @@ final class SubscriptionHistory {
       }
       case 4, 5 -> tool.requestInstances(name, 1 << world.random.nextInt(3));
       case 6 -> Lineage.acceptRollback(tool, name);
-      case 7 -> tool.interrupt(name);
+      case 7 -> interrupt();
       case 8 -> {
         if (!parked.isEmpty()) {
           ParkedEvent row = world.any(parked);
@@ -258,6 +259,11 @@ final class SubscriptionHistory {
         new ParkedEvents(node.local).replay();
       }
     }
+  }
+
+  private void interrupt() {
+    database.wasInterrupted = true;
+    tool.interrupt(ModelRows.NAME);
   }
 
   /** The events that a node's waits are about. */
@@ -379,7 +385,7 @@ final class SubscriptionHistory {
     boolean isDone = false;
     for (int round = 0; !isDone && world.violation().isEmpty() && world.millis() < end; round++) {
       if (round % 4 == 0) {
-        tool.interrupt(ModelRows.NAME);
+        interrupt();
       }
       world.run(1_000);
       result(new ParkedEvents(node.local).replay());

@@ -30,7 +30,8 @@ final class World {
     AWAITS_CAUGHT_UP,
     CATCHES_UP_OR_SAYS_WHY,
     WAITS_FOR_LOST_NODES,
-    QUESTIONS_CHANGE_NOTHING
+    QUESTIONS_CHANGE_NOTHING,
+    CALLS_IN_TURN
   }
 
   record Violation(Rule rule, String details) {}
