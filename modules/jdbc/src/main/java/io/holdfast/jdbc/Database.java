@@ -8,6 +8,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.internal.subscription.HandlerCalls;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
 import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.LedgerStore.UnsettledException;
@@ -19,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -35,10 +38,14 @@ final class Database {
   private final Transaction.Binding binding;
   private final OffsetMemory memory;
   private final Turns turns = new Turns();
+  private final AnswerLimits answers = new AnswerLimits();
   private final AtomicReference<String> wholeTables = new AtomicReference<>("");
 
   /** The instances whose last batch has ended with a cancelled statement of the handler. */
   private final Set<Integer> cancelled = ConcurrentHashMap.newKeySet();
+
+  /** Guarded by this object. */
+  private Future<?> upgrade = CompletableFuture.completedFuture(null);
 
   Database(
       Definition definition,
@@ -82,13 +89,34 @@ final class Database {
         throw LedgerSchema.unreadable(refusal.get().cause());
       }
     }
-    Optional<Failure> failure =
-        attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.requireFit(t.ledger()));
+    Work check = transaction -> LedgerSchema.requireFit(transaction.ledger());
+    Optional<Failure> failure = attempt(PlainTransactions::run, bookkeeping(), check);
+    if (failure.isPresent()
+        && failure.get().cause() instanceof OutageException
+        && definition.createsTables()) {
+      upgrade().get();
+      failure = attempt(PlainTransactions::run, bookkeeping(), check);
+    }
     if (failure.isPresent()) {
       throw mayBegin && SqlFailures.isMissingTable(failure.get().cause())
           ? LedgerSchema.unreadable(failure.get().cause())
           : verdict(failure.get(), bookkeeping());
     }
+  }
+
+  /**
+   * Mends the tables of an earlier release. That may take longer than any caller waits, so all share
+   * one attempt on a thread of its own. If it fails, the next check names the statements.
+   */
+  private synchronized Future<?> upgrade() {
+    if (upgrade.isDone()) {
+      Limits limits = Limits.ofRebuild(definition.handlerTimeout());
+      upgrade =
+          CompletableFuture.supplyAsync(
+              () -> attempt(PlainTransactions::run, limits, t -> LedgerSchema.upgrade(t.ledger())),
+              HandlerCalls.threads());
+    }
+    return upgrade;
   }
 
   /** Answers a question. Before the first start has created the tables, they count as empty. */
@@ -105,7 +133,10 @@ final class Database {
 
   /** Runs a transaction without the application's code. */
   void write(Work work) throws Exception {
-    run(PlainTransactions::run, bookkeeping(), work);
+    Optional<Failure> failure = attempt(PlainTransactions::run, bookkeeping(), work);
+    if (failure.isPresent()) {
+      throw verdict(failure.get(), bookkeeping());
+    }
   }
 
   /** Replaces an offset, and nothing else. */
@@ -144,14 +175,14 @@ final class Database {
   private void besideOthers(OffsetChange change, int instances, Work work) throws Exception {
     Limits limits = Limits.ofBatch(definition.handlerTimeout());
     if (instances == 1) {
-      run(runner, limits, advancing(change, work));
+      run(change.instance(), limits, advancing(change, work));
     } else if (turns.areTaken() || conflicts(limits, change, work)) {
       Work inTurn =
           transaction -> {
             transaction.ledger().lockOffset(0); // This row is the turn among the nodes.
             advancing(change, work).run(transaction);
           };
-      turns.take(exclusive().lock(), () -> run(runner, limits, inTurn));
+      turns.take(exclusive().lock(), () -> run(change.instance(), limits, inTurn));
     }
     memory.remember();
   }
@@ -163,7 +194,7 @@ final class Database {
           transaction.ledger().dialect().noticeDeadlocksEarly();
           work.run(transaction);
         };
-    Optional<Failure> failure = attempt(runner, limits, advancing(change, impatient));
+    Optional<Failure> failure = attemptFor(change.instance(), limits, advancing(change, impatient));
     if (failure.isEmpty()) {
       return false;
     } else if (!failure.get().hasOffset() || !SqlFailures.isConflict(failure.get().cause())) {
@@ -186,7 +217,7 @@ final class Database {
   /** Runs a transaction while no instance has one. */
   void exclusively(Work work) throws Exception {
     run(
-        runner,
+        AnswerLimits.ALL_INSTANCES,
         exclusive(),
         transaction -> {
           Ledger ledger = transaction.ledger();
@@ -205,7 +236,7 @@ final class Database {
       throw new UnavailableException(ALL_STREAMS, unchanged(e), e);
     }
     Limits limits = Limits.ofRebuild(definition.handlerTimeout());
-    Failure failure = attempt(runner, limits, work).orElse(null);
+    Failure failure = attemptFor(AnswerLimits.ALL_INSTANCES, limits, work).orElse(null);
     if (failure == null) {
       memory.remember();
       return;
@@ -230,11 +261,16 @@ final class Database {
         .formatted(definition.name(), failure);
   }
 
-  private void run(TransactionRunner through, Limits limits, Work work) throws Exception {
-    Optional<Failure> failure = attempt(through, limits, work);
+  private void run(int instance, Limits limits, Work work) throws Exception {
+    Optional<Failure> failure = attemptFor(instance, limits, work);
     if (failure.isPresent()) {
       throw verdict(failure.get(), limits);
     }
+  }
+
+  /** A transaction that may run the application's code. */
+  private Optional<Failure> attemptFor(int instance, Limits usual, Work work) {
+    return answers.attempt(instance, usual, limits -> attempt(runner, limits, work));
   }
 
   private Optional<Failure> attempt(TransactionRunner through, Limits limits, Work work) {

@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 
@@ -63,6 +64,16 @@ class Dialect {
 
   /** Lets the remaining statements fail if they would wait for a lock. */
   void waitForNoLock() throws SQLException {}
+
+  /** A statement without an effect; empty if no transaction is ended for its silence. */
+  Optional<String> signOfLife() {
+    return Optional.empty();
+  }
+
+  /** The {@link #repairs}, if an earlier release has created the tables with these faults. */
+  List<String> upgrades() throws SQLException {
+    return List.of();
+  }
 
   /** The statements that the ledger's tables need before they can work. */
   List<String> repairs() throws SQLException {

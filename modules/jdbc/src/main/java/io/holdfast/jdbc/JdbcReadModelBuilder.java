@@ -96,7 +96,8 @@ public final class JdbcReadModelBuilder {
 
   /**
    * Sets whether the tables of {@link JdbcReadModel#schema} are created if a start or a rebuild
-   * finds them missing; by default they are. Otherwise the read model waits for them.
+   * finds them missing, and altered if an earlier release has created them unfit; by default they
+   * are. Otherwise the read model waits for them.
    */
   public JdbcReadModelBuilder createTables(boolean create) {
     this.createsTables = create;

@@ -93,6 +93,12 @@ final class LedgerSchema {
     }
   }
 
+  static void upgrade(Ledger ledger) throws SQLException {
+    for (String sql : ledger.dialect().upgrades()) {
+      Dialect.run(ledger.connection(), sql);
+    }
+  }
+
   static void read(Ledger ledger) throws SQLException {
     Dialect.run(
         ledger.connection(),

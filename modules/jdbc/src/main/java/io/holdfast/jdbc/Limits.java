@@ -51,9 +51,13 @@ record Limits(Duration lock, Duration answer, Duration silence, boolean isExclus
         exclusive.lock, longer(Duration.ofHours(1), handlerTimeout), exclusive.silence, true);
   }
 
-  private static Duration longer(Duration usual, Optional<Duration> handlerTimeout) {
+  Limits withAnswerOfAtLeast(Duration limit) {
+    return new Limits(lock, longer(answer, Optional.of(limit)), silence, isExclusive);
+  }
+
+  private static Duration longer(Duration usual, Optional<Duration> other) {
     Duration most = Duration.ofDays(10); // Twice as much fits an int of milliseconds.
-    return Stream.concat(Stream.of(usual), handlerTimeout.stream())
+    return Stream.concat(Stream.of(usual), other.stream())
         .map(limit -> limit.compareTo(most) < 0 ? limit : most)
         .max(Comparator.naturalOrder())
         .orElseThrow();

@@ -4,6 +4,7 @@ package io.holdfast.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 /** MariaDB. The server itself ends the transaction of a silent node. */
 final class MariaDbDialect extends Dialect {
@@ -34,6 +35,16 @@ final class MariaDbDialect extends Dialect {
       WHERE name NOT IN (SELECT table_name FROM information_schema.statistics
         WHERE table_schema = DATABASE() AND non_unique = 0)"""
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
+
+  /** Earlier releases gave the tables their keys and InnoDB, but no collation and no long types. */
+  private static final String FOREIGN_TABLES =
+      """
+      SELECT name FROM (%s) ledger
+      WHERE name NOT IN (SELECT table_name FROM information_schema.tables
+          WHERE table_schema = DATABASE() AND engine = 'InnoDB')
+        OR name NOT IN (SELECT table_name FROM information_schema.statistics
+          WHERE table_schema = DATABASE() AND non_unique = 0)"""
+          .formatted(LedgerSchema.TABLES_AS_ROWS);
 
   private boolean hasBegun;
 
@@ -67,6 +78,16 @@ final class MariaDbDialect extends Dialect {
   @Override
   void waitForNoLock() throws SQLException {
     run(connection(), "SET innodb_lock_wait_timeout = 0, lock_wait_timeout = 0");
+  }
+
+  @Override
+  Optional<String> signOfLife() {
+    return Optional.of("DO 0");
+  }
+
+  @Override
+  List<String> upgrades() throws SQLException {
+    return run(connection(), FOREIGN_TABLES).isEmpty() ? repairs() : List.of();
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 
@@ -107,6 +108,11 @@ final class PostgresDialect extends Dialect {
 
   private void limitLockWaits(int millis) throws SQLException {
     pipeline.updateLater("SET LOCAL lock_timeout = " + millis, List.of(), rows -> {});
+  }
+
+  @Override
+  Optional<String> signOfLife() {
+    return Optional.of("SELECT 1");
   }
 
   @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
@@ -45,6 +46,11 @@ final class SqlFailures {
 
   static boolean isMissingTable(Throwable failure) {
     return any(failure, sql -> has(sql, MISSING_TABLE));
+  }
+
+  /** Whether the driver has stopped waiting for the server. */
+  static boolean isUnanswered(Throwable failure) {
+    return any(failure, sql -> sql.getCause() instanceof SocketTimeoutException);
   }
 
   /** Whether a statement has timed out or was cancelled, and its session has lived on. */

@@ -156,7 +156,17 @@ final class Transaction implements TransactionRunner.Participant {
     Connection marked = ledger().connection();
     hasCalled = true;
     culprit = Culprit.APPLICATION;
-    binding.run(marked, code);
+    Optional<KeepAlive> keepAlive =
+        ledger()
+            .dialect()
+            .signOfLife()
+            .map(sql -> new KeepAlive(requireNonNull(connection), sql, limits));
+    keepAlive.ifPresent(KeepAlive::start);
+    try {
+      binding.run(marked, code);
+    } finally {
+      keepAlive.ifPresent(KeepAlive::stop);
+    }
     culprit = Culprit.DATABASE;
   }
 

@@ -81,10 +81,53 @@ class MariaDbReadModelTest extends InMemoryStoreContract {
     assertThat(log.count("effects")).isEqualTo(51);
   }
 
+  @Test
+  void aStatementMayTakeLongerThanTheLimitForAnswers() {
+    assertASlowStatementSucceeds("SELECT SLEEP(1.5)");
+  }
+
+  /** The handler lowers the server's limit from 30 s, so that the test need not wait as long. */
+  @Test
+  void aHandlerMayPauseForLongerThanANodeMayBeSilent() {
+    then =
+        (connection, event) -> {
+          EffectLog.execute(connection, "SET idle_transaction_timeout = 12");
+          log.execute("DO SLEEP(13)");
+        };
+    append("a", new Booked(1));
+    assertComplete(start());
+    assertThat(calls).hasValue(1);
+  }
+
   /** Without its comments for MariaDB, the script makes the tables of earlier releases. */
+  private void createFormerTables() {
+    log.execute(JdbcReadModel.schema().replaceAll("/\\*.*?\\*/", ""));
+  }
+
+  @Test
+  void mendsTheTablesOfEarlierReleasesAndKeepsTheirRows() {
+    createFormerTables();
+    append("ab", new Booked(1), new Booked(2));
+    append("aB", new Booked(1));
+    log.execute("INSERT INTO holdfast_offsets VALUES ('%s', 0, '1/')".formatted(name));
+    log.execute("INSERT INTO holdfast_streams VALUES ('%1$s', '%1$s|ab', 1)".formatted(name));
+    builder.batchSize(1);
+
+    catchUp(start());
+    assertThat(log.count("effects WHERE BINARY stream LIKE '%ab'")).isEqualTo(1);
+    assertThat(log.count("effects WHERE BINARY stream LIKE '%aB'")).isEqualTo(1);
+  }
+
+  @Test
+  void altersNoTablesThatItMayNotCreate() {
+    createFormerTables();
+    builder.createTables(false);
+    assertRefusesUntilMended("ALTER TABLE holdfast_streams");
+  }
+
   @Test
   void refusesTablesThatIgnoreCaseOrHaveNoTransactions() {
-    log.execute(JdbcReadModel.schema().replaceAll("/\\*.*?\\*/", ""));
+    createFormerTables();
     log.execute("ALTER TABLE holdfast_offsets ENGINE = Aria, CONVERT TO CHARACTER SET ascii");
     assertRefusesUntilMended(
         "ALTER TABLE holdfast_offsets ENGINE",

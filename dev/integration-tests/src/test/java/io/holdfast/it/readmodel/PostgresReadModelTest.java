@@ -81,6 +81,23 @@ class PostgresReadModelTest extends ReadModelContract {
   }
 
   @Test
+  void aStatementMayTakeLongerThanTheLimitForAnswers() {
+    assertASlowStatementSucceeds("SELECT pg_sleep(1.5)");
+  }
+
+  /** The other instances and rebuilds end a session whose last statement is 30 s old. */
+  @Test
+  void showsSignsOfLifeWhileTheHandlerPauses() {
+    String paused =
+        "pg_stat_activity WHERE state = 'idle in transaction' AND backend_xid IS NOT NULL"
+            + " AND state_change > xact_start + interval '9 s'";
+    then = (connection, event) -> await().until(() -> log.count(paused) > 0);
+    append("a", new Booked(1));
+    assertComplete(start());
+    assertThat(calls).hasValue(1);
+  }
+
+  @Test
   void limitsTheWaitForAnswersInItsOwnTransactionsOnly() throws SQLException {
     CompletableFuture<Integer> limit = new CompletableFuture<>();
     then = (connection, event) -> limit.complete(connection.getNetworkTimeout());

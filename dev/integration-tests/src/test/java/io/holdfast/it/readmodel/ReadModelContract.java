@@ -318,6 +318,14 @@ abstract class ReadModelContract {
     assertComplete(start());
   }
 
+  /** The statement takes 1.5 s, which stand for more than five minutes. */
+  void assertASlowStatementSucceeds(String slowStatement) {
+    builder = JdbcReadModel.builder(new HastyConnections(pool), name);
+    then = (connection, event) -> EffectLog.execute(connection, slowStatement);
+    append("a", new Booked(1));
+    assertComplete(start());
+  }
+
   @Test
   void aFailedRebuildChangesNothing() {
     append("a", new Booked(1));

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.HandlerCalls;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Shows the database that the node is alive while the application's code pauses in a transaction.
+ * So only the transaction of a frozen or lost node is ended for its silence. Thread-safe.
+ */
+final class KeepAlive {
+  private final Connection connection;
+  private final String statement;
+  private final Duration interval;
+  private CompletableFuture<Void> pause = new CompletableFuture<>();
+  private boolean isOver;
+
+  KeepAlive(Connection connection, String statement, Limits limits) {
+    this.connection = connection;
+    this.statement = statement;
+    this.interval = limits.silence().dividedBy(3);
+  }
+
+  synchronized void start() {
+    // The driver lets the statement wait for that of the application, so it needs its own thread.
+    pause = Stages.after(interval, HandlerCalls.threads()).toCompletableFuture();
+    pause.minimalCompletionStage().thenRun(this::send);
+  }
+
+  private synchronized void send() {
+    try {
+      if (!isOver && !connection.isClosed()) {
+        start();
+        Dialect.run(connection, statement);
+      }
+    } catch (SQLException ignored) {
+      // If the transaction cannot go on, its own next statement fails, too.
+    }
+  }
+
+  /** Waits for a statement in flight, because the connection goes back to its pool. */
+  synchronized void stop() {
+    isOver = true;
+    pause.complete(null);
+  }
+}
