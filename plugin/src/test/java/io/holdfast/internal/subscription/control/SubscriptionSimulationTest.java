@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -22,19 +23,28 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>Actors, Pekko streams and CQL are not part of it; live tests cover them.
  *
- * <p>More seeds: {@code -Dholdfast.test.seeds}, faster with {@code
- * -Dsearch.jvm.compiler=-XX:-StackTraceInThrowable}. To see one history, set {@code
- * -Dholdfast.test.seed}, {@code -Dholdfast.test.seeds=1} and {@code -Dholdfast.test.trace}.
+ * <p>For other seeds, run {@link #keepsAllRules} with {@code -Dholdfast.test.first-seed} and a
+ * count in {@code -Dholdfast.subscription.seeds}, faster with {@code
+ * -Dsearch.jvm.compiler=-XX:-StackTraceInThrowable}. To see one history, set the count to 1, and add
+ * {@code -Dholdfast.test.trace}.
  */
 class SubscriptionSimulationTest {
-  private static final long FIRST = Long.getLong("holdfast.test.seed", 1);
-  private static final int SEEDS = Integer.getInteger("holdfast.test.seeds", 1_000);
+  private static final long FIRST =
+      Long.getLong("holdfast.test.first-seed", Long.getLong("holdfast.test.seed", 1));
+  private static final int SEEDS =
+      Integer.getInteger(
+          "holdfast.subscription.seeds", Integer.getInteger("holdfast.test.seeds", 100));
+
+  /** The slow tier runs these on the real code, so each planted bug must show at one of them. */
+  private static LongStream slowSeeds() {
+    return LongStream.rangeClosed(1, 10_000);
+  }
 
   private static Optional<World.Violation> run(long seed, PlantedBug bug) {
     try {
       return new SubscriptionHistory(seed, bug).run();
     } catch (RuntimeException | AssertionError e) {
-      throw new AssertionError("failed with -Dholdfast.test.seed=" + seed, e);
+      throw new AssertionError("failed with -Dholdfast.test.first-seed=" + seed, e);
     }
   }
 
@@ -54,13 +64,19 @@ class SubscriptionSimulationTest {
     } catch (RuntimeException | AssertionError e) {
       failure = Optional.of(e + " " + Arrays.toString(e.getStackTrace()));
     }
-    return failure.map(found -> "-Dholdfast.test.seed=%s: %s%n".formatted(seed, found));
+    return failure.map(found -> "-Dholdfast.test.first-seed=%s: %s%n".formatted(seed, found));
   }
 
   @Test
   void keepsAllRules() {
     System.out.println("Subscriptions: %s seeds from %s".formatted(SEEDS, FIRST));
     assertThat(failuresOf(LongStream.range(FIRST, FIRST + SEEDS))).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void keepsAllRulesWithManySeeds() {
+    assertThat(failuresOf(slowSeeds())).isEmpty();
   }
 
   /** A change of the model or of the requests gives these seeds other histories. */
@@ -73,13 +89,12 @@ class SubscriptionSimulationTest {
   @Tag("slow")
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void findsPlantedBug(PlantedBug bug) {
-    assertThat(
-            LongStream.range(1, 3_000)
-                .filter(
-                    seed ->
-                        run(seed, bug).filter(broken -> broken.rule() == bug.breaks).isPresent())
-                .findFirst())
-        .isPresent();
+    OptionalLong first =
+        slowSeeds()
+            .filter(seed -> run(seed, bug).filter(found -> found.rule() == bug.breaks).isPresent())
+            .findFirst();
+    assertThat(first).as("a seed of the slow tier that finds %s", bug).isPresent();
+    System.out.println("%s first shows at seed %s".formatted(bug, first.getAsLong()));
   }
 
   @Test
