@@ -35,9 +35,12 @@ class SubscriptionSimulationTest {
       Integer.getInteger(
           "holdfast.subscription.seeds", Integer.getInteger("holdfast.test.seeds", 100));
 
-  /** The slow tier runs these on the real code, so each planted bug must show at one of them. */
+  /**
+   * The slow tier runs these on the real code, so each planted bug must show at one of them. Real
+   * bugs were rarer than the planted ones: the range includes all seeds that have found one.
+   */
   private static LongStream slowSeeds() {
-    return LongStream.rangeClosed(1, 10_000);
+    return LongStream.rangeClosed(1, 80_000);
   }
 
   private static Optional<World.Violation> run(long seed, PlantedBug bug) {
