@@ -632,7 +632,7 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
-                <compilerArgs>
+                <compilerArgs combine.self="override">
                   <arg>${javac.lint}</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
