@@ -63,6 +63,7 @@ public final class CallQueue {
 
   /** A call, and its result. */
   private final class Waiting<R> {
+    final long sinceNanos = clocks.nanoTime().getAsLong();
     final long size;
     final Supplier<CompletionStage<R>> call;
     final CompletableFuture<R> result = new CompletableFuture<>();
@@ -166,7 +167,15 @@ public final class CallQueue {
     if (bytes > 0 && bytes + size > limits.maxCallBytes()) {
       return tooManyBytes;
     }
-    return mayBegin() || waiting.size() < limits.maxQueuedCalls() ? null : tooManyCalls;
+    boolean hasRoom = mayBegin() || waiting.size() < limits.maxQueuedCalls() || isBurst();
+    return hasRoom ? null : tooManyCalls;
+  }
+
+  /** A burst makes the queue long at once. Only a lasting overload also makes it old. */
+  private synchronized boolean isBurst() {
+    return !waiting.isEmpty()
+        && clocks.nanoTime().getAsLong() - waiting.iterator().next().sinceNanos
+            < limits.burst().toNanos();
   }
 
   private synchronized boolean withdraw(Waiting<?> call) {

@@ -4,6 +4,7 @@ package io.holdfast.internal.entity;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Clocks;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -22,21 +24,22 @@ class CallQueueTest {
   private final List<CompletableFuture<Void>> pauses = new ArrayList<>();
   private final Map<String, CompletableFuture<Object>> begun = new LinkedHashMap<>();
   private final AtomicInteger refusals = new AtomicInteger();
+  private final AtomicLong nanos = new AtomicLong();
 
   private CallQueue queue(int concurrent, int queued, long bytes) {
+    return queue(new NodeLimits("store", 1, concurrent, queued, Duration.ZERO, bytes));
+  }
+
+  private CallQueue queue(NodeLimits limits) {
     Clocks clocks =
         new Clocks(
             InstantSource.system(),
-            System::nanoTime,
+            nanos::get,
             time -> {
               pauses.add(new CompletableFuture<>());
               return pauses.get(pauses.size() - 1);
             });
-    return new CallQueue(
-        new NodeLimits("store", 1, concurrent, queued, bytes),
-        Duration.ZERO,
-        clocks,
-        refusals::incrementAndGet);
+    return new CallQueue(limits, Duration.ZERO, clocks, refusals::incrementAndGet);
   }
 
   private CompletionStage<Object> call(CallQueue queue, String name, long bytes) {
@@ -63,6 +66,21 @@ class CallQueueTest {
         .isCompletedWithValueMatching(StreamReply.Unavailable.class::isInstance);
     assertThat(calls.get(4)).isCompletedWithValueMatching(StreamReply.Overloaded.class::isInstance);
     assertThat(refusals).hasValue(2);
+  }
+
+  @Test
+  void byDefaultAdmitsABurstButNoLastingOverload() {
+    CallQueue queue = queue(StreamEntitySettings.of(ConfigFactory.load()).node());
+    for (int i = 0; i < 60_000; i++) {
+      call(queue, "burst", 0);
+    }
+    nanos.set(Duration.ofMillis(4_999).toNanos());
+    assertThat(call(queue, "in time", 0)).isNotDone();
+    assertThat(refusals).hasValue(0);
+
+    nanos.set(Duration.ofSeconds(5).toNanos());
+    assertThat(call(queue, "late", 0))
+        .isCompletedWithValueMatching(reply -> reply.toString().contains("max-queued-calls"));
   }
 
   @Test
