@@ -10,6 +10,9 @@ public enum ReadConsistency {
    * while an append is being written needs no read of its own. A node that has not written to the
    * stream reads its version from Cassandra instead, and does not take it over. This is the
    * default.
+   *
+   * <p>If a call of this node to the stream has an {@linkplain UnknownOutcomeException unknown
+   * outcome}, the read first ends that call. For this, the stream's actor takes the stream over.
    */
   LINEARIZABLE,
   /**

@@ -74,10 +74,12 @@ final class InMemoryStreams implements Streams, StoredStreams {
       boolean freshIds,
       Call call) {
     Optional<String> problem = settings.limits().checkEvents(events);
+    Supplier<StreamReply.ToAppend> append =
+        () -> stream(streamId).append(events, expectedVersion, null, freshIds, clock.millis());
     return completedFuture(
         problem.isPresent()
             ? new StreamReply.Rejected(problem.get())
-            : stream(streamId).append(events, expectedVersion, null, freshIds, clock.millis()));
+            : call.unlessEnded(append).orElse(Call.ENDED));
   }
 
   @Override
@@ -85,7 +87,9 @@ final class InMemoryStreams implements Streams, StoredStreams {
       List<Part> parts, UUID transaction, boolean freshIds, Call call) {
     List<Part> ordered = new ArrayList<>(parts);
     ordered.sort(Comparator.comparing(Part::streamId));
-    return completedFuture(appendAll(ordered, 0, transaction, freshIds, clock.millis()));
+    return completedFuture(
+        call.unlessEnded(() -> appendAll(ordered, 0, transaction, freshIds, clock.millis()))
+            .orElseGet(() -> Map.of(parts.get(0).streamId(), Call.ENDED)));
   }
 
   /**
@@ -138,7 +142,9 @@ final class InMemoryStreams implements Streams, StoredStreams {
   @Override
   public CompletionStage<StreamReply.ToChange> change(
       String streamId, StreamChange change, ExpectedVersion expectedVersion, Call call) {
-    return completedFuture(stream(streamId).change(change, expectedVersion));
+    return completedFuture(
+        call.unlessEnded(() -> stream(streamId).change(change, expectedVersion))
+            .orElse(Call.ENDED));
   }
 
   @Override

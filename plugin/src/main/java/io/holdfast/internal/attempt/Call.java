@@ -1,14 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.attempt;
 
+import io.holdfast.eventstore.protocol.StreamReply;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The knowledge that the attempts of one call pass on to the next. Thread-safe. */
 public final class Call {
+  /** The reply to an attempt that is not sent because its call has {@linkplain #end ended}. */
+  public static final StreamReply.Unavailable ENDED =
+      new StreamReply.Unavailable("the time of the call is over");
+
   private final Map<String, Unanswered> byStream = new HashMap<>();
   private boolean mayHaveReachedEarlierRelease;
   private boolean isUntraceable;
+  private boolean hasEnded;
+  private Runnable onEnd = () -> {};
+
+  /**
+   * Must be called before the caller gets an answer while an attempt may be open. From then on, the
+   * call begins no attempt and commits no transaction.
+   */
+  public void end() {
+    Runnable action;
+    synchronized (this) {
+      hasEnded = true;
+      action = onEnd;
+    }
+    action.run();
+  }
+
+  public synchronized boolean hasEnded() {
+    return hasEnded;
+  }
+
+  /** Begins an attempt, unless the call has ended. The call cannot end meanwhile. */
+  public synchronized <T> Optional<T> unlessEnded(Supplier<T> attempt) {
+    return hasEnded ? Optional.empty() : Optional.of(attempt.get());
+  }
+
+  /** Sets the action that tells the latest attempt of the call's end. */
+  public synchronized void onEnd(Runnable action) {
+    onEnd = action;
+  }
 
   public synchronized Unanswered unanswered(String streamId) {
     return byStream.getOrDefault(streamId, Unanswered.NONE);

@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A stream that returns an attempt also returns all that were sent after it. They wait here
  * until the last one is back, and are then sent again in their order (go-back-N).
  *
+ * <p>An attempt that gets no definite answer leaves its term in the {@link Doubts}. Each later
+ * attempt to the stream names that term, so the attempt can have no effect after a later answer. An
+ * attempt is <em>overdue</em> if it is still open after its caller's timeout. Later attempts wait
+ * until it is closed. They could end its term instead, but then a caller with a short timeout would
+ * keep the tickets of all other nodes from ever being valid.
+ *
  * <p>A ticket of any age is safe. It is dropped after some time, because a retry must look at all
  * events since the ticket's version. Thread-safe.
  */
@@ -35,6 +41,7 @@ public final class Outbox {
   private static final long BRIEF_NANOS = Duration.ofMillis(100).toNanos();
 
   private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+  private final Doubts doubts;
   private final long ticketNanos;
   private final LongSupplier nanoTime;
   private volatile long sweptNanos;
@@ -42,7 +49,8 @@ public final class Outbox {
   /**
    * @param ticketAge how long a ticket is used after its stream has last told its version
    */
-  public Outbox(Duration ticketAge, LongSupplier nanoTime) {
+  public Outbox(Doubts doubts, Duration ticketAge, LongSupplier nanoTime) {
+    this.doubts = doubts;
     this.ticketNanos = ticketAge.toNanos();
     this.nanoTime = nanoTime;
     this.sweptNanos = nanoTime.getAsLong();
@@ -51,10 +59,15 @@ public final class Outbox {
   /**
    * Sends an attempt, now or after those that wait. The result must be closed.
    *
+   * @param writes whether the attempt alone can change the stream
    * @param send is called under a lock, once for each message
    */
   public Entry open(
-      String streamId, Unanswered earlier, Wanted wanted, BiConsumer<Entry, Stamp> send) {
+      String streamId,
+      Unanswered earlier,
+      Wanted wanted,
+      boolean writes,
+      BiConsumer<Entry, Stamp> send) {
     long now = nanoTime.getAsLong();
     if (now - sweptNanos > ticketNanos) {
       sweptNanos = now;
@@ -67,7 +80,7 @@ public final class Outbox {
           if (lane.isUnused(now)) {
             lane.use(wanted == Wanted.ANY_OR_FIRST && earlier.isEmpty() ? Ticket.FIRST : null);
           }
-          Entry entry = new Entry(lane, earlier, send);
+          Entry entry = new Entry(lane, earlier, writes, send);
           entry.mustAsk = wanted == Wanted.FRESH;
           lane.waiting.put(entry.number, entry);
           lane.flush();
@@ -75,6 +88,23 @@ public final class Outbox {
         }
       }
     }
+  }
+
+  /** Whether an attempt may still take effect that nobody waits for. An answered one ends it. */
+  public boolean isInDoubt(String streamId) {
+    Lane lane = lanes.get(streamId);
+    // In this order, because an overdue attempt becomes a doubt.
+    return (lane != null && lane.hasOverdue()) || doubts.of(streamId) != null;
+  }
+
+  /** Whether a stream gives this reply only after the fence has confirmed its owner. */
+  private static boolean isConfirmed(@Nullable StreamReply reply) {
+    return reply instanceof StreamReply.Appended
+        || reply instanceof StreamReply.AlreadyAppended
+        || reply instanceof StreamReply.Conflict
+        || reply instanceof StreamReply.Closed
+        || reply instanceof StreamReply.Prepared
+        || reply instanceof StreamReply.Info;
   }
 
   /** A ticket of several attempts. Its version rises over events that belong to none of them. */
@@ -94,6 +124,7 @@ public final class Outbox {
     @Nullable Shared current;
     long heardNanos;
     long numbers;
+    int overdue;
     boolean isRemoved;
 
     Lane(String streamId) {
@@ -117,16 +148,28 @@ public final class Outbox {
 
     void flush() {
       while (!waiting.isEmpty() && (sent.isEmpty() || sent.lastKey() < waiting.firstKey())) {
-        Entry next = waiting.pollFirstEntry().getValue();
+        Entry next = waiting.firstEntry().getValue();
+        if (overdue > 0 && !next.wasSent) {
+          return;
+        }
+        waiting.remove(next.number);
         sent.put(next.number, next);
+        next.wasSent = true;
         if (next.mustAsk) {
           next.mustAsk = false;
           current = null; // The attempts behind it must not overtake it.
         }
         next.shared = current;
         long term = current == null ? Ticket.NO_TERM : current.ticket.term();
-        next.send.accept(next, new Stamp(term, next.earlier, next::take));
+        Doubts.Doubt named = doubts.of(streamId);
+        next.named = named;
+        Unanswered earlier = named == null ? next.earlier : next.earlier.ending(named.terms());
+        next.send.accept(next, new Stamp(term, earlier, next::take));
       }
+    }
+
+    synchronized boolean hasOverdue() {
+      return overdue > 0;
     }
 
     boolean isUnused(long now) {
@@ -148,18 +191,48 @@ public final class Outbox {
     private final Lane lane;
     private final long number;
     private final Unanswered earlier;
+    private final boolean writes;
     private final BiConsumer<Entry, Stamp> send;
 
     /** {@code null} while no stream may decide the attempt. */
     private @Nullable Shared shared;
 
-    private boolean mustAsk;
+    /** The terms of other attempts that its last message has named. */
+    private Doubts.@Nullable Doubt named;
 
-    private Entry(Lane lane, Unanswered earlier, BiConsumer<Entry, Stamp> send) {
+    private boolean mustAsk;
+    private boolean wasSent;
+    private boolean isOverdue;
+
+    private Entry(Lane lane, Unanswered earlier, boolean writes, BiConsumer<Entry, Stamp> send) {
       this.lane = lane;
       this.number = lane.numbers++;
       this.earlier = earlier;
+      this.writes = writes;
       this.send = send;
+    }
+
+    /** Whether a message has gone out. If not, the attempt waits for earlier ones. */
+    public boolean wasSent() {
+      synchronized (lane) {
+        return wasSent;
+      }
+    }
+
+    /**
+     * Notes that the caller has had its answer. An attempt that was sent goes on, and holds up
+     * later ones. Any other is never sent, and must be closed.
+     */
+    public void setOverdue() {
+      synchronized (lane) {
+        if (!wasSent) {
+          lane.waiting.remove(number);
+        } else if (!isOverdue
+            && (lane.sent.containsKey(number) || lane.waiting.containsKey(number))) {
+          isOverdue = true;
+          lane.overdue++;
+        }
+      }
     }
 
     /** Takes a ticket from a stream of this node, which needs none in advance. */
@@ -198,6 +271,16 @@ public final class Outbox {
         Optional<Ticket> ticket = shared == null ? Optional.empty() : Optional.of(shared.ticket);
         lane.sent.remove(number);
         lane.waiting.remove(number);
+        if (named != null && isConfirmed(reply)) {
+          doubts.ended(lane.streamId, named);
+        } else if (writes && wasSent && (reply == null || reply instanceof StreamReply.Unknown)) {
+          // A node of a release without tickets may write it, even if it has none.
+          doubts.add(lane.streamId, ticket.orElse(Ticket.FIRST));
+        }
+        if (isOverdue) {
+          isOverdue = false;
+          lane.overdue--;
+        }
         if (reply instanceof StreamReply.Appended appended) {
           lane.advance(appended.currentVersion() - events, appended.currentVersion());
         } else if (reply instanceof StreamReply.Conflict conflict) {

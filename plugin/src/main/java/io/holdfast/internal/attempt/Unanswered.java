@@ -20,7 +20,12 @@ public record Unanswered(List<Long> terms, long afterVersion) {
   /** These attempts and one more. */
   public Unanswered with(Ticket ticket) {
     return new Unanswered(
-        Stream.concat(terms.stream(), Stream.of(ticket.term())).distinct().toList(),
-        Math.min(afterVersion, ticket.version()));
+        ending(List.of(ticket.term())).terms(), Math.min(afterVersion, ticket.version()));
+  }
+
+  /** These attempts, and terms of other calls. The stream ends those, but looks for no events. */
+  Unanswered ending(List<Long> others) {
+    return new Unanswered(
+        Stream.concat(terms.stream(), others.stream()).distinct().toList(), afterVersion);
   }
 }

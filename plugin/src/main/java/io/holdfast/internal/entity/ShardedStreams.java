@@ -97,6 +97,7 @@ public final class ShardedStreams implements Streams {
         new StreamRequests.Write(
             call,
             events.size(),
+            !events.isEmpty(),
             PendingAppend.createsStream(events, expectedVersion)
                 ? Outbox.Wanted.ANY_OR_FIRST
                 : Outbox.Wanted.ANY,
@@ -150,6 +151,7 @@ public final class ShardedStreams implements Streams {
               new StreamRequests.Write(
                   call,
                   part.events().size(),
+                  false,
                   Outbox.Wanted.ANY,
                   ticket -> tickets.put(part.streamId(), ticket)),
               timeout);
@@ -173,14 +175,20 @@ public final class ShardedStreams implements Streams {
           : CompletableFuture.completedFuture(replies);
     }
 
+    /**
+     * A call that has ended aborts instead, because a read may have missed a part since. If it ends
+     * later, all parts are stored by then. A linearizable read that finds one waits for the
+     * decision, or makes it.
+     */
     @Override
     public CompletionStage<Boolean> decide(UUID transaction, boolean commit) {
-      if (commit) {
+      boolean commits = commit && !call.hasEnded();
+      if (commits) {
         tickets.forEach(call::addUnanswered);
       }
       return fromStorage(
           storage
-              .decide(transaction, commit ? Decision.COMMIT : Decision.ABORT)
+              .decide(transaction, commits ? Decision.COMMIT : Decision.ABORT)
               .thenApply(Decision.COMMIT::equals));
     }
 
@@ -208,7 +216,7 @@ public final class ShardedStreams implements Streams {
         // A change leaves no id. With an old ticket, a retry would take an older change for its
         // own.
         new StreamRequests.Write(
-            call, 0, Outbox.Wanted.FRESH, ticket -> call.addUnanswered(streamId, ticket)),
+            call, 0, true, Outbox.Wanted.FRESH, ticket -> call.addUnanswered(streamId, ticket)),
         appendTimeout);
   }
 

@@ -3,21 +3,28 @@ package io.holdfast.internal.entity;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.Call;
+import io.holdfast.internal.attempt.Doubts;
 import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.OpenRequests.Request;
 import io.holdfast.internal.failover.Route;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,9 +47,11 @@ final class StreamRequests {
    * One attempt of a call.
    *
    * @param events the number of its events
+   * @param writes whether it alone can change the stream. A part of a transaction cannot
    * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
    */
-  record Write(Call call, int events, Outbox.Wanted ticket, Consumer<Ticket> mayAct) {}
+  record Write(
+      Call call, int events, boolean writes, Outbox.Wanted ticket, Consumer<Ticket> mayAct) {}
 
   private static final long SHORTEST_NANOS = Duration.ofMillis(1).toNanos();
 
@@ -50,26 +59,56 @@ final class StreamRequests {
   private final StreamAccess access;
   private final Failover failover;
   private final ReplyDelivery replies;
+  private final Doubts doubts;
   private final Outbox outbox;
   private final Scheduler scheduler;
+  private final Clocks clocks;
+
+  /** Limits the doubts that are ended in the background at a time. */
+  private final Semaphore endings = new Semaphore(32);
 
   StreamRequests(
       RecipientRef<ShardingEnvelope<Object>> region,
       StreamAccess access,
       Failover failover,
       ReplyDelivery replies,
-      Outbox outbox,
-      Scheduler scheduler) {
+      Doubts doubts,
+      Duration ticketAge,
+      Scheduler scheduler,
+      Clocks clocks) {
     this.region = region;
     this.access = access;
     this.failover = failover;
     this.replies = replies;
-    this.outbox = outbox;
+    this.doubts = doubts;
+    this.outbox = new Outbox(doubts, ticketAge, clocks.nanoTime());
     this.scheduler = scheduler;
+    this.clocks = clocks;
   }
 
-  /** Asks a stream for its state. */
+  /** Asks a stream for its state. A linearizable query first ends this node's attempts in doubt. */
   CompletableFuture<SizedQuery.Answer> query(
+      String streamId, ReadConsistency consistency, Duration timeout) {
+    if (consistency == ReadConsistency.OWNER || !outbox.isInDoubt(streamId)) {
+      return askForState(streamId, consistency, timeout);
+    }
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return endDoubt(streamId, timeout)
+        .thenCompose(
+            reply ->
+                reply instanceof StreamReply.Appended
+                    ? askForState(streamId, consistency, timeLeft(deadline))
+                    : completedFuture(SizedQuery.Answer.of(notEnded(reply))));
+  }
+
+  private static StreamReply.ToGetInfo notEnded(StreamReply.ToAppend reply) {
+    return reply instanceof StreamReply.ToGetInfo refusal
+        ? refusal
+        : new StreamReply.Unavailable(
+            "a write of unknown outcome could not be ended; try again: " + reply);
+  }
+
+  private CompletableFuture<SizedQuery.Answer> askForState(
       String streamId, ReadConsistency consistency, Duration timeout) {
     return whenReachable(
             Object.class,
@@ -117,41 +156,95 @@ final class StreamRequests {
       Function<ActorRef<R>, StreamCommand> command,
       Write write,
       Duration timeout) {
+    Optional<String> full = write.writes() ? makeRoom(streamId, timeout) : Optional.empty();
+    if (full.isPresent()) {
+      return completedFuture(type.cast(new StreamReply.Unavailable(full.get())));
+    }
     return whenReachable(
         type,
-        () -> {
-          long deadline = System.nanoTime() + timeout.toNanos();
-          boolean mayNeedNoTicket = failover.hasStrangers();
-          Request request = failover.requests().open(streamId, failover.routeOf(streamId));
-          Outbox.Entry entry =
-              outbox.open(
-                  streamId,
-                  write.call().unanswered(streamId),
-                  write.ticket(),
-                  (sent, stamp) ->
-                      send(
-                          request,
-                          () ->
-                              ask(
-                                  request,
-                                  replyTo -> new Attempt(command.apply(replyTo.narrow()), stamp),
-                                  timeLeft(deadline)),
-                          reply -> onReply(request, sent, write.call(), reply)));
-          return request
-              .reply()
-              .thenApply(type::cast)
-              .whenComplete(
-                  (reply, failure) -> {
-                    Optional<Ticket> ticket = entry.close(reply, write.events());
-                    boolean isUnanswered = reply == null || reply instanceof StreamReply.Unknown;
-                    if (isUnanswered || reply instanceof StreamReply.Prepared) {
-                      ticket.ifPresent(write.mayAct());
-                    }
-                    if (isUnanswered && mayNeedNoTicket) {
-                      write.call().addEarlierRelease();
-                    }
-                  });
-        });
+        () ->
+            write
+                .call()
+                .unlessEnded(() -> open(streamId, type, command, write, timeout))
+                .orElseGet(() -> completedFuture(type.cast(Call.ENDED))));
+  }
+
+  private <R extends StreamReply> CompletableFuture<R> open(
+      String streamId,
+      Class<R> type,
+      Function<ActorRef<R>, StreamCommand> command,
+      Write write,
+      Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    boolean mayNeedNoTicket = failover.hasStrangers();
+    Request request = failover.requests().open(streamId, failover.routeOf(streamId));
+    Outbox.Entry entry =
+        outbox.open(
+            streamId,
+            write.call().unanswered(streamId),
+            write.ticket(),
+            write.writes(),
+            (sent, stamp) ->
+                send(
+                    request,
+                    () ->
+                        ask(
+                            request,
+                            replyTo -> new Attempt(command.apply(replyTo.narrow()), stamp),
+                            timeLeft(deadline)),
+                    reply -> onReply(request, sent, write.call(), reply)));
+    if (!entry.wasSent()) {
+      clocks.onTimeout(request.reply(), timeout, () -> request.fail(new TimeoutException()));
+    }
+    if (write.writes()) {
+      write.call().onEnd(() -> onCallEnd(request, entry));
+    }
+    return request
+        .reply()
+        .thenApply(type::cast)
+        .whenComplete(
+            (reply, failure) -> {
+              Optional<Ticket> ticket = entry.close(reply, write.events());
+              boolean isUnanswered = reply == null || reply instanceof StreamReply.Unknown;
+              if (isUnanswered || reply instanceof StreamReply.Prepared) {
+                ticket.ifPresent(write.mayAct());
+              }
+              if (isUnanswered && mayNeedNoTicket) {
+                write.call().addEarlierRelease();
+              }
+            });
+  }
+
+  private static void onCallEnd(Request request, Outbox.Entry entry) {
+    entry.setOverdue();
+    if (!entry.wasSent()) {
+      request.answer(Call.ENDED);
+    }
+  }
+
+  /**
+   * Sends an empty append. Like any attempt, it claims the stream and ends this node's attempts in
+   * doubt. Its ids count as fresh, so that the stream loads none.
+   */
+  private CompletableFuture<StreamReply.ToAppend> endDoubt(String streamId, Duration timeout) {
+    return attempt(
+        streamId,
+        StreamReply.ToAppend.class,
+        replyTo ->
+            new StreamCommand.AppendBatch(
+                List.of(), ExpectedVersion.any(), OptionalLong.of(0), replyTo),
+        new Write(new Call(), 0, false, Outbox.Wanted.ANY, ticket -> {}),
+        timeout);
+  }
+
+  /** Ends a doubt in the background if there are many. Returns why there is no room now. */
+  private Optional<String> makeRoom(String streamId, Duration timeout) {
+    Optional<String> surplus = doubts.surplus(streamId);
+    if (surplus.isPresent() && endings.tryAcquire()) {
+      var unused =
+          endDoubt(surplus.get(), timeout).whenComplete((reply, failure) -> endings.release());
+    }
+    return doubts.refusal(streamId);
   }
 
   private static Duration timeLeft(long deadlineNanos) {

@@ -5,8 +5,8 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.attempt.Doubts;
 import io.holdfast.internal.attempt.OpenTerms;
-import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
@@ -50,6 +50,9 @@ public final class StreamSharding {
   private static final String DISPATCHER_PATH = "holdfast.stream-dispatcher";
   private static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig(DISPATCHER_PATH);
+
+  /** Each takes some 200 bytes besides its id. */
+  private static final int MAX_STREAMS_IN_DOUBT = 50_000;
 
   /** The hosted streams of an actor system, by entity type. */
   private static final class All implements Extension {
@@ -116,8 +119,10 @@ public final class StreamSharding {
             access,
             failover,
             new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext()),
-            new Outbox(settings.appendTimeout(), System::nanoTime),
-            system.scheduler());
+            new Doubts(MAX_STREAMS_IN_DOUBT),
+            settings.appendTimeout(),
+            system.scheduler(),
+            Clocks.of(InstantSource.system(), system.executionContext()));
     this.calls = queue(system, settings);
     this.system = system;
   }

@@ -117,6 +117,7 @@ final class RetryUntilCertain<R extends StreamReply> {
                   : unknown.apply(
                       new StreamReply.Unknown(
                           String.format(Locale.ROOT, "no answer came within %,d ms", limitMillis)));
+          call.end();
           result.complete(new Answer<>(late, call));
         });
     var unused = sending.thenRun(() -> send(1));
@@ -133,6 +134,9 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   private void onReply(int attempt, @Nullable R reply, @Nullable Throwable failure) {
+    if (call.hasEnded()) {
+      return;
+    }
     boolean repeated = attempt > 1;
     if (reply instanceof StreamReply.Rejected rejected && call.mayHaveActed()) {
       // The node of the earlier attempt may have had other limits.

@@ -20,7 +20,8 @@ class OutboxTest {
   private record Sent(int number, Outbox.Entry entry, Stamp stamp) {}
 
   private final AtomicLong nanos = new AtomicLong();
-  private final Outbox outbox = new Outbox(Duration.ofSeconds(30), nanos::get);
+  private final Doubts doubts = new Doubts(4);
+  private final Outbox outbox = new Outbox(doubts, Duration.ofSeconds(30), nanos::get);
   private final Deque<Sent> network = new ArrayDeque<>();
 
   private Outbox.Entry open(int number) {
@@ -32,6 +33,7 @@ class OutboxTest {
         "s",
         Unanswered.NONE,
         wanted,
+        true,
         (entry, stamp) -> network.add(new Sent(number, entry, stamp)));
   }
 
@@ -89,6 +91,71 @@ class OutboxTest {
 
     assertThat(lost.close(null, 1)).contains(new Ticket(2, 12, false));
     assertThat(later.close(null, 1)).contains(new Ticket(2, 14, false));
+  }
+
+  @Test
+  void attemptsNameTheTermOfAnUnansweredOneUntilAnAnswerIsConfirmed() {
+    Outbox.Entry lost = open(0);
+    lost.returned(new Ticket(2, 10, false));
+    lost.close(null, 1);
+    nanos.addAndGet(Duration.ofDays(30).toNanos());
+    open(1).close(new StreamReply.Unavailable("no quorum"), 1);
+    assertThat(outbox.isInDoubt("s")).isTrue();
+
+    open(2).close(new StreamReply.Appended(11, 0), 1);
+    assertThat(network.getLast().stamp().earlier())
+        .isEqualTo(new Unanswered(List.of(2L), Long.MAX_VALUE));
+    assertThat(outbox.isInDoubt("s")).isFalse();
+  }
+
+  @Test
+  void anAnswerEndsNoDoubtThatItsAttemptHasNotNamed() {
+    open(0).close(null, 1);
+    Outbox.Entry naming = open(1);
+    open(2).close(new StreamReply.Unknown("no quorum"), 1);
+    naming.close(new StreamReply.Appended(1, 0), 1);
+
+    assertThat(outbox.isInDoubt("s")).isTrue();
+  }
+
+  @Test
+  void anOverdueAttemptGoesOnBeforeLaterOnesAndEndsNoTermIfItIsAnswered() {
+    Outbox.Entry overdue = open(0);
+    overdue.setOverdue();
+    open(1).setOverdue();
+    open(2);
+    overdue.returned(new Ticket(2, 10, false));
+    assertThat(outbox.isInDoubt("s")).isTrue();
+    assertThat(network).map(Sent::number).containsExactly(0, 0);
+
+    overdue.close(new StreamReply.Appended(11, 0), 1);
+    assertThat(outbox.isInDoubt("s")).isFalse();
+    assertThat(network).map(Sent::number).containsExactly(0, 0, 2);
+    assertThat(network.getLast().stamp().earlier()).isEqualTo(Unanswered.NONE);
+  }
+
+  @Test
+  void doubtsAreEndedInTurnFromHalfOfTheirRoomAndNoneIsForgotten() {
+    List.of("a", "b").forEach(id -> doubts.add(id, Ticket.FIRST));
+    assertThat(doubts.surplus("s")).isEmpty();
+    List.of("c", "d").forEach(id -> doubts.add(id, Ticket.FIRST));
+
+    assertThat(IntStream.range(0, 4).mapToObj(i -> doubts.surplus("s").orElseThrow()))
+        .containsExactlyInAnyOrder("a", "b", "c", "d")
+        .allMatch(outbox::isInDoubt);
+    assertThat(doubts.refusal("s")).get().asString().contains("4 streams");
+    assertThat(doubts.refusal("a")).isEmpty();
+  }
+
+  @Test
+  void aStreamWithTooManyTermsTakesNoWritesUntilTheyHaveEnded() {
+    IntStream.range(2, 102).forEach(term -> doubts.add("s", new Ticket(term, 0, false)));
+    assertThat(doubts.refusal("s")).isPresent();
+    assertThat(doubts.surplus("s")).contains("s");
+
+    open(0).close(new StreamReply.Appended(0, 0), 0);
+    assertThat(network.getLast().stamp().earlier().terms()).hasSize(100);
+    assertThat(doubts.refusal("s")).isEmpty();
   }
 
   @ParameterizedTest

@@ -8,18 +8,23 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Admission;
+import io.holdfast.internal.attempt.Doubts;
 import io.holdfast.internal.attempt.OpenTerms;
+import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.Unanswered;
 import io.holdfast.serialization.EventData;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -37,6 +42,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>The actors run {@link Admission}, {@link EarlierAttempts} and {@link StreamState}. The fence
  * is modelled by its guarantee: a write takes effect only before the next claim. {@code OutboxTest}
  * covers several calls of one node, and {@code PausedNodeTest} real nodes.
+ *
+ * <p>In some searches, the call may end as unknown at any time, and its caller then reads the
+ * stream. The {@link Outbox} decides what the node sends for that read, and the read's result must
+ * stay true. Transactions are not modelled; {@code UnknownThenReadTest} covers them.
  */
 class AttemptSearchTest {
   private static final StreamEntitySettings SETTINGS = TestSettings.of(10, 10_000);
@@ -46,6 +55,9 @@ class AttemptSearchTest {
 
   private static final List<EventData> EVENTS = List.of(Answers.event(OURS));
   private static final Bounds SMALL = new Bounds(2, 3, 2);
+
+  /** The number of the empty append that precedes a read. */
+  private static final int READ = 100;
 
   enum Bug {
     NONE,
@@ -60,13 +72,44 @@ class AttemptSearchTest {
     RETRY_NAMES_ONLY_THE_LAST_TERM,
     BLANK_STREAM_IS_NOT_CREATED,
     DELETED_EVENTS_COUNT_AS_ABSENT,
-    ONLY_KEPT_EVENTS_ARE_FOUND
+    ONLY_KEPT_EVENTS_ARE_FOUND,
+    /** A read after an unknown outcome is like any other. */
+    READ_ONLY_LOOKS,
+    /** It claims the stream, as an empty append without earlier terms does. */
+    READ_ENDS_NO_TERM,
+    /** The node is not told that the caller's time has ended while an attempt was open. */
+    READ_OVERTAKES_OPEN_ATTEMPT
   }
 
   /**
    * @param others the appends of other callers
+   * @param reads whether the caller may give up, and read the stream
    */
-  private record Bounds(int attempts, int recoveries, int others) {}
+  private record Bounds(int attempts, int recoveries, int others, boolean reads) {
+    Bounds(int attempts, int recoveries, int others) {
+      this(attempts, recoveries, others, false);
+    }
+  }
+
+  @Test
+  void aCallTakesNoEffectAfterAReadHasMissedIt() {
+    assertThat(violations(Bug.NONE, new Bounds(1, 2, 1, true))).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void alsoIfTheCallWasRetried() {
+    assertThat(violations(Bug.NONE, new Bounds(2, 2, 1, true))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "READ_.*")
+  void findsPlantedBugOfReads(Bug bug) {
+    assertThat(violations(bug, new Bounds(1, 2, 1, true)).findFirst())
+        .get()
+        .asString()
+        .startsWith("missed by a read, but stored");
+  }
 
   @Test
   void aCallTakesEffectAtMostOnceAndAsItWasAnswered() {
@@ -94,8 +137,8 @@ class AttemptSearchTest {
 
   @ParameterizedTest
   @EnumSource(
-      mode = EnumSource.Mode.EXCLUDE,
-      names = {"NONE", "NOTICES"})
+      mode = EnumSource.Mode.MATCH_NONE,
+      names = {"NONE", "NOTICES", "READ_.*"})
   @Tag("slow")
   void findsPlantedBug(Bug bug) {
     Bounds bounds = bug == Bug.RETRY_NAMES_ONLY_THE_LAST_TERM ? new Bounds(3, 2, 1) : SMALL;
@@ -151,6 +194,7 @@ class AttemptSearchTest {
     NONE,
     STORED,
     REFUSED,
+    MISSED,
     UNKNOWN
   }
 
@@ -243,6 +287,7 @@ class AttemptSearchTest {
         case NONE -> null;
         case STORED -> times == 1 ? null : "acknowledged, but not stored";
         case REFUSED -> times == 0 ? null : "refused, but stored";
+        case MISSED -> times == 0 ? null : "missed by a read, but stored";
         case UNKNOWN -> world.stored().deletedTo() > 0 ? null : "unknown without a deletion";
       };
     }
@@ -257,6 +302,9 @@ class AttemptSearchTest {
               world.network(),
               world.recoveries()));
       attempt(world, next);
+      if (bounds.reads()) {
+        read(world, next);
+      }
       if (world.recoveries() < bounds.recoveries()) {
         next.accept(recover(world, null));
         if (world.actor().known() != null && world.actor().write() == null) {
@@ -294,7 +342,7 @@ class AttemptSearchTest {
      */
     private void attempt(World world, Consumer<World> next) {
       Caller caller = world.caller();
-      if (caller.answer() != Answer.NONE || caller.attempt() == bounds.attempts()) {
+      if (caller.answer() != Answer.NONE || caller.attempt() >= bounds.attempts()) {
         return;
       }
       Unanswered earlier =
@@ -306,6 +354,56 @@ class AttemptSearchTest {
       for (Ticket ticket : Arrays.asList(null, Ticket.FIRST)) {
         next.accept(world.sending(new Caller(caller.attempt() + 1, ticket, earlier, Answer.NONE)));
       }
+    }
+
+    /**
+     * The caller's time ends, and it reads the stream. A read that has to wait is held until the
+     * open attempt times out; the other steps cover all that may happen to the attempt meanwhile.
+     */
+    private void read(World world, Consumer<World> next) {
+      Caller caller = world.caller();
+      if (caller.answer() != Answer.NONE || caller.attempt() == 0 || caller.attempt() == READ) {
+        return;
+      }
+      Outbox outbox = new Outbox(new Doubts(10), Duration.ofDays(1), () -> 0);
+      for (long term : caller.earlier().terms()) {
+        sentWith(outbox, new Ticket(term, 0, false)).close(null, 1);
+      }
+      Outbox.Entry open = sentWith(outbox, caller.ticket());
+      if (bug != Bug.READ_OVERTAKES_OPEN_ATTEMPT) {
+        open.setOverdue();
+      }
+      if (bug == Bug.READ_ONLY_LOOKS || !outbox.isInDoubt("s")) {
+        Caller answered = new Caller(READ, null, Unanswered.NONE, found(world.stored()));
+        next.accept(
+            new World(
+                world.stored(),
+                world.actor(),
+                world.other(),
+                answered,
+                world.network(),
+                world.recoveries()));
+        return;
+      }
+      List<Stamp> sent = new ArrayList<>();
+      outbox.open(
+          "s", Unanswered.NONE, Outbox.Wanted.ANY, false, (entry, stamp) -> sent.add(stamp));
+      open.close(null, 1);
+      Unanswered named = bug == Bug.READ_ENDS_NO_TERM ? Unanswered.NONE : sent.get(0).earlier();
+      next.accept(world.sending(new Caller(READ, null, named, Answer.NONE)));
+    }
+
+    private static Outbox.Entry sentWith(Outbox outbox, @Nullable Ticket ticket) {
+      BiConsumer<Outbox.Entry, Stamp> isInTheWorld = (entry, stamp) -> {};
+      Outbox.Entry entry = outbox.open("s", Unanswered.NONE, Outbox.Wanted.ANY, true, isInTheWorld);
+      if (ticket != null) {
+        entry.returned(ticket);
+      }
+      return entry;
+    }
+
+    private static Answer found(Stored stored) {
+      return stored.events().contains(OURS) ? Answer.STORED : Answer.MISSED;
     }
 
     /** Only whether two epochs are equal matters. A blank stream has none. */
@@ -375,6 +473,9 @@ class AttemptSearchTest {
     }
 
     private Write decide(Stored known, Message message) {
+      if (message.attempt() == READ) {
+        return new Write(known, READ, found(known));
+      }
       StreamState state = known.state();
       boolean isFresh = message.attempt() == 1 && bug != Bug.NOTICES;
       if (isFresh) {
