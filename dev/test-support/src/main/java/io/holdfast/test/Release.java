@@ -88,13 +88,18 @@ public record Release(String commit) {
   /** A folder with only the test classes of a module, which are compiled against the release. */
   Path testClassesOf(String module) throws IOException {
     Path tests = folderOf(module).resolve("src/test/java");
-    String main =
-        find(sources(), 5, "src/main/java").stream()
+    return cached("tests-of-" + module, folder -> compileTests(tests, module, folder));
+  }
+
+  /** Compiles only these sources. They may use all those of the release, and a module's tests. */
+  void compileTests(Path tests, String module, Path classes) throws IOException {
+    String used =
+        Stream.concat(
+                find(sources(), 5, "src/main/java").stream(),
+                Stream.of(folderOf(module).resolve("src/test/java")))
             .map(Path::toString)
             .collect(joining(File.pathSeparator));
-    return cached(
-        "tests-of-" + module,
-        folder -> javac(tests, "-sourcepath", main, "-cp", toCompile(), "-d", folder.toString()));
+    javac(tests, "-sourcepath", used, "-cp", toCompile(), "-d", classes.toString());
   }
 
   private static String toCompile() throws IOException {

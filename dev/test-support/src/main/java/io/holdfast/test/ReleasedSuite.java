@@ -29,11 +29,20 @@ import java.util.stream.Stream;
  *     run at the same time
  * @param fixtures the sources of helpers that call internal classes. They replace those of the
  *     release
+ * @param races the known races in the release's tests
  */
 public record ReleasedSuite(
-    Release release, String module, List<String> classes, List<Path> fixtures) {
+    Release release, String module, List<String> classes, List<Path> fixtures, List<Race> races) {
   private static final String ONLY = System.getProperty("holdfast.released.only", "");
   private static final String ONLY_TESTS = ONLY.substring(ONLY.indexOf('/') + 1);
+
+  /**
+   * A race that makes a test fail at times, even against its own release. Such a test cannot be
+   * listed as a difference, so it runs with a mend. A mend must not change an assertion.
+   *
+   * @param file below {@code src/test/java}. A release that lacks it, or the text, needs no mend
+   */
+  public record Race(String file, String text, String replacement) {}
 
   /** The releases whose tests are asked for. */
   public static Stream<Release> releases() {
@@ -116,6 +125,7 @@ public record ReleasedSuite(
     for (Path fixture : fixtures) {
       Release.compile(fixture, today, replaced);
     }
+    compileWithoutRaces(Files.createDirectory(output.resolve("mended")), replaced);
     List<String> classPath = new ArrayList<>();
     classPath.add(replaced.toString());
     classPath.add(release.testClassesOf(module).toString());
@@ -127,6 +137,22 @@ public record ReleasedSuite(
       classPath.add(formerInternals(output).toString());
     }
     return String.join(File.pathSeparator, classPath);
+  }
+
+  private void compileWithoutRaces(Path mended, Path target) throws IOException {
+    boolean hasRaces = false;
+    for (Race race : races) {
+      Path original = release.folderOf(module).resolve("src/test/java").resolve(race.file());
+      Path copy = mended.resolve(original.toFile().getName());
+      Path source = Files.exists(copy) ? copy : original;
+      if (Files.exists(source) && Files.readString(source).contains(race.text())) {
+        Files.writeString(copy, Files.readString(source).replace(race.text(), race.replacement()));
+        hasRaces = true;
+      }
+    }
+    if (hasRaces) {
+      release.compileTests(mended, module, target);
+    }
   }
 
   /**

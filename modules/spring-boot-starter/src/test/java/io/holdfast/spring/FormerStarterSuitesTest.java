@@ -17,7 +17,8 @@ class FormerStarterSuitesTest {
   private static final String CLASSES = ".*\\.(?!Released|Former|SettingsMetadata)\\w+Test";
 
   private static ReleasedSuite suite(Release release) {
-    return new ReleasedSuite(release, "spring-boot-starter", List.of(CLASSES), List.of());
+    return new ReleasedSuite(
+        release, "spring-boot-starter", List.of(CLASSES), List.of(), List.of());
   }
 
   @Test

@@ -19,7 +19,7 @@ class FormerHttpSuitesTest {
   private static final String CLASSES = ".*\\.http\\.\\w+Test";
 
   private static ReleasedSuite suite(Release release) {
-    return new ReleasedSuite(release, "sample-app", List.of(CLASSES), List.of(FIXTURE));
+    return new ReleasedSuite(release, "sample-app", List.of(CLASSES), List.of(FIXTURE), List.of());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.test.Release;
 import io.holdfast.test.ReleasedSuite;
+import io.holdfast.test.ReleasedSuite.Race;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -23,10 +24,26 @@ class FormerContractsTest {
       ".*\\.(\\w+(Guide|Example)|(EventStore|PersistentActor)TakeOver|(Cluster|InMemory)EventStore|(InMemory)?Erasure"
           + "|(InMemory|Durable)Subscription|MutableStates|FormerApi|H2ReadModel)Test";
   private static final String JOURNAL_AND_QUERIES = ".*\\.it\\.(journal|query)\\.\\w+Test";
+  private static final Release VERSION_10 = new Release("a7b76198");
+
+  /** {@code FeedOffset.since} takes whole milliseconds, and a write may take less than one. */
+  private static final Race SAME_MILLISECOND =
+      new Race(
+          "io/holdfast/it/query/FeedTest.java",
+          "store(\"early-too\", 1, 3);",
+          """
+          store("early-too", 1, 3);
+          long stored = System.currentTimeMillis();
+          await().until(() -> System.currentTimeMillis() > stored);
+          """);
 
   private static ReleasedSuite suite(Release release) {
     return new ReleasedSuite(
-        release, "integration-tests", List.of(CONTRACTS, JOURNAL_AND_QUERIES), List.of(FIXTURE));
+        release,
+        "integration-tests",
+        List.of(CONTRACTS, JOURNAL_AND_QUERIES),
+        List.of(FIXTURE),
+        List.of(SAME_MILLISECOND));
   }
 
   /** {@code H2ReadModelTest} runs the whole {@code ReadModelContract}. */
@@ -36,10 +53,12 @@ class FormerContractsTest {
     assertThat(suite(Release.latest()).surprisesWithSlowTestsOf(".*H2ReadModelTest")).isEmpty();
   }
 
+  /** Many slow journal and query tests expect the tables of their release's schema version. */
   @ParameterizedTest
   @Tag("exhaustive")
   @MethodSource("io.holdfast.test.ReleasedSuite#releases")
   void differOnlyAsListed(Release release) throws Exception {
-    assertThat(suite(release).surprises()).isEmpty();
+    boolean hasVersion10 = Release.RECENT.indexOf(release) >= Release.RECENT.indexOf(VERSION_10);
+    assertThat(suite(release).surprisesWithSlowTestsOf(hasVersion10 ? ".*" : CONTRACTS)).isEmpty();
   }
 }
