@@ -114,6 +114,7 @@ public record ReleasedSuite(
         .forEach(command::add);
     System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.matches("(holdfast|pekko|jdk\\.httpclient)\\..*"))
+        .filter(name -> !name.equals("holdfast.test.reports")) // This JVM reports their CPU time.
         .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
     command.addAll(List.of("-cp", classPath(output), SuiteMain.class.getName()));
     return command;
