@@ -41,7 +41,10 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:nothing was found", "1:a history has violations, or a run has failed"})
+    exitCodeList = {
+      "0:nothing was found",
+      "1:a history has violations, or a run has failed or has missed a scheduled step"
+    })
 final class RunCommand implements Callable<Integer> {
   private static final Pattern SEEDS = Pattern.compile("(\\d{1,9})(?:-(\\d{1,9}))?");
 

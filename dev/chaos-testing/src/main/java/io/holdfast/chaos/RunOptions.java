@@ -21,7 +21,8 @@ final class RunOptions {
       names = "--minutes",
       paramLabel = "N",
       defaultValue = "2",
-      description = "How long, without start and end (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long, without start and end; a scheduled step may add up to five (default: ${DEFAULT-VALUE}).")
   private double minutes;
 
   @Option(

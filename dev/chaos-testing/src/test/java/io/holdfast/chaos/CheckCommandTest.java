@@ -9,6 +9,7 @@ import io.holdfast.chaos.history.Consistency;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Expected;
 import io.holdfast.chaos.history.HistoryWriter;
+import io.holdfast.chaos.history.Observation;
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
 import io.holdfast.chaos.history.Result;
@@ -208,6 +209,40 @@ class CheckCommandTest {
     assertThat(command.execute("page", "--runs=" + folder.resolve("runs"), folder.toString()))
         .isEqualTo(2);
     assertThat(err.toString()).contains("verdict.json is not kept");
+  }
+
+  private int checkRunWithSteps(String steps, Observation... observations) throws Exception {
+    Files.deleteIfExists(file());
+    out.getBuffer().setLength(0);
+    try (HistoryWriter history = HistoryWriter.create(file(), 42, Map.of("steps", steps))) {
+      history.endFault(history.beginFault("silence", "app-1", "until its log is closed"));
+      history.endFault(history.beginFault("restart", "app-1", ""));
+      Stream.of(observations).forEach(history::observed);
+      long last = history.invoke("last", Operation.Read.last(STREAM, 1));
+      history.complete(last, Outcome.ok(new Result.Events(0, 0, List.of())));
+    }
+    return check("--json", folder.resolve("verdict.json").toString());
+  }
+
+  @Test
+  void failsIfTheResultOfAScheduledStepWasNotObserved() throws Exception {
+    String both = "CLOSED_LOG,ROLLING_RESTART";
+    Observation closed = new Observation.ClosedAlive("app-1");
+    Observation restarted = new Observation.RollingRestart(3);
+
+    assertThat(checkRunWithSteps(both, closed, new Observation.Stop("app-1", true))).isOne();
+    assertThat(out.toString())
+        .contains("missed its scheduled rolling restart")
+        .doesNotContain("scheduled closing", "nothing found");
+    assertThat(RunResult.read(folder.resolve("verdict.json")).isInconclusive()).isTrue();
+
+    assertThat(checkRunWithSteps(both, restarted)).isOne();
+    assertThat(out.toString()).contains("missed its scheduled closing of a live writer's log");
+
+    assertThat(checkRunWithSteps(both, closed, restarted)).isZero();
+    assertThat(checkRunWithSteps("")).isZero();
+    assertThat(checkRunWithSteps("FLOOD")).isEqualTo(2);
+    assertThat(err.toString()).contains("the steps 'FLOOD'");
   }
 
   @Test

@@ -2,6 +2,7 @@
 package io.holdfast.chaos.checker;
 
 import io.holdfast.chaos.history.Operation;
+import io.holdfast.chaos.history.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +40,13 @@ public record Report(
     List<String> notices = new ArrayList<>();
     if (history.cutOff()) {
       notices.add("The history was cut off in its last line.");
+    }
+    for (Step step : Step.scheduledIn(history.header())) {
+      if (history.observations().stream().noneMatch(one -> step.isShownBy(one.observation()))) {
+        notices.add(
+            "The run has missed its scheduled %s. If the machine was overloaded, use fewer --clients or more --minutes."
+                .formatted(step.description()));
+      }
     }
     notice(
             history,

@@ -46,7 +46,7 @@ public sealed interface Observation {
    */
   record Stop(String application, boolean inTime) implements Observation {}
 
-  /** All applications were replaced in turn, and the cluster recovered between the stops. */
+  /** All applications were replaced in turn, and the cluster has recovered after each stop. */
   record RollingRestart(int applications) implements Observation {}
 
   /** The log of a running application was closed. */

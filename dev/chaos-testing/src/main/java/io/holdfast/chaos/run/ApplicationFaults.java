@@ -46,6 +46,7 @@ final class ApplicationFaults implements Nemesis.Faults {
   }
 
   private final Applications applications;
+  private final int count;
   private final Links links;
   private final LinkFaults linkFaults;
   private final Nemesis.Faults logFaults;
@@ -55,11 +56,13 @@ final class ApplicationFaults implements Nemesis.Faults {
 
   ApplicationFaults(
       Applications applications,
+      int count,
       Links links,
       LinkFaults linkFaults,
       Nemesis.Faults logFaults,
       Nemesis nemesis) {
     this.applications = applications;
+    this.count = count;
     this.links = links;
     this.linkFaults = linkFaults;
     this.logFaults = logFaults;
@@ -77,8 +80,8 @@ final class ApplicationFaults implements Nemesis.Faults {
       round++;
       left.addAll(List.of(Kind.KILL, Kind.FREEZE, Kind.ISOLATE));
       Collections.shuffle(left, random);
-      if (round % 2 == 0) {
-        // These take minutes, and a run of ten has to reach them.
+      if (round % 2 == 1) {
+        // A run that is long enough for these has also begun with them.
         left.addAll(List.of(Kind.ROLLING_RESTART, Kind.CLOSED_LOG));
       }
       left.add(Kind.OTHER);
@@ -164,19 +167,20 @@ final class ApplicationFaults implements Nemesis.Faults {
     }
   }
 
-  /** A rolling restart. As an operator would, it stops if the cluster does not recover. */
+  /**
+   * A rolling restart. As an operator would, it waits after each stop until the cluster has
+   * recovered. It always stops the application that was started first, so none is left over.
+   */
   void restartInTurn() throws InterruptedException {
-    List<AppProcess> all = applications.running();
-    for (AppProcess next : all) {
-      // A new application needs longer if it meets another fault while it starts.
-      if (!await(applications::areSettled, 2 * RECOVERY_NANOS) || nemesis.isNearlyOver()) {
+    for (int stopped = 0; await(applications::areSettled, Long.MAX_VALUE); stopped++) {
+      if (stopped == count) {
+        nemesis.observed(new Observation.RollingRestart(stopped));
+        return;
+      } else if (!nemesis.allowsStep()) {
         return;
       }
-      if (next.isOfUse()) {
-        stop(next);
-      }
+      stop(applications.running().get(0));
     }
-    nemesis.observed(new Observation.RollingRestart(all.size()));
   }
 
   private void awaitRecovery() throws InterruptedException {

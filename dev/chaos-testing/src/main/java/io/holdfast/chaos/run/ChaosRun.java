@@ -118,6 +118,9 @@ public final class ChaosRun {
       awaitOfUse(applications);
       consumers.startReaders(applications, new Random(settings.seed()));
       progress.sayBegin(settings.length());
+      settings
+          .steps()
+          .forEach(step -> progress.say("the run also waits for a " + step.description()));
       Workload workload = new Workload(applications, history, tally, new Pace());
       Config store = config(replicas).getConfig("holdfast");
       Supplier<Tables> tables = () -> new Tables(replicas, store.getString("cassandra.keyspace"));
@@ -257,8 +260,11 @@ public final class ChaosRun {
     long judgedAt = begin;
     boolean isDecided = false;
     try {
-      for (long now = begin; now < end && !isDecided; now = System.nanoTime()) {
-        Thread.sleep(Math.min(PROGRESS.toMillis(), (end - now) / 1_000_000 + 1));
+      for (long now = begin;
+          (now < end || nemesis.needsMoreTime()) && !isDecided;
+          now = System.nanoTime()) {
+        long leftMillis = now < end ? (end - now) / 1_000_000 + 1 : Long.MAX_VALUE;
+        Thread.sleep(Math.min(PROGRESS.toMillis(), leftMillis));
         history.flush();
         rebuilds.beginIfDue();
         progress.sayCounts(nemesis.recentFaults());

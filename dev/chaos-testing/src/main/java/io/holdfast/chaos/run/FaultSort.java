@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.history.Step;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -36,6 +37,16 @@ public enum FaultSort {
   /** The sorts of a run that names none. */
   static final Set<FaultSort> USUAL =
       Collections.unmodifiableSet(EnumSet.of(APPLICATIONS, REPLICAS, LINKS));
+
+  /** The steps that are among its faults. */
+  Set<Step> steps() {
+    return switch (this) {
+      case APPLICATIONS -> Set.of(Step.CLOSED_LOG, Step.ROLLING_RESTART);
+      case CLOSED_LOGS -> Set.of(Step.CLOSED_LOG);
+      case ROLLING_RESTARTS -> Set.of(Step.ROLLING_RESTART);
+      default -> Set.of();
+    };
+  }
 
   /** Whether it is there to leave writes on a single replica. */
   boolean strandsWrites() {

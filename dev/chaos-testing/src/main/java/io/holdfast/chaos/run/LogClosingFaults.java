@@ -7,12 +7,13 @@ import io.holdfast.test.Valve;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -35,12 +36,31 @@ record LogClosingFaults(
   public void breakOne(Random random) throws InterruptedException {
     List<AppProcess> all = new ArrayList<>(applications.running());
     all.removeIf(one -> !one.isOfUse() || one.isEnding());
-    if (all.size() < 2 || nemesis.isNearlyOver()) {
+    if (all.size() < 2 || !nemesis.allowsStep()) {
       return;
     }
     Collections.shuffle(all, random);
     AppProcess victim = all.get(0);
-    AppProcess closer = all.get(1);
+    try (Tables stored = tables.get()) {
+      // An application that has not written yet has no log.
+      Set<UUID> open =
+          writersOf(victim, stored).stream()
+              .filter(writer -> writer.end() == 0)
+              .map(Tables.Writer::id)
+              .collect(Collectors.toSet());
+      if (!open.isEmpty()) {
+        silence(
+            victim,
+            all.get(1),
+            () ->
+                writersOf(victim, stored).stream()
+                    .anyMatch(writer -> writer.closed() && open.contains(writer.id())));
+      }
+    }
+  }
+
+  private void silence(AppProcess victim, AppProcess closer, BooleanSupplier isClosed)
+      throws InterruptedException {
     List<Valve> valves =
         IntStream.range(0, replicaCount)
             .mapToObj(i -> links.valve(victim.name(), Replicas.name(i)))
@@ -50,30 +70,26 @@ record LogClosingFaults(
     long clock =
         nemesis.breaking("clock", closer.name(), "jumps %s s ahead".formatted(AHEAD.toSeconds()));
     closer.moveClock(AHEAD.toMillis(), 100);
-    awaitClosing(victim);
+    awaitClosing(victim, isClosed);
     closer.moveClock(0, 100);
     nemesis.mended(clock);
     valves.forEach(Valve::release);
     nemesis.mended(cut);
   }
 
-  private void awaitClosing(AppProcess victim) throws InterruptedException {
+  /** The closing counts only if the victim is still running after it was seen. */
+  private void awaitClosing(AppProcess victim, BooleanSupplier isClosed)
+      throws InterruptedException {
     long began = System.nanoTime();
-    Set<UUID> open = new HashSet<>();
-    try (Tables stored = tables.get()) {
-      while (victim.isOfUse()
-          && !nemesis.isOver()
-          && System.nanoTime() - began < LONGEST.toNanos()) {
-        for (Tables.Writer writer : writersOf(victim, stored)) {
-          if (writer.end() == 0) {
-            open.add(writer.id());
-          } else if (writer.closed() && open.contains(writer.id())) {
-            nemesis.observed(new Observation.ClosedAlive(victim.name()));
-            return;
-          }
-        }
-        nemesis.pause(POLL_MILLIS);
+    while (!nemesis.isOver() && System.nanoTime() - began < LONGEST.toNanos()) {
+      boolean closed = isClosed.getAsBoolean();
+      if (!victim.isOfUse() || victim.isEnding()) {
+        return;
+      } else if (closed) {
+        nemesis.observed(new Observation.ClosedAlive(victim.name()));
+        return;
       }
+      nemesis.pause(POLL_MILLIS);
     }
   }
 

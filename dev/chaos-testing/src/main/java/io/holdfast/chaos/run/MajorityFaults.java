@@ -26,7 +26,7 @@ final class MajorityFaults implements Nemesis.Faults {
 
   @Override
   public void breakOne(Random random) throws InterruptedException {
-    while (!nemesis.isOver()) {
+    while (!nemesis.isTimeUp()) {
       int alone = random.nextInt(replicas.count());
       freeze(IntStream.range(0, replicas.count()).filter(i -> i != alone).boxed().toList(), random);
       nemesis.pause(random.nextInt(LONGEST_BETWEEN_MILLIS));

@@ -3,14 +3,17 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.history.HistoryWriter;
 import io.holdfast.chaos.history.Observation;
+import io.holdfast.chaos.history.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * Breaks things and mends them again, by a seed: applications, replicas and links each on a thread
  * of its own, so that their faults overlap. The seed decides which faults there are, and how long
  * they last, but not what the applications do at that moment. Thread-safe.
+ *
+ * <p>The {@linkplain RunSettings#steps scheduled steps} come before all other faults of
+ * applications, and each is retried until its result is observed. If one is left when the time is
+ * up, the run goes on for it, without new faults of other sorts.
  */
 final class Nemesis {
   private static final int LONGEST_MILLIS = 12_000;
@@ -39,8 +46,13 @@ final class Nemesis {
   /** About the time that a process needs to come back. */
   private static final Duration COMEBACK = Duration.ofSeconds(45);
 
+  /** How much longer than planned a run may last for its scheduled steps. */
+  private static final Duration OVERTIME = Duration.ofMinutes(5);
+
   private final HistoryWriter history;
   private final Probes probes;
+  private final Queue<Step> stepsLeft;
+  private final long endNanos;
   private final long lastStartNanos;
 
   /** Faults of applications take the write lock to be alone, all others the read lock. */
@@ -69,8 +81,9 @@ final class Nemesis {
     this.history = history;
     this.probes = probes;
     boolean isLong = settings.length().compareTo(COMEBACK.multipliedBy(6)) > 0;
-    this.lastStartNanos =
-        System.nanoTime() + settings.length().minus(isLong ? COMEBACK : Duration.ZERO).toNanos();
+    this.stepsLeft = new ConcurrentLinkedQueue<>(settings.steps());
+    this.endNanos = System.nanoTime() + settings.length().toNanos();
+    this.lastStartNanos = endNanos - (isLong ? COMEBACK.toNanos() : 0);
     this.longestMillis = (int) Math.min(LONGEST_MILLIS, settings.length().toMillis() / 4);
     this.meanPauseMillis = (int) (settings.pause().toMillis() * longestMillis / LONGEST_MILLIS);
   }
@@ -93,7 +106,8 @@ final class Nemesis {
     LinkFaults ofLinks = new LinkFaults(applications, replicas.count(), links, nemesis);
     Faults ofLogs = new LogClosingFaults(applications, replicas.count(), links, tables, nemesis);
     ApplicationFaults ofApplications =
-        new ApplicationFaults(applications, links, ofLinks, ofLogs, nemesis);
+        new ApplicationFaults(
+            applications, settings.applications(), links, ofLinks, ofLogs, nemesis);
     all.put(FaultSort.APPLICATIONS, ofApplications);
     all.put(FaultSort.REPLICAS, ofReplicas);
     all.put(FaultSort.LINKS, ofLinks);
@@ -109,22 +123,38 @@ final class Nemesis {
         (sort, faults) -> {
           long own = seeds.nextLong();
           if (settings.faults().contains(sort)) {
-            nemesis.run(sort, own, faults);
+            nemesis.run(
+                sort.name(),
+                FaultSort.USUAL.contains(sort),
+                own,
+                random -> nemesis.breakOne(sort, faults, random));
+          }
+        });
+    nemesis.run(
+        "steps",
+        false,
+        seeds.nextLong(),
+        random -> {
+          Step next = nemesis.stepsLeft.peek();
+          if (next == Step.CLOSED_LOG) {
+            ofLogs.breakOne(random);
+          } else if (next == Step.ROLLING_RESTART) {
+            ofApplications.restartInTurn();
           }
         });
     return nemesis;
   }
 
-  private void run(FaultSort sort, long seed, Faults faults) {
+  private void run(String name, boolean isUsual, long seed, Faults faults) {
     Random random = new Random(seed);
-    int mean = FaultSort.USUAL.contains(sort) ? meanPauseMillis : meanPauseMillis / HASTE;
+    int mean = isUsual ? meanPauseMillis : meanPauseMillis / HASTE;
     Thread thread =
         new Thread(
             () -> {
               try {
                 while (!over.await(
                     mean / 3 + random.nextInt(4 * mean / 3 + 1), TimeUnit.MILLISECONDS)) {
-                  breakOne(sort, faults, random);
+                  faults.breakOne(random);
                 }
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -132,19 +162,22 @@ final class Nemesis {
                 failure.compareAndSet(null, e);
               }
             },
-            "nemesis-" + sort.name().toLowerCase(Locale.ROOT));
+            "nemesis-" + name.toLowerCase(Locale.ROOT));
     thread.start();
     threads.add(thread);
   }
 
   private void breakOne(FaultSort sort, Faults faults, Random random) throws InterruptedException {
+    if (isTimeUp() || (!stepsLeft.isEmpty() && !sort.steps().isEmpty())) {
+      return;
+    }
     if (sort == FaultSort.APPLICATIONS) {
       faults.breakOne(random);
       return;
     }
     stage.readLock().lockInterruptibly();
     try {
-      if (!isOver()) {
+      if (!isTimeUp()) {
         faults.breakOne(random);
       }
     } finally {
@@ -168,6 +201,23 @@ final class Nemesis {
   /** Whether a process that ends now would keep the end of a long run waiting. */
   boolean isNearlyOver() {
     return isOver() || System.nanoTime() - lastStartNanos > 0;
+  }
+
+  /** Whether a step may begin or go on. A scheduled one may keep the end of the run waiting. */
+  boolean allowsStep() {
+    return stepsLeft.isEmpty() ? !isNearlyOver() : !isOver();
+  }
+
+  /** Whether the planned length of the run has passed. */
+  boolean isTimeUp() {
+    return isOver() || System.nanoTime() - endNanos > 0;
+  }
+
+  /** Whether the run has to go on for a scheduled step. */
+  boolean needsMoreTime() {
+    return !stepsLeft.isEmpty()
+        && failure.get() == null
+        && System.nanoTime() - endNanos < OVERTIME.toNanos();
   }
 
   /** Whether clients still measure the wait of an earlier fault. */
@@ -221,6 +271,7 @@ final class Nemesis {
 
   void observed(Observation observation) {
     history.observed(observation);
+    stepsLeft.removeIf(step -> step.isShownBy(observation));
   }
 
   void mended(long fault) {

@@ -2,6 +2,7 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.history.HistoryRecord;
+import io.holdfast.chaos.history.Step;
 import io.holdfast.chaos.history.UnusableHistoryException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
  * The settings of a run. The header of its history contains them, so that the run can be repeated.
  *
  * @param seed decides what clients ask, and what is broken
- * @param length how long clients ask and things are broken
+ * @param length how long clients ask and things are broken, unless a scheduled step needs longer
  * @param calm how long to wait after the faults for answers that are missing
  * @param faults what is broken
  * @param pause the mean time between two faults of one of the usual sorts
@@ -92,6 +93,20 @@ public record RunSettings(
   }
 
   /**
+   * The steps that the run must finish, in their order: all steps of its faults if they fit, and
+   * otherwise none. Closing a log takes about a minute, and so does the restart of one application.
+   * Both need a second application. A run with a planted bug may end at any time, so it has none.
+   */
+  List<Step> steps() {
+    List<Step> steps =
+        faults.stream().flatMap(sort -> sort.steps().stream()).distinct().sorted().toList();
+    int minutes =
+        steps.stream().mapToInt(step -> step == Step.ROLLING_RESTART ? applications : 1).sum();
+    boolean fit = applications > 1 && length.toMinutes() >= minutes;
+    return fit && planted == PlantedBug.NONE ? steps : List.of();
+  }
+
+  /**
    * How the JVMs of all processes compile. They start often, and seldom live for so long that the
    * second compiler earns what it costs. But it finds other orders of instructions, in which a race
    * may show itself.
@@ -139,6 +154,7 @@ public record RunSettings(
     settings.put("actorClients", Integer.toString(actorClients));
     settings.put(
         "faults", faults.stream().map(FaultSort::name).sorted().collect(Collectors.joining(",")));
+    settings.put(Step.SETTING, steps().stream().map(Step::name).collect(Collectors.joining(",")));
     settings.put("pause", pause.toString());
     settings.put("lag", lag.toString());
     settings.put("planted", planted.name());

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.chaos.history.HistoryReader;
 import io.holdfast.chaos.history.HistoryWriter;
+import io.holdfast.chaos.history.Step;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -25,12 +27,17 @@ class RunSettingsTest {
   }
 
   private RunSettings settings(Set<FaultSort> faults, PlantedBug planted) {
+    return settings(faults, planted, 90, 4);
+  }
+
+  private RunSettings settings(
+      Set<FaultSort> faults, PlantedBug planted, int seconds, int applications) {
     return new RunSettings(
         7,
-        Duration.ofSeconds(90),
+        Duration.ofSeconds(seconds),
         Duration.ofSeconds(25),
         3,
-        4,
+        applications,
         600,
         16,
         faults,
@@ -60,6 +67,32 @@ class RunSettingsTest {
     assertThat(settings(Set.of(FaultSort.MAJORITIES), PlantedBug.NONE).cassandraSettings())
         .containsEntry("hinted_handoff_enabled", "false");
     assertThat(settings(FaultSort.USUAL, PlantedBug.NONE).cassandraSettings()).isEmpty();
+  }
+
+  /** As the checker reads them from the history. */
+  private List<Step> steps(Set<FaultSort> faults, PlantedBug bug, int seconds, int applications) {
+    Map<String, String> described = settings(faults, bug, seconds, applications).described();
+    Path file = folder.resolve("history.jsonl");
+    HistoryWriter.create(file, 7, described).close();
+    try (HistoryReader reader = HistoryReader.open(file)) {
+      return Step.scheduledIn(reader.header());
+    }
+  }
+
+  @Test
+  void scheduleTheStepsOfTheirFaultsIfAllFit() {
+    PlantedBug none = PlantedBug.NONE;
+    assertThat(steps(FaultSort.USUAL, none, 240, 3))
+        .containsExactly(Step.CLOSED_LOG, Step.ROLLING_RESTART);
+    assertThat(steps(Set.of(FaultSort.CLOSED_LOGS), none, 60, 3)).containsExactly(Step.CLOSED_LOG);
+    assertThat(steps(Set.of(FaultSort.ROLLING_RESTARTS), none, 120, 2))
+        .containsExactly(Step.ROLLING_RESTART);
+
+    assertThat(steps(FaultSort.USUAL, none, 239, 3)).isEmpty();
+    assertThat(steps(FaultSort.USUAL, none, 240, 4)).isEmpty();
+    assertThat(steps(FaultSort.USUAL, none, 600, 1)).isEmpty();
+    assertThat(steps(FaultSort.USUAL, PlantedBug.LOG_OFF, 600, 3)).isEmpty();
+    assertThat(steps(Set.of(FaultSort.PAUSES, FaultSort.LINKS), none, 600, 3)).isEmpty();
   }
 
   @Test
