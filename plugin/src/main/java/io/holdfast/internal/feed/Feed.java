@@ -69,7 +69,6 @@ public final class Feed {
   private final Logs logs;
   private final LogCursor.Node node;
   private final CopyReads copies;
-  private final StreamReads streams;
   private final StateReads states;
   private final EntryReads reads;
   private final Measurements measurements;
@@ -106,7 +105,6 @@ public final class Feed {
             clocks,
             Measurements.get(system));
     this.snapshots = new SharedRead<>(() -> FeedSnapshot.atPresent(storage, logs));
-    this.streams = new StreamReads(storage, node);
     this.states =
         new StateReads(
             system, storage, new DurableStateStorage(system, store), logs, settings, clocks);
@@ -267,9 +265,18 @@ public final class Feed {
     FeedPages pages = pages(filter, use);
     Function<FeedRange, Source<FeedRow, NotUsed>> logged =
         part -> logRows(unseen(filter, seen), part).via(pages);
-    return range.begin().streams() == null
-        ? logged.apply(range)
-        : streams.read(range, new StreamReads.Reader(filter, use, seen, pages, logged));
+    if (range.begin().streams() == null) {
+      return logged.apply(range);
+    }
+    Function<Tables, StreamGroups> groups =
+        tables -> new StreamGroups(storage, tables, use, filter, settings.maxParallelReads());
+    return Source.lazyCompletionStageSource(
+            () ->
+                StreamReads.begin(storage, node, new StreamReads.Reader(range, filter, seen))
+                    .thenCombine(
+                        storage.connect().thenApply(groups),
+                        (streams, scan) -> streams.rows(scan, pages, logged)))
+        .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
   private static Use use(boolean ends) {

@@ -7,10 +7,14 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.Tables;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.FirstRows;
 import io.holdfast.internal.cassandra.events.StoredStream;
+import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.TableScan;
+import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.Revocation;
 import io.holdfast.internal.fence.ScannedStreams;
@@ -65,21 +69,25 @@ final class StreamGroups {
   private record Group(Map<String, StreamOwnership> streams, boolean isDense) {}
 
   private final CassandraStorage storage;
+  private final Tables tables;
   private final FirstRows firstRows;
   private final FeedFilter filter;
   private final int maxStreams;
 
-  StreamGroups(CassandraStorage storage, FirstRows firstRows, FeedFilter filter, int maxStreams) {
+  StreamGroups(CassandraStorage storage, Tables tables, Use use, FeedFilter filter, int maxStreams) {
     this.storage = storage;
-    this.firstRows = firstRows;
+    this.tables = tables;
+    this.firstRows = tables.events().firstRows(use);
     this.filter = filter;
     this.maxStreams = maxStreams;
   }
 
-  /** The streams of a scan that the filter includes, in its order. Run it once. */
-  Source<List<Stream>, NotUsed> read(TableScan<StoredStream> scan) {
+  /** The streams from a place on that the filter includes. Run it once. */
+  Source<List<Stream>, NotUsed> read(StreamPlace begin) {
     return Source.<TableScan<StoredStream>, List<StoredStream>>unfoldAsync(
-            scan,
+            begin.equals(StreamPlace.BEGINNING)
+                ? tables.streams().scan(TokenRange.part(0, 1))
+                : tables.streams().scanFrom(begin.persistenceId()),
             pages ->
                 StorageException.withoutEffect(pages.next())
                     .thenApply(
@@ -161,12 +169,12 @@ final class StreamGroups {
 
     @Override
     public CompletionStage<List<Revocation>> readRevocations(Map<String, UUID> writers) {
-      return storage.with(tables -> tables.revocations().read(writers));
+      return storage.with(now -> now.revocations().read(writers));
     }
 
     @Override
     public CompletionStage<Map<String, StreamOwnership>> readOwnerships() {
-      return storage.with(tables -> tables.streams().read(ids, isDense));
+      return storage.with(now -> now.streams().read(ids, isDense));
     }
   }
 }

@@ -7,15 +7,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
-import io.holdfast.internal.cassandra.events.FirstRows;
-import io.holdfast.internal.cassandra.events.StoredStream;
-import io.holdfast.internal.cassandra.session.ReadBudget.Use;
-import io.holdfast.internal.cassandra.table.TableScan;
-import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.StreamPlace;
+import io.holdfast.internal.fence.FenceStorage;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.metrics.Quantity;
@@ -38,7 +33,7 @@ import org.apache.pekko.stream.javadsl.Source;
 /**
  * Reads the streams for readers that want every stored event, whether or not a log has it. Such a
  * reader has a position in each log. It reads all streams first, and then the logs from these
- * positions on. Thread-safe.
+ * positions on. For one run of a source.
  *
  * <p>No event is missed. If the entry of a batch is after the positions, the reader gets the batch
  * from the logs. If it is before them, the batch was in its stream before any stream was read
@@ -49,85 +44,80 @@ import org.apache.pekko.stream.javadsl.Source;
  * show that they are settled, the rest of that stream is read by itself.
  *
  * <p>Events that are logged while the streams are read come from their stream and from a log.
+ *
+ * <p>Only {@link #rows} needs Pekko. A simulation calls the same steps in the same order.
  */
 final class StreamReads {
   /** The delay before the next look at a stream that is being claimed. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  private final LogCursor.Node node;
-  private final CassandraStorage storage;
-  private final Logs logs;
-  private final SettledReads settledReads;
-
-  StreamReads(CassandraStorage storage, LogCursor.Node node) {
-    this.node = node;
-    this.storage = storage;
-    this.logs = node.logs();
-    this.settledReads = new SettledReads(storage);
-  }
-
   /**
    * The parts of one run of a source.
    *
-   * @param seen remembers the streams that were read
-   * @param pages reads the events of single streams
-   * @param logged reads the events of the logs
-   */
-  record Reader(
-      FeedFilter filter,
-      Use use,
-      SeenStreams seen,
-      FeedPages pages,
-      Function<FeedRange, Source<FeedRow, NotUsed>> logged) {}
-
-  /**
-   * Reads the streams that the reader has not read yet, and then the logs.
-   *
    * @param range begins in the streams
+   * @param seen remembers the streams that were read
    */
-  Source<FeedRow, NotUsed> read(FeedRange range, Reader reader) {
-    StreamPlace begin = requireNonNull(range.begin().streams(), "streams");
-    return Source.lazyCompletionStageSource(
-            () ->
-                logs.readWriters()
-                    .thenCompose(known -> logs.check(range.begin()))
-                    .thenCompose(
-                        writers ->
-                            scan(begin)
-                                .thenCombine(
-                                    storage
-                                        .connect()
-                                        .thenApply(
-                                            tables -> tables.events().firstRows(reader.use())),
-                                    new Run(begin, range, reader, writers)::rows)))
-        .mapMaterializedValue(ignored -> NotUsed.getInstance());
-  }
-
-  private CompletionStage<TableScan<StoredStream>> scan(StreamPlace begin) {
-    return storage
-        .connect()
-        .thenApply(
-            tables ->
-                begin.equals(StreamPlace.BEGINNING)
-                    ? tables.streams().scan(TokenRange.part(0, 1))
-                    : tables.streams().scanFrom(begin.persistenceId()));
-  }
+  record Reader(FeedRange range, FeedFilter filter, SeenStreams seen) {}
 
   /**
    * @param scanned the part of the stream that was read with its group
    * @param settled the whole stream
    */
-  private record FoundStream(StreamGroups.Stream scanned, SettledStream settled) {}
+  record FoundStream(StreamGroups.Stream scanned, SettledStream settled) {}
 
-  private CompletionStage<List<FoundStream>> find(
-      List<StreamGroups.Stream> group, FeedRange range, WaitListener waits) {
+  private final SettledReads settledReads;
+  private final LogCursor.Node node;
+  private final Reader reader;
+  private final FeedRange range;
+  private final StreamPlace begin;
+  private final KnownWriters writers;
+
+  private StreamReads(
+      FenceStorage<?> storage, LogCursor.Node node, Reader reader, KnownWriters writers) {
+    this.settledReads = new SettledReads(storage);
+    this.node = node;
+    this.reader = reader;
+    this.range = reader.range();
+    this.begin = requireNonNull(range.begin().streams(), "streams");
+    this.writers = writers;
+  }
+
+  /** Begins a run, if the reader's positions belong to the logs. */
+  static CompletionStage<StreamReads> begin(
+      FenceStorage<?> storage, LogCursor.Node node, Reader reader) {
+    return node.logs()
+        .readWriters()
+        .thenCompose(known -> node.logs().check(reader.range().begin()))
+        .thenApply(writers -> new StreamReads(storage, node, reader, writers));
+  }
+
+  /**
+   * Reads the streams that the reader has not read yet, and then the logs.
+   *
+   * @param pages reads the events of single streams
+   * @param logged reads the events of the logs
+   */
+  Source<FeedRow, NotUsed> rows(
+      StreamGroups groups, FeedPages pages, Function<FeedRange, Source<FeedRow, NotUsed>> logged) {
+    return Source.fromMaterializer(
+            (materializer, attributes) ->
+                groups.read(begin).mapAsync(1, group -> find(group, WaitListener.in(attributes))))
+        .mapMaterializedValue(ignored -> NotUsed.getInstance())
+        // In lists, since each element of an inner source costs a message.
+        .flatMapConcat(group -> events(group, pages))
+        .mapConcat(events -> events)
+        .concatLazy(Source.lazyCompletionStageSource(() -> rest().thenApply(logged)));
+  }
+
+  /** Waits until all streams of a group are settled. */
+  CompletionStage<List<FoundStream>> find(List<StreamGroups.Stream> group, WaitListener waits) {
     CompletionStage<List<FoundStream>> all = completedFuture(new ArrayList<>(group.size()));
     for (StreamGroups.Stream stream : group) {
       all =
           all.thenCombine(
               stream.settled().complete()
                   ? completedFuture(stream.settled())
-                  : settle(stream.persistenceId(), range, waits),
+                  : settle(stream.persistenceId(), waits),
               (found, settled) -> {
                 found.add(new FoundStream(stream, settled));
                 return found;
@@ -136,8 +126,7 @@ final class StreamReads {
     return all;
   }
 
-  private CompletionStage<SettledStream> settle(
-      String persistenceId, FeedRange range, WaitListener waits) {
+  private CompletionStage<SettledStream> settle(String persistenceId, WaitListener waits) {
     CompletableFuture<SettledStream> result = new CompletableFuture<>();
     look(
         persistenceId,
@@ -162,99 +151,72 @@ final class StreamReads {
             });
   }
 
-  /** One run of a source. */
-  private final class Run {
-    private final StreamPlace begin;
-    private final FeedRange range;
-    private final Reader reader;
-    private final KnownWriters writers;
-
-    Run(StreamPlace begin, FeedRange range, Reader reader, KnownWriters writers) {
-      this.begin = begin;
-      this.range = range;
-      this.reader = reader;
-      this.writers = writers;
+  /** The events of a group that have not been used, one stream after the other. */
+  private Source<List<FeedRow>, NotUsed> events(List<FoundStream> group, FeedPages pages) {
+    List<FeedRow> read = new ArrayList<>();
+    List<WantedRow> unread = new ArrayList<>();
+    Map<String, Integer> order = new HashMap<>();
+    for (FoundStream stream : group) {
+      order.put(stream.scanned().persistenceId(), order.size());
+      add(stream, read, unread);
     }
-
-    Source<FeedRow, NotUsed> rows(TableScan<StoredStream> scan, FirstRows firstRows) {
-      StreamGroups groups =
-          new StreamGroups(storage, firstRows, reader.filter(), node.settings().maxParallelReads());
-      return Source.fromMaterializer(
-              (materializer, attributes) ->
-                  groups
-                      .read(scan)
-                      .mapAsync(1, group -> find(group, range, WaitListener.in(attributes))))
-          .mapMaterializedValue(ignored -> NotUsed.getInstance())
-          // In lists, since each element of an inner source costs a message.
-          .flatMapConcat(this::events)
-          .mapConcat(events -> events)
-          .concatLazy(Source.lazyCompletionStageSource(this::continueInLogs));
+    node.measurements().add(Quantity.FEED_EVENTS, read.size());
+    if (unread.isEmpty()) {
+      return Source.single(read);
     }
+    return Source.from(read)
+        .mergeSorted(
+            Source.single(unread).via(pages),
+            Comparator.<FeedRow>comparingInt(
+                    event -> requireNonNull(order.get(event.row().persistenceId())))
+                .thenComparingLong(event -> event.row().sequenceNr()))
+        .map(List::of);
+  }
 
-    /** The events of a group that have not been used, one stream after the other. */
-    private Source<List<FeedRow>, NotUsed> events(List<FoundStream> group) {
-      List<FeedRow> read = new ArrayList<>();
-      List<WantedRow> unread = new ArrayList<>();
-      Map<String, Integer> order = new HashMap<>();
-      for (FoundStream stream : group) {
-        order.put(stream.scanned().persistenceId(), order.size());
-        add(stream, read, unread);
-      }
-      node.measurements().add(Quantity.FEED_EVENTS, read.size());
-      if (unread.isEmpty()) {
-        return Source.single(read);
-      }
-      return Source.from(read)
-          .mergeSorted(
-              Source.single(unread).via(reader.pages()),
-              Comparator.<FeedRow>comparingInt(
-                      event -> requireNonNull(order.get(event.row().persistenceId())))
-                  .thenComparingLong(event -> event.row().sequenceNr()))
-          .map(List::of);
+  /** Adds the unused events of a stream: those that its group has read, and the later ones. */
+  void add(FoundStream stream, List<FeedRow> read, List<WantedRow> unread) {
+    SettledStream settled = stream.settled();
+    String id = stream.scanned().persistenceId();
+    long used = id.equals(begin.persistenceId()) ? begin.sequenceNr() : 0;
+    long first = 1 + Math.max(used, settled.deletedTo());
+    long scannedTo = stream.scanned().settled().sequenceNr();
+    long last = Math.max(scannedTo, settled.sequenceNr());
+    if (first > last) {
+      return;
     }
-
-    private void add(FoundStream stream, List<FeedRow> read, List<WantedRow> unread) {
-      SettledStream settled = stream.settled();
-      String id = stream.scanned().persistenceId();
-      long used = id.equals(begin.persistenceId()) ? begin.sequenceNr() : 0;
-      long first = 1 + Math.max(used, settled.deletedTo());
-      long scannedTo = stream.scanned().settled().sequenceNr();
-      long last = Math.max(scannedTo, settled.sequenceNr());
-      if (first > last) {
-        return;
-      }
-      // These events stand for a batch. Nobody asks for its epoch, types and tags.
-      LogEntry events = new LogEntry(id, first, last, 0, Set.of(), Set.of());
-      reader.seen().add(events);
-      LongFunction<FeedOffset> offsets =
-          sequenceNr ->
-              FeedPosition.of(range.begin().withStreams(new StreamPlace(id, sequenceNr)))
-                  .in(range.storeId());
-      for (EventRow event : stream.scanned().events()) {
-        if (event.sequenceNr() >= first
-            && event.sequenceNr() <= scannedTo
-            && reader.filter().includes(id, event.type(), event.tags())) {
-          read.add(new FeedRow(event, offsets.apply(event.sequenceNr())));
-        }
-      }
-      if (scannedTo < last) {
-        unread.add(
-            new WantedRow(
-                (part, sequenceNr) -> offsets.apply(sequenceNr),
-                offsets.apply(last),
-                List.of(new EntryPart(events, 0, Math.max(first, scannedTo + 1)))));
+    // These events stand for a batch. Nobody asks for its epoch, types and tags.
+    LogEntry events = new LogEntry(id, first, last, 0, Set.of(), Set.of());
+    reader.seen().add(events);
+    LongFunction<FeedOffset> offsets =
+        sequenceNr ->
+            FeedPosition.of(range.begin().withStreams(new StreamPlace(id, sequenceNr)))
+                .in(range.storeId());
+    for (EventRow event : stream.scanned().events()) {
+      if (event.sequenceNr() >= first
+          && event.sequenceNr() <= scannedTo
+          && reader.filter().includes(id, event.type(), event.tags())) {
+        read.add(new FeedRow(event, offsets.apply(event.sequenceNr())));
       }
     }
-
-    private CompletionStage<Source<FeedRow, NotUsed>> continueInLogs() {
-      return logs.readWriters()
-          .thenApply(
-              now -> {
-                if (now != writers) {
-                  throw Logs.listReplaced();
-                }
-                return reader.logged().apply(range.withoutStreams());
-              });
+    if (scannedTo < last) {
+      unread.add(
+          new WantedRow(
+              (part, sequenceNr) -> offsets.apply(sequenceNr),
+              offsets.apply(last),
+              List.of(new EntryPart(events, 0, Math.max(first, scannedTo + 1)))));
     }
+  }
+
+  /** The range in the logs that follows the last stream. */
+  CompletionStage<FeedRange> rest() {
+    return node.logs()
+        .readWriters()
+        .thenApply(
+            now -> {
+              if (now != writers) {
+                throw Logs.listReplaced();
+              }
+              return range.withoutStreams();
+            });
   }
 }

@@ -18,12 +18,22 @@ import org.junit.jupiter.params.provider.EnumSource;
  * order, and no event that vanishes. It must do so also while the disk is full.
  *
  * <p>Left to the search of the fence: replicas and transactions. Tested live: lanes, copies, merged
- * offsets, the reads of events, and the groups of {@link StreamReads}.
+ * offsets, the reads of events, and {@link StreamGroups}.
  *
- * <p>{@code -Dholdfast.feed.seeds=N} runs more seeds. A failing seed prints its history.
+ * <p>The slow tier runs the same seeds with and without the planted bugs, and each bug must show
+ * within them. If one does not, make its situation more likely, or raise the number of seeds.
+ *
+ * <p>{@code -Dholdfast.feed.seeds=N} sets that number, and {@code -Dholdfast.test.first-seed=S} the
+ * first seed. A failing seed prints its history.
  */
 class FeedSimulationTest {
-  private static final int FAST_SEEDS = 30;
+  private static final long FIRST_SEED = Long.getLong("holdfast.test.first-seed", 0);
+  private static final long SEEDS = Long.getLong("holdfast.feed.seeds", 1_000);
+  private static final int FAST_SEEDS = 10;
+
+  private static LongStream seeds() {
+    return LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+  }
 
   private static OptionalLong firstFailing(LongStream seeds, Bug bug) {
     return seeds.filter(seed -> new FeedWorld(seed, bug, false).run().isPresent()).findFirst();
@@ -38,20 +48,22 @@ class FeedSimulationTest {
 
   @Test
   void findsNoViolation() {
-    assertNoViolation(LongStream.range(0, FAST_SEEDS));
+    assertNoViolation(seeds().limit(FAST_SEEDS));
   }
 
   @Test
   @Tag("slow")
   void findsNoViolationWithMoreSeeds() {
-    assertNoViolation(LongStream.range(FAST_SEEDS, Long.getLong("holdfast.feed.seeds", 500)));
+    assertNoViolation(seeds());
   }
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   @Tag("slow")
   void findsThePlantedBug(Bug bug) {
-    long seed = firstFailing(LongStream.range(0, 3_000), bug).orElseThrow();
+    OptionalLong failing = firstFailing(seeds(), bug);
+    assertThat(failing).as("a seed with %s, of %s from %s", bug, SEEDS, FIRST_SEED).isPresent();
+    long seed = failing.orElseThrow();
     System.out.println(
         bug + ", seed " + seed + ": " + new FeedWorld(seed, bug, false).run().orElseThrow());
   }

@@ -12,11 +12,8 @@ import io.holdfast.internal.feed.FeedWorld.Bug;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.StreamPlace;
-import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.writerlog.LogEntry;
-import io.holdfast.internal.writerlog.RegisteredWriter;
-import io.holdfast.internal.writerlog.StoredBatch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,8 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * A consumer of a real {@link LogCursor} in a {@link FeedWorld}, which checks all that it gets. It
- * filters no duplicates, like a reader that has seen too many streams.
+ * A consumer of the real {@link StreamReads} and {@link LogCursor} in a {@link FeedWorld}, which
+ * checks all that it gets. It filters no duplicates, like a reader that has seen too many streams.
  */
 final class SimulatedReader {
   private static final String STORE = "0123456789abcdef";
@@ -125,7 +122,7 @@ final class SimulatedReader {
           Map<String, Long> owed = new TreeMap<>(world.acknowledged);
           resolve()
               .thenCompose(begin -> end().thenApply(end -> new FeedRange(STORE, begin, end)))
-              .thenCompose(range -> readStreams(range, 0))
+              .thenCompose(this::readStreams)
               .thenAccept(range -> new Run(range, owed).cursor.start())
               .exceptionally(
                   failure -> {
@@ -177,49 +174,11 @@ final class SimulatedReader {
             });
   }
 
-  /** The loop of {@link StreamReads}, without its groups. */
-  private CompletionStage<FeedRange> readStreams(FeedRange range, int index) {
-    StreamPlace place = range.begin().streams();
-    if (place == null || index == FeedWorld.STREAMS.size()) {
-      return completedFuture(place == null ? range : range.withoutStreams());
-    }
-    String id = FeedWorld.STREAMS.get(index);
-    if (!delivered.containsKey(id) || id.compareTo(place.persistenceId()) < 0) {
-      return readStreams(range, index + 1);
-    }
-    return new SettledReads(process.storage)
-        .readBeforeLogs(id)
-        .thenCompose(
-            stream -> {
-              if (!stream.complete() && world.bug != Bug.A_REBUILD_LEAVES_OUT_A_BATCH_IN_DOUBT) {
-                return process
-                    .clocks
-                    .pause(SECOND)
-                    .thenCompose(passed -> readStreams(range, index));
-              }
-              LogPositions after =
-                  world
-                      .keyspace
-                      .revokedTail(id)
-                      .filter(batch -> world.bug == Bug.A_REBUILD_REWINDS_TO_A_REVOKED_BATCH)
-                      .map(batch -> rewound(range.begin(), batch))
-                      .orElse(range.begin());
-              long used = id.equals(place.persistenceId()) ? place.sequenceNr() : 0;
-              for (long next = used + 1; next <= stream.sequenceNr(); next++) {
-                deliver(id, next, FeedPosition.of(after.withStreams(new StreamPlace(id, next))));
-              }
-              return readStreams(new FeedRange(STORE, after, range.end()), index + 1);
-            });
-  }
-
-  private LogPositions rewound(LogPositions positions, StoredBatch batch) {
-    RegisteredWriter writer =
-        world.keyspace.writers.stream()
-            .filter(one -> one.id().equals(batch.writer()))
-            .findAny()
-            .orElseThrow();
-    return positions.withLogFrom(
-        writer.number(), batch.logPosition(), writer.end().orElse(Long.MAX_VALUE));
+  /** Returns the range that is left for the logs. */
+  private CompletionStage<FeedRange> readStreams(FeedRange range) {
+    return range.begin().streams() == null
+        ? completedFuture(range)
+        : new SimulatedScan(world, node, this::deliver).read(range, delivered.keySet());
   }
 
   private void deliver(String id, long sequenceNr, FeedOffset after) {
