@@ -93,7 +93,10 @@ public final class ReliabilityPage {
             violations(runs));
   }
 
-  /** The last day's runs that have measured waits with the usual settings. */
+  /**
+   * The last day's runs that have measured waits with the usual settings. A day without a measured
+   * kill does not replace one with it: a run may have spent its time on scheduled steps.
+   */
   private List<RunResult> current() {
     List<RunResult> measured =
         runs.stream()
@@ -101,9 +104,16 @@ public final class ReliabilityPage {
             .filter(run -> run.settings().getOrDefault("overrides", "").isEmpty())
             .filter(run -> !run.setting("faults").contains("STALE_OWNERS"))
             .toList();
+    List<RunResult> withKills = measured.stream().filter(ReliabilityPage::measuresKill).toList();
+    List<RunResult> best = withKills.isEmpty() ? measured : withKills;
     return measured.stream()
-        .filter(run -> day(run).equals(day(measured.get(measured.size() - 1))))
+        .filter(run -> day(run).equals(day(best.get(best.size() - 1))))
         .toList();
+  }
+
+  private static boolean measuresKill(RunResult run) {
+    return run.faultTimes().stream()
+        .anyMatch(fault -> fault.kind().equals("kill") && fault.affected() != null);
   }
 
   private static String waits(List<RunResult> current) {
