@@ -13,9 +13,11 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bodies that arrive slowly, and bodies that are handled slowly. */
+@Tag("slow")
 class PaceTest {
   private static final ActorSystem SYSTEM =
       ActorSystem.create(

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The setting {@code holdfast.feed.retention}, and subscriptions that are behind. */
+@Tag("slow")
 class LogRetentionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -128,7 +129,6 @@ class LogRetentionTest {
 
   /** The clock of this node is an hour ahead, that of another node is right. */
   @Test
-  @Tag("slow")
   void doesNotFollowAClockThatIsAhead() {
     append(2);
     WriterList writers = new WriterList(storage);
