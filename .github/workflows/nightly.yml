@@ -49,7 +49,7 @@ jobs:
             target/evidence/
             target/release/*.log
             **/target/surefire-reports/
-            **/target/released-suites/*/output.log
+            **/target/released-suites/*/*.log
 
   # Versions that the build does not test: see docs/upgrading.md.
   versions:

@@ -18,6 +18,9 @@ class FormerHttpSuitesTest {
       Path.of("src/test/java/io/holdfast/sample/http/InMemoryNode.java");
   private static final String CLASSES = ".*\\.http\\.\\w+Test";
 
+  /** These tests are slow only because their nodes are processes. */
+  private static final String API = ".*\\.(Api|DamageApi)Test";
+
   private static ReleasedSuite suite(Release release) {
     return new ReleasedSuite(release, "sample-app", List.of(CLASSES), List.of(FIXTURE), List.of());
   }
@@ -25,7 +28,7 @@ class FormerHttpSuitesTest {
   @Test
   @Tag("released")
   void theFastOnesOfTheLatestReleaseDifferOnlyAsListed() throws Exception {
-    assertThat(suite(Release.latest()).surprisesInFastTests()).isEmpty();
+    assertThat(suite(Release.latest()).surprisesWithSlowTestsOf(API)).isEmpty();
   }
 
   @ParameterizedTest

@@ -435,6 +435,9 @@ class FeedTest {
     store("early", 1, 3);
     restart();
     store("early-too", 1, 3);
+    // An event of the same millisecond counts as stored since that time.
+    long stored = System.currentTimeMillis();
+    await().until(() -> System.currentTimeMillis() > stored);
     Instant time = Instant.now();
     List<String> followed = new CopyOnWriteArrayList<>();
     KillSwitch stop = reader.follow(texts(FeedOffset.now()), followed);

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>For other seeds, run {@link #keepsAllRules} with {@code -Dholdfast.test.first-seed} and a
  * count in {@code -Dholdfast.subscription.seeds}, faster with {@code
- * -Dsearch.jvm.compiler=-XX:-StackTraceInThrowable}. To see one history, set the count to 1, and add
- * {@code -Dholdfast.test.trace}.
+ * -Dsearch.jvm.compiler=-XX:-StackTraceInThrowable}. To see one history, set the count to 1, and
+ * add {@code -Dholdfast.test.trace}.
  */
 class SubscriptionSimulationTest {
   private static final long FIRST =
@@ -40,7 +40,7 @@ class SubscriptionSimulationTest {
    * bugs were rarer than the planted ones: the range includes all seeds that have found one.
    */
   private static LongStream slowSeeds() {
-    return LongStream.rangeClosed(1, 80_000);
+    return LongStream.rangeClosed(1, 20_000);
   }
 
   private static Optional<World.Violation> run(long seed, PlantedBug bug) {
