@@ -105,8 +105,8 @@ final class Database {
   }
 
   /**
-   * Mends the tables of an earlier release. That may take longer than any caller waits, so all share
-   * one attempt on a thread of its own. If it fails, the next check names the statements.
+   * Mends the tables of an earlier release. That may take longer than any caller waits, so all
+   * share one attempt on a thread of its own. If it fails, the next check names the statements.
    */
   private synchronized Future<?> upgrade() {
     if (upgrade.isDone()) {

@@ -74,7 +74,8 @@ final class StreamGroups {
   private final FeedFilter filter;
   private final int maxStreams;
 
-  StreamGroups(CassandraStorage storage, Tables tables, Use use, FeedFilter filter, int maxStreams) {
+  StreamGroups(
+      CassandraStorage storage, Tables tables, Use use, FeedFilter filter, int maxStreams) {
     this.storage = storage;
     this.tables = tables;
     this.firstRows = tables.events().firstRows(use);

@@ -269,9 +269,7 @@ class UnknownThenReadTest {
       await().until(() -> REQUESTS.stream().anyMatch(CqlRequest.EVENT_WRITE.of(stream)));
     }
     gate.holdNoMore();
-    get(
-        Patterns.gracefulStop(
-            hostsRegion, Patience.LIMIT, ShardRegion.gracefulShutdownInstance()));
+    get(Patterns.gracefulStop(hostsRegion, Patience.LIMIT, ShardRegion.gracefulShutdownInstance()));
 
     assertThat(types(old)).containsExactly("Placed");
     assertThat(types(fresh)).isEmpty();

@@ -170,7 +170,8 @@ class OneCallAtATimeTest {
         start(DurableSubscription.named("payments").handlerTimeout(SHORT), new Handler());
     get(begun);
 
-    failure(subscription.awaitHandled("order", 1, SHORT.multipliedBy(3)), NotHandledException.class);
+    failure(
+        subscription.awaitHandled("order", 1, SHORT.multipliedBy(3)), NotHandledException.class);
     awaitOverdue(subscription);
 
     assertEndsWithoutOverlap(subscription, "order@1");
