@@ -68,6 +68,17 @@ class StoreLockTest {
     }
   }
 
+  /** A change of the table has the same effect as a full cache of prepared statements. */
+  @Test
+  void aStoppedNodeIsGoneEvenIfCassandraHasForgottenItsStatements() throws Exception {
+    try (Application node = start()) {
+      get(node.store().ready());
+      UnseenNodes.awaitRecords(CASSANDRA.session(), tool.keyspace());
+      execute("ALTER TABLE %s.nodes WITH gc_grace_seconds = 10801");
+    }
+    assertDone(run(REPAIR));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
   void anUnseenOwnerAcknowledgesNothing(String feed) throws Exception {

@@ -436,8 +436,9 @@ final class CassandraConnection {
           syncWatch.cancel();
           stopListening.run();
           if (opened != shared) {
-            // Does not wait for the driver, which takes two seconds to end its threads.
-            opened.closeAsync();
+            // A closing session could not prepare the node's last statements again. Nobody waits
+            // for the driver, which takes two seconds to end its threads.
+            leave().thenRun(opened::closeAsync);
           }
         };
     SchemaSetup setup = new SchemaSetup(opened, settings, demands, replication);
@@ -527,13 +528,16 @@ final class CassandraConnection {
   private CompletionStage<Void> close() {
     closed = true;
     tell(CompletableFuture.failedFuture(isShutDown()), false);
-    Presence entered = presence;
-    CompletionStage<Void> left =
-        entered == null ? CompletableFuture.completedFuture(null) : entered.leave();
+    CompletionStage<Void> left = leave();
     Runnable end = release;
     if (end != null) {
       end.run();
     }
     return left;
+  }
+
+  private CompletionStage<Void> leave() {
+    Presence entered = presence;
+    return entered == null ? CompletableFuture.completedFuture(null) : entered.leave();
   }
 }
