@@ -32,18 +32,22 @@ public record NodeLimits(
 
   private static final int HEAP_PER_STREAM = 16 << 10;
   private static final int MOST_STREAMS = 100_000_000;
-  private static final int AUTO_QUEUED_CALLS = 50_000;
+
+  /** The default. A user who sets a shorter queue wants a quick refusal, also in a burst. */
+  private static final int LONG_QUEUE = 50_000;
 
   static NodeLimits of(Section section, String path) {
-    boolean allowsBursts = section.text("max-queued-calls").equals("auto");
+    int maxQueuedCalls = section.integer("max-queued-calls", 0, 10_000_000);
     return new NodeLimits(
         path,
         section.text("max-active-streams").equals("auto")
             ? (int) Math.min(MOST_STREAMS, HEAP / HEAP_PER_STREAM)
             : section.integer("max-active-streams", 1, MOST_STREAMS),
         section.integer("max-concurrent-calls", 1, 1_000_000),
-        allowsBursts ? AUTO_QUEUED_CALLS : section.integer("max-queued-calls", 0, 10_000_000),
-        allowsBursts ? section.positiveTime("append-timeout").dividedBy(6) : Duration.ZERO,
+        maxQueuedCalls,
+        maxQueuedCalls < LONG_QUEUE
+            ? Duration.ZERO
+            : section.positiveTime("append-timeout").dividedBy(6),
         section.text("max-call-bytes").equals("auto")
             ? HEAP / 4
             : section.bytes("max-call-bytes", 1 << 20, Integer.MAX_VALUE));

@@ -8,8 +8,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.entity.StreamEntitySettings;
+import io.holdfast.test.Release;
 import io.holdfast.test.Released;
 import java.io.File;
 import java.util.stream.Stream;
@@ -33,6 +35,18 @@ class ReleasedSettingsTest {
   void noNameIsGone() {
     Config reference = ConfigFactory.parseResources("reference.conf").getConfig("holdfast");
     RELEASED.check(names("holdfast", reference.withFallback(FormerSettings.NAMES).root()).toList());
+  }
+
+  /** A program may read a default, as with {@code Config.getInt}. */
+  @Test
+  void eachNumberOfTheLatestReleaseIsStillANumber() {
+    Config reference = ConfigFactory.defaultReference().getConfig("holdfast");
+    Config released =
+        ConfigFactory.parseFile(new File("src/test/released", Release.latest() + ".conf"));
+    assertThat(released.getConfig("holdfast").entrySet())
+        .filteredOn(setting -> setting.getValue().valueType() == ConfigValueType.NUMBER)
+        .isNotEmpty()
+        .allSatisfy(setting -> assertThat(reference.getNumber(setting.getKey())).isNotNull());
   }
 
   @Test
