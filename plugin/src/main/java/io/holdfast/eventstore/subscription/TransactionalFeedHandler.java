@@ -17,7 +17,8 @@ import java.util.concurrent.CompletionStage;
  * call lasts until its stage has completed; after a {@linkplain
  * DurableSubscriptionBuilder#handlerTimeout timeout} or an {@linkplain
  * DurableSubscription#interrupt interrupt}, until its method has returned. The replay of a parked
- * event is a call for the instance that has the event's stream.
+ * event takes its turn with the instance that has the event's stream. Its batch names no instance,
+ * so give replays a connection of their own if there are several instances.
  */
 public interface TransactionalFeedHandler {
   /**

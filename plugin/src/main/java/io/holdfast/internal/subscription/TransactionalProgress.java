@@ -17,20 +17,30 @@ import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The progress of an application's own {@link TransactionalFeedHandler}. */
+/**
+ * The progress of an application's own {@link TransactionalFeedHandler}.
+ *
+ * @param waitingReads by instance. All queries that wait for a transaction share a read, or their
+ *     reads would delay the next transaction
+ */
 record TransactionalProgress(
-    LocalSubscription local, TransactionalFeedHandler handler, boolean allowsOverlap)
+    LocalSubscription local,
+    TransactionalFeedHandler handler,
+    boolean allowsOverlap,
+    Map<Integer, SharedRead<Optional<String>>> waitingReads)
     implements ProgressStore {
   /** The most instances whose offsets a handler must store in one string. */
   private static final int MAX_MERGED = 32;
 
   TransactionalProgress(LocalSubscription local, TransactionalFeedHandler handler) {
-    this(local, handler, handler.allowsOverlappingCalls());
+    this(local, handler, handler.allowsOverlappingCalls(), new ConcurrentHashMap<>());
   }
 
   @Override
@@ -62,8 +72,14 @@ record TransactionalProgress(
   @Override
   public CompletionStage<Optional<Position>> read(
       Subscription definition, int instance, Optional<Progress> reported) {
-    return text(instance)
-        .thenApply(text -> OffsetText.parse(text).of(definition, instance).map(Position::new));
+    CompletionStage<Optional<String>> stored =
+        allowsOverlap
+            ? text(instance)
+            : waitingReads
+                .computeIfAbsent(instance, one -> new SharedRead<>(() -> text(one)))
+                .get();
+    return stored.thenApply(
+        text -> OffsetText.parse(text).of(definition, instance).map(Position::new));
   }
 
   @Override

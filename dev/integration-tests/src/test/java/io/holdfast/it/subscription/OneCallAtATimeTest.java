@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -138,6 +139,41 @@ class OneCallAtATimeTest {
 
     assertEndsWithoutOverlap(subscription, "order@1", "order@2");
     get(handled);
+  }
+
+  @Test
+  void questionsThatHaveWaitedShareTheirReads() {
+    AtomicInteger reads = new AtomicInteger();
+    AtomicInteger readsBeforeLastEvent = new AtomicInteger();
+    holdNextTransaction();
+    pay();
+    pay();
+    DurableSubscription subscription =
+        start(
+            DurableSubscription.named("payments"),
+            new Handler() {
+              @Override
+              public CompletionStage<Optional<String>> offset(int instance) {
+                reads.incrementAndGet();
+                return super.offset(instance);
+              }
+
+              @Override
+              public CompletionStage<?> handle(FeedBatch batch) {
+                if (!batch.events().isEmpty()) {
+                  readsBeforeLastEvent.set(reads.get());
+                }
+                return super.handle(batch);
+              }
+            });
+    get(begun);
+    int before = reads.get();
+
+    Stream.generate(subscription::status).limit(200).toList().forEach(Stages::get);
+
+    released.complete(null);
+    await().until(() -> ledger.events.all().size() == 2);
+    assertThat(readsBeforeLastEvent.get() - before).isLessThan(100);
   }
 
   @Test
