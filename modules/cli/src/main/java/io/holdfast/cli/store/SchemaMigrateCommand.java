@@ -88,7 +88,8 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
     if (raises) {
       changes.add(
           "The schema version is changed. All nodes of earlier builds must have ended, and cannot"
-              + " start any more. Nodes of this build may go on running.");
+              + " start any more."
+              + (areNodesStopped ? "" : " Nodes of this build may go on running."));
     }
     confirmation.require(changes.toString(), this::tell);
   }
