@@ -39,8 +39,10 @@
     <module>modules/cassandra-distribution</module>
     <module>modules/embedded-cassandra</module>
     <module>plugin</module>
+    <module>modules/workflows</module>
     <module>modules/testkit</module>
     <module>modules/jdbc</module>
+    <module>modules/kafka</module>
     <module>modules/spring-boot-starter</module>
     <module>modules/cli</module>
     <module>modules/testkit-in-memory</module>
@@ -85,6 +87,7 @@
     <byte-buddy.version>1.18.14</byte-buddy.version>
     <progressbar.version>0.10.2</progressbar.version>
     <cloudevents.version>4.0.1</cloudevents.version>
+    <kafka.version>4.3.2</kafka.version>
     <protobuf.version>4.33.6</protobuf.version>
     <tink.version>1.24.0</tink.version>
     <spring-boot.version>3.5.7</spring-boot.version>
@@ -202,6 +205,16 @@
       <dependency>
         <groupId>io.holdfast</groupId>
         <artifactId>holdfast-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-workflows</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-kafka</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -393,6 +406,21 @@
         <groupId>io.cloudevents</groupId>
         <artifactId>cloudevents-json-jackson</artifactId>
         <version>${cloudevents.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cloudevents</groupId>
+        <artifactId>cloudevents-kafka</artifactId>
+        <version>${cloudevents.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-test-common-runtime</artifactId>
+        <version>${kafka.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.crypto.tink</groupId>

@@ -27,6 +27,10 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      # .ci/run installs MySQL with it.
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0

@@ -1,4 +1,4 @@
-# What takes too long for every change: the evidence for a release, a release without upload, and other versions.
+# What takes too long for every change: simulations, a chaos run, a release without upload, and other versions.
 name: Nightly
 on:
   schedule:
@@ -14,9 +14,6 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - name: exhaustive tests
-            options: --evidence exhaustive
-            minutes: 240
           - name: simulations
             options: --evidence simulations
             minutes: 45

@@ -51,6 +51,14 @@
       <artifactId>holdfast-jdbc</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-workflows</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-kafka</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId>
     </dependency>
@@ -61,6 +69,19 @@
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Over JMX, Cassandra reports the status of a repair as a list of this library. -->
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <version>32.0.1-jre</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- What Holdfast is measured against. It runs in a process of its own, and what it brings is on that one's class path only. -->
     <dependency>
@@ -78,6 +99,13 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>
+      <scope>provided</scope>
+    </dependency>
+
+    <!-- The broker runs in a process of its own, too. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-test-common-runtime</artifactId>
       <scope>provided</scope>
     </dependency>
 

@@ -43,12 +43,11 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-jdbc</artifactId>
-      <scope>test</scope>
     </dependency>
+
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-testkit</artifactId>

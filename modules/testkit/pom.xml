@@ -25,6 +25,11 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-workflows</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
       <artifactId>holdfast-embedded-cassandra</artifactId>
     </dependency>
     <dependency>

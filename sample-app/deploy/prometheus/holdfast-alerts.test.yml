@@ -38,6 +38,17 @@ tests:
         eval_time: 25m
         exp_samples: []
 
+  - name: deadlines that recover within minutes are silent
+    interval: 1m
+    input_series:
+      - { series: 'holdfast_deadlines_overdue{job="holdfast",instance="a",process="p"}', values: 0x12 90000 40000 100 0x5 }
+      - { series: 'holdfast_deadlines_failing{job="holdfast",instance="a",process="p"}', values: 0x12 1 1 0x6 }
+      - { series: 'holdfast_deadlines_interruptions_total{job="holdfast",instance="a",process="p"}', values: 0x12 1x7 }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname=~"HoldfastDeadlines.*",alertstate="firing"}[25m])
+        eval_time: 25m
+        exp_samples: []
+
   - name: everything that can go wrong
     interval: 1m
     input_series:
@@ -74,6 +85,9 @@ tests:
       - { series: 'holdfast_subscription_instances{job="holdfast",store="holdfast",subscription="s",state="paused"}', values: 0x30 }
       - { series: 'holdfast_subscription_failures_total{job="holdfast",store="holdfast",subscription="s"}', values: 0+6x30 }
       - { series: 'holdfast_subscription_parked_events{job="holdfast",store="holdfast",subscription="s"}', values: 3x30 }
+      - { series: 'holdfast_deadlines_overdue{job="holdfast",instance="a",process="p"}', values: 500x30 }
+      - { series: 'holdfast_deadlines_failing{job="holdfast",instance="a",process="p"}', values: 1x22 0 1x6 }
+      - { series: 'holdfast_deadlines_interruptions_total{job="holdfast",instance="a",process="p"}', values: 0+1x30 }
       - { series: 'jvm_memory_used_bytes{job="holdfast",instance="a",area="heap",id="old"}', values: 95x30 }
       - { series: 'jvm_memory_max_bytes{job="holdfast",instance="a",area="heap",id="old"}', values: 100x30 }
       - { series: 'logback_events_total{job="holdfast",instance="a",level="error"}', values: 0+1x30 }
@@ -108,6 +122,9 @@ tests:
           - { labels: '{alertname="HoldfastSubscriptionFailing"}', value: 1 }
           - { labels: '{alertname="HoldfastSubscriptionParked"}', value: 1 }
           - { labels: '{alertname="HoldfastSubscriptionNotRunning"}', value: 1 }
+          - { labels: '{alertname="HoldfastDeadlinesOverdue"}', value: 1 }
+          - { labels: '{alertname="HoldfastDeadlinesFailing"}', value: 1 }
+          - { labels: '{alertname="HoldfastDeadlinesInterrupted"}', value: 1 }
           - { labels: '{alertname="HoldfastHeapFull"}', value: 1 }
           - { labels: '{alertname="HoldfastErrorsLogged"}', value: 1 }
 

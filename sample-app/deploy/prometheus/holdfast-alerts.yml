@@ -195,6 +195,29 @@ groups:
         annotations:
           summary: "Subscription {{ $labels.subscription }} runs on no node"
 
+  - name: holdfast-deadlines
+    rules:
+      - alert: HoldfastDeadlinesOverdue
+        expr: max by (process) (holdfast_deadlines_overdue{job="holdfast"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Process manager {{ $labels.process }} has had overdue deadlines for five minutes"
+      - alert: HoldfastDeadlinesFailing
+        # The count is 0 for a moment when a deadline is stored for its retry, and when another node takes over.
+        expr: max by (process) (max_over_time(holdfast_deadlines_failing{job="holdfast"}[2m])) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Process manager {{ $labels.process }} has deadlines that keep failing"
+      - alert: HoldfastDeadlinesInterrupted
+        # Nodes take turns after each interruption, so they count together.
+        expr: sum by (process) (increase(holdfast_deadlines_interruptions_total{job="holdfast"}[3m])) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Process manager {{ $labels.process }} cannot read or write its deadlines, and fires none"
+
   - name: holdfast-process
     rules:
       - alert: HoldfastHeapFull

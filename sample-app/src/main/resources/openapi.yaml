@@ -545,6 +545,7 @@ paths:
       tags: [transfer]
       operationId: exportLog
       summary: All streams as CloudEvents, one JSON object a line, each stream in order
+      description: The streams with which orders expire are left out, unless the prefix names their type, as `OrderExpiry.term|` does.
       parameters:
         - { name: prefix, in: query, schema: { type: string } }
       responses:
@@ -830,6 +831,13 @@ paths:
       tags: [orders]
       operationId: placeOrder
       summary: Place a new order
+      parameters:
+        - name: payWithinSeconds
+          in: query
+          description: >
+            The order is cancelled if it is still unpaid after this time. Its id must then have at most 200 characters and
+            no `|`. Without this parameter, the order never expires
+          schema: { type: integer, minimum: 1, maximum: 31536000 }
       requestBody:
         required: true
         content:
@@ -1197,6 +1205,7 @@ components:
               orderId: { type: string }
               version: { type: integer, format: int64 }
               state: { $ref: "#/components/schemas/OrderState" }
+              payBy: { type: string, format: date-time, description: "When an unpaid order expires; only from `place` and `state`" }
               events: { type: array, items: { $ref: "#/components/schemas/Event" } }
   schemas:
     UnreadableEvents:

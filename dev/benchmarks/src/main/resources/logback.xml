@@ -9,7 +9,7 @@
   <logger name="org.apache.pekko.persistence.Persistence" level="ERROR"/>
   <!-- The benchmarks choose the mode of the commit log. -->
   <logger name="io.holdfast.internal.cassandra.session.CommitLogSyncCheck" level="ERROR"/>
-  <root level="WARN">
+  <root level="${holdfast.benchmarks.log-level:-WARN}">
     <appender-ref ref="STDERR"/>
   </root>
 </configuration>

@@ -2,6 +2,7 @@
 package com.example
 
 import io.holdfast.eventstore.EventStore
+import io.holdfast.eventstore.decider.CommandRefusedException
 import io.holdfast.eventstore.decider.CommandService
 import io.holdfast.eventstore.decider.Decider
 import io.holdfast.eventstore.decider.StateSnapshots
@@ -24,11 +25,16 @@ data class Open(val cents: Long) : Account
 
 object Closed : Account
 
+class Overdrawn(val missing: Long) : CommandRefusedException("$missing cents are missing")
+
 object Rules : Decider<Command, Account, AccountEvent> {
   override fun initialState(): Account = Open(0)
 
   override fun decide(command: Command, state: Account): List<AccountEvent> {
     check(state != Closed) { "the account is closed" }
+    if (command is Deposit && state is Open && state.cents + command.cents < 0) {
+      throw Overdrawn(-command.cents - state.cents)
+    }
     return listOf(if (command is Deposit) Deposited(command.cents) else AccountClosed)
   }
 

@@ -3,6 +3,7 @@ package com.example
 
 import io.holdfast.eventstore.Blocking.await
 import io.holdfast.eventstore.SingleNode
+import io.holdfast.eventstore.decider.CommandResult
 import java.lang.System.getProperty
 import java.time.Duration
 import org.awaitility.Awaitility
@@ -25,6 +26,27 @@ class ServiceTest {
       assertSame(AccountClosed, await(store.readLastEvent("Account|1")).get().payload())
       val refusal = assertThrows<IllegalStateException> { await(accounts(store).handle("1", Close)) }
       assertEquals("the account is closed", refusal.message)
+      assertThrows<IllegalStateException> { await(accounts(store).tryHandle("1", Close)) }
+    }
+  }
+
+  @Test
+  fun aTransferTakesEffectOnceOrIsRefused() {
+    SingleNode.start(getProperty("cassandra"), getProperty("keyspace"), AccountEvent::class.java, Account::class.java).use {
+      // Each call has a new service, which remembers no id.
+      fun transfer(id: String): String {
+        val accounts = accounts(it.store())
+        val commands = accounts.command("2", Deposit(-300)).and(accounts.command("3", Deposit(300)))
+        return when (val result = await(commands.withId(id).tryHandle())) {
+          is CommandResult.Accepted -> result.decided().state().toString()
+          is CommandResult.Refused -> "missing ${(result.reason() as Overdrawn).missing}"
+        }
+      }
+      repeat(2) { _ -> assertEquals(1, await(accounts(it.store()).handleOnce("2", "opening", Deposit(500))).version()) }
+
+      repeat(2) { _ -> assertEquals(listOf(Open(200), Open(300)).toString(), transfer("first")) }
+      assertEquals("missing 100", transfer("second"))
+      assertEquals(Open(300), await(accounts(it.store()).load("3")).state())
     }
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands of an order.
 
-import { orderPath, post } from "./api.js";
+import { orderPath, post, withQuery } from "./api.js";
 import { dialog } from "./dialog.js";
 import { h } from "./dom.js";
 
@@ -15,8 +15,8 @@ const ADDRESS = { street: "12 St James's Square", postcode: "SW1Y 4JH", city: "L
 /** A reference as the shop's other systems would give one. */
 const reference = (prefix) => `${prefix}-${Date.now().toString(36).toUpperCase()}`;
 
-function command(id, name, body) {
-  return post(`${orderPath(id)}/${name}`, JSON.stringify(body));
+function command(id, name, body, query = {}) {
+  return post(withQuery(`${orderPath(id)}/${name}`, query), JSON.stringify(body));
 }
 
 export const pay = (id) => command(id, "pay", { method: "card", reference: reference("PAY") });
@@ -29,6 +29,7 @@ export function placeDialog(onPlaced) {
   const id = h("input", { required: true, pattern: "order-.+", title: "The id must begin with order-", value: `order-${Date.now().toString(36)}`, class: "mono", spellcheck: "false" });
   const customer = h("input", { required: true, value: "Ada Lovelace" });
   const counts = GOODS.map((_, at) => h("input", { type: "number", min: "0", max: "99", value: at === 0 ? "2" : "1" }));
+  const term = h("input", { type: "number", name: "payWithinSeconds", min: "1", max: "31536000", value: "60", placeholder: "no limit" });
   dialog({
     title: "Place an order",
     action: "Place order",
@@ -36,10 +37,11 @@ export function placeDialog(onPlaced) {
       h("label", {}, h("span", {}, "Order"), id),
       h("label", {}, h("span", {}, "Customer"), customer),
       GOODS.map((item, at) => h("label", {}, h("span", {}, `${item.name}, ${(item.unitPrice / 100).toFixed(2)} €`), counts[at])),
+      h("label", {}, h("span", {}, "Seconds to pay"), term),
     ],
     submit: async () => {
       const items = GOODS.map((item, at) => ({ ...item, quantity: Number(counts[at].value) })).filter(({ quantity }) => quantity > 0);
-      await command(id.value, "place", { customer: customer.value, items, shipTo: { name: customer.value, ...ADDRESS } });
+      await command(id.value, "place", { customer: customer.value, items, shipTo: { name: customer.value, ...ADDRESS } }, { payWithinSeconds: term.value });
       onPlaced(id.value);
     },
   });

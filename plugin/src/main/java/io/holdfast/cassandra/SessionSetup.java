@@ -4,6 +4,8 @@ package io.holdfast.cassandra;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
+import io.holdfast.internal.cassandra.session.BoundedFrames;
 import org.apache.pekko.actor.setup.Setup;
 
 /**
@@ -26,6 +28,16 @@ public final class SessionSetup extends Setup {
    */
   public SessionSetup(CqlSession session) {
     this.session = requireNonNull(session, "session");
+  }
+
+  /**
+   * A new builder, to use instead of {@link CqlSession#builder}. Its sessions keep their connection
+   * when Cassandra answers a conditional write with a timeout. With protocol 5, the driver's own
+   * sessions close it, and fail all requests on it. They also send an event and its log entry in
+   * one packet. Nothing else differs.
+   */
+  public static CqlSessionBuilder sessionBuilder() {
+    return new BoundedFrames.SessionBuilder();
   }
 
   public CqlSession session() {

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.format.DateTimeFormatter.ISO_OFFSET_DATE_TIME;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
@@ -14,11 +17,14 @@ import io.holdfast.internal.serialization.jackson3.Jackson3Trees;
 import io.holdfast.internal.serialization.json.Jackson;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -28,8 +34,13 @@ import org.jspecify.annotations.Nullable;
  * Writes events as <a
  * href="https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/formats/json-format.md">CloudEvents
  * 1.0 in JSON</a>, for other systems and for exports. The {@code subject} is the stream, and the
- * metadata becomes extension attributes. The version is left out: a stream's events are written in
- * its order.
+ * metadata becomes extension attributes.
+ *
+ * <p>An event's id is unique only within its stream, and only while the stream remembers it. So the
+ * {@code source} names the stream and the version: {@code holdfast:Order%7C17/3}. If the metadata
+ * has another source, the {@code id} names them: {@code holdfast:Order%7C17/3/e1}. An event that
+ * came as a CloudEvent keeps both attributes. Such an event has an entry {@code source}, and an
+ * entry {@code time} or {@link #ID}.
  *
  * <p>Metadata entries with the names of CloudEvents attributes become these attributes: {@code
  * source}, {@code time}, {@code datacontenttype}, {@code dataschema}. Without an entry {@code
@@ -58,10 +69,28 @@ public final class CloudEventWriter {
    */
   public static final String ID = "cloudevent_id";
 
-  private static final String DEFAULT_SOURCE = "holdfast";
+  /**
+   * The attribute that names, separated by spaces, the attributes with a character that CloudEvents
+   * forbid, such as a tab. Each of them is written as a JSON string, with its quotes and escapes.
+   */
+  public static final String QUOTED = "holdfastquoted";
+
+  private static final String SOURCE = "source";
   private static final String TIME = "time";
   private static final Pattern ATTRIBUTE = Pattern.compile("[a-z0-9]+");
   private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]+[/+]json\\s*(;.*)?");
+  private static final Pattern MEDIA_TYPE =
+      Pattern.compile(
+          "T/T(?: *; *T=(?:T|\"(?:[ -~&&[^\"\\\\]]|\\\\[ -~])*+\"))*+"
+              .replace("T", "[-\\w!#$%&'*+.^`{|}~]++"));
+  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]*={0,2}");
+
+  /** RFC 3986 allows only ASCII, and brackets only in the host. {@link URI} allows more. */
+  private static final Pattern RFC_3986 =
+      Pattern.compile("([!-~&&[^/?#]]*//[!-~&&[^/?#]]*+)?[!-~&&[^\\[\\]]]*");
+
+  private static final Pattern RFC_3339 =
+      Pattern.compile("(?i)\\d{4}-.{5}T.{5}:\\d\\d(\\.\\d+)?(Z|[+-]\\d\\d:\\d\\d)");
 
   // RFC 3339 allows these, and java.time does not.
   private static final Pattern LEAP_SECOND = Pattern.compile("(?<=:\\d\\d:)60");
@@ -82,7 +111,8 @@ public final class CloudEventWriter {
           "correlationid",
           "causationid",
           TAGS,
-          METADATA);
+          METADATA,
+          QUOTED);
 
   private final ObjectMapper mapper;
 
@@ -109,32 +139,42 @@ public final class CloudEventWriter {
     EventMetadata metadata = event.metadata();
     JsonNode data =
         event.payload() instanceof ErasedPayload ? NullNode.getInstance() : tree(event.payload());
-    boolean isBinary = Boolean.TRUE.equals(metadata.entries().get(DATA_BASE64)) && data.isTextual();
+    Map<String, @Nullable Object> entries = metadata.entries();
+    boolean isBinary =
+        data.isBinary() || (Boolean.TRUE.equals(entries.get(DATA_BASE64)) && isBase64(data));
+    String stream = URLEncoder.encode(event.streamId(), UTF_8).replace("+", "%20");
+    String place = "holdfast:" + stream + "/" + event.version();
     ObjectNode json = mapper.createObjectNode();
     json.put("specversion", "1.0");
     json.put("id", event.id());
-    json.put("source", DEFAULT_SOURCE);
+    json.put(SOURCE, place);
     json.put("subject", event.streamId());
-    json.put("type", event.type());
+    json.put("type", event.type().isEmpty() ? "untyped" : event.type()); // An actor's may be empty.
     json.put(TIME, Instant.ofEpochMilli(event.timestamp()).toString());
     put(json, "userid", metadata.userId());
     put(json, "correlationid", metadata.correlationId());
     put(json, "causationid", metadata.causationId());
     Map<String, @Nullable Object> others = new TreeMap<>();
-    metadata
-        .entries()
-        .forEach(
-            (name, value) -> {
-              if (name.equals(TIME) && value == null) {
-                json.remove(TIME);
-              } else if (name.equals(ID) && value instanceof String id && !id.isEmpty()) {
-                json.put("id", id);
-              } else if (isAttribute(name, value, data) || isSameId(name, value, json)) {
-                json.set(name, mapper.valueToTree(value));
-              } else if (!(isBinary && name.equals(DATA_BASE64))) {
-                others.put(name, value);
-              }
-            });
+    entries.forEach(
+        (name, value) -> {
+          Object attribute = isSameId(name, value, json) ? value : attribute(name, value, data);
+          if (name.equals(TIME) && value == null) {
+            json.remove(TIME);
+          } else if (name.equals(ID) && value instanceof String id && !id.isEmpty()) {
+            json.put("id", id);
+          } else if (attribute != null) {
+            json.set(name, mapper.valueToTree(attribute));
+          } else if (!(isBinary && name.equals(DATA_BASE64))) {
+            others.put(name, value);
+          }
+        });
+    String source = json.path(SOURCE).asText();
+    if (source.equals("holdfast")) { // All streams of an imported export may share this one.
+      json.put(SOURCE, place);
+    } else if (!source.equals(place) && !entries.containsKey(TIME) && !entries.containsKey(ID)) {
+      json.put("id", place + "/" + event.id());
+    }
+    quoteForbidden(json);
     if (!others.isEmpty()) {
       json.put(METADATA, text(others));
     }
@@ -145,6 +185,36 @@ public final class CloudEventWriter {
       json.set(isBinary ? DATA_BASE64 : "data", data);
     }
     return json;
+  }
+
+  private static boolean isBase64(JsonNode data) {
+    return data.isTextual()
+        && data.asText().length() % 4 == 0
+        && BASE64.matcher(data.asText()).matches();
+  }
+
+  private void quoteForbidden(ObjectNode json) {
+    StringJoiner names = new StringJoiner(" ");
+    for (Map.Entry<String, JsonNode> attribute : json.properties()) {
+      String value = attribute.getValue().asText();
+      if (firstForbidden(value, 0) < value.length()) {
+        attribute.setValue(json.textNode(text(value)));
+        names.add(attribute.getKey());
+      }
+    }
+    put(json, QUOTED, names.length() == 0 ? null : names.toString());
+  }
+
+  /** The index of a control character, a noncharacter or half of a pair; or else the length. */
+  private static int firstForbidden(String text, int from) {
+    for (int i = from; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+      int c = text.codePointAt(i);
+      boolean isNoCharacter = (c >= 0xfdd0 && c <= 0xfdef) || (c & 0xfffe) == 0xfffe;
+      if (Character.isISOControl(c) || isNoCharacter || (c >= 0xd800 && c <= 0xdfff)) {
+        return i;
+      }
+    }
+    return text.length();
   }
 
   /** {@code valueToTree} drops the sign of -0.0 if the mapper reads numbers as decimals. */
@@ -160,15 +230,33 @@ public final class CloudEventWriter {
     }
   }
 
-  /** Whether readers accept the entry as an attribute. They refuse the whole line otherwise. */
+  /** The entry as an attribute; {@code null} if readers would refuse the line because of it. */
+  private static @Nullable Object attribute(String name, @Nullable Object value, JsonNode data) {
+    try {
+      if (name.equals(TIME)) {
+        return value instanceof String time ? inRfc3339(time) : null;
+      }
+      return isAttribute(name, value, data) ? value : null;
+    } catch (IllegalArgumentException | DateTimeException e) {
+      return null;
+    }
+  }
+
   private static boolean isAttribute(String name, @Nullable Object value, JsonNode data) {
     return switch (name) {
-      case "source", "dataschema", TIME -> value instanceof String text && isSound(name, text);
-      // Only data in JSON can be something other than a string.
+      case SOURCE, "dataschema" ->
+          value instanceof String uri
+              && !uri.isEmpty()
+              && RFC_3986.matcher(uri).matches()
+              && ((URI.create(uri).isAbsolute() && !uri.contains("#")) || name.equals(SOURCE));
+      // Only data in JSON can be something other than a string or bytes.
       case "datacontenttype" ->
           value instanceof String type
-              && !type.isEmpty()
-              && (data.isTextual() || data.isNull() || JSON_TYPE.matcher(type).matches());
+              && MEDIA_TYPE.matcher(type).matches()
+              && (data.isTextual()
+                  || data.isBinary()
+                  || data.isNull()
+                  || JSON_TYPE.matcher(type).matches());
       default ->
           (value instanceof Boolean || value instanceof Integer || value instanceof String)
               && ATTRIBUTE.matcher(name).matches()
@@ -176,18 +264,11 @@ public final class CloudEventWriter {
     };
   }
 
-  private static boolean isSound(String name, String value) {
-    try {
-      if (name.equals(TIME)) {
-        String nanos = BELOW_NANOS.matcher(value).replaceFirst("");
-        OffsetDateTime.parse(LEAP_SECOND.matcher(nanos).replaceFirst("59"));
-      } else {
-        URI.create(value);
-      }
-      return !value.isEmpty();
-    } catch (IllegalArgumentException | DateTimeException e) {
-      return false;
-    }
+  private static @Nullable String inRfc3339(String time) {
+    String nanos = BELOW_NANOS.matcher(time).replaceFirst("");
+    OffsetDateTime parsed = OffsetDateTime.parse(LEAP_SECOND.matcher(nanos).replaceFirst("59"));
+    String whole = RFC_3339.matcher(time).matches() ? time : ISO_OFFSET_DATE_TIME.format(parsed);
+    return RFC_3339.matcher(whole).matches() ? whole : null;
   }
 
   /** Whether an entry says that an id was not a string where the event comes from. */
@@ -197,9 +278,21 @@ public final class CloudEventWriter {
         && value.toString().equals(json.path(name).textValue());
   }
 
+  /** The value as JSON, with an escape for each forbidden character. */
   private String text(Object value) {
     try {
-      return mapper.writeValueAsString(value);
+      String json =
+          mapper.writer().without(SerializationFeature.INDENT_OUTPUT).writeValueAsString(value);
+      StringBuilder text = new StringBuilder();
+      int from = 0;
+      // The second half of a forbidden pair is found as a half without its pair.
+      for (int at = firstForbidden(json, 0); at < json.length(); at = firstForbidden(json, from)) {
+        text.append(json, from, at)
+            .append("\\u")
+            .append(HexFormat.of().toHexDigits(json.charAt(at)));
+        from = at + 1;
+      }
+      return text.append(json, from, json.length()).toString();
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("metadata or tags cannot be written as JSON", e);
     }

@@ -31,13 +31,42 @@ public final class ConcurrencyException extends EventStoreException {
     this.reason = reason;
   }
 
+  private ConcurrencyException(ConcurrencyException conflict, String message) {
+    super(conflict.streamId(), message, null);
+    this.expected = conflict.expected;
+    this.actualVersion = conflict.actualVersion;
+    this.reason = conflict.reason;
+  }
+
   private static String message(
       String streamId, ExpectedVersion expected, long actualVersion, @Nullable String reason) {
+    if (reason != null
+        && (expected instanceof ExpectedVersion.Any
+            || expected instanceof ExpectedVersion.StreamExists)) {
+      // The expectation names no version, and is not the cause.
+      return "stream '%s' has a conflict at version %s: %s"
+          .formatted(streamId, actualVersion, reason);
+    }
     String message =
         reason == null
             ? "stream '%s' was expected %s, but is at version %d"
             : "stream '%s' was expected %s, and is at version %d: %s";
     return String.format(Locale.ROOT, message, streamId, expected, actualVersion, reason);
+  }
+
+  /**
+   * The same conflict, with a message that says that a command has given up after it.
+   *
+   * @param attempts how often the command was tried, from 1
+   */
+  public ConcurrencyException afterAttempts(int attempts) {
+    if (attempts < 1) {
+      throw new IllegalArgumentException("attempts %s: must be at least 1".formatted(attempts));
+    }
+    return new ConcurrencyException(
+        this,
+        "%s. The command gave up after %s %s; send it again, or allow more with withMaxAttempts"
+            .formatted(getMessage(), attempts, attempts == 1 ? "attempt" : "attempts"));
   }
 
   /** The condition that the stream did not meet. */

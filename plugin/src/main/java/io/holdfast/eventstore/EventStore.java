@@ -5,6 +5,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.eventstore.StoreBuilder;
 import io.holdfast.internal.settings.Section;
+import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.TypeChange;
 import java.time.Duration;
@@ -98,6 +99,14 @@ public interface EventStore {
    */
   default Map<String, Integer> knownTypes() {
     return Map.of();
+  }
+
+  /**
+   * The serializer of the store's payloads, without the encryption for {@linkplain Subjects
+   * subjects}. A store that wraps another one must return the serializer of that one.
+   */
+  default Optional<EventSerializer> serializer() {
+    return Optional.empty();
   }
 
   /**

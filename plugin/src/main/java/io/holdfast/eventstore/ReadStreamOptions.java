@@ -82,8 +82,9 @@ public record ReadStreamOptions(
   }
 
   /**
-   * Reads only events that match a query. The others are read from storage, too, but are dropped
-   * immediately: a read takes as long as one of the whole range.
+   * Reads only events that match a query. A node's first such read takes as long as one of the
+   * whole range. The node then remembers the events' types and tags, within a limit of memory, and
+   * reads only the events that match or that it has not seen yet.
    */
   public ReadStreamOptions matching(EventQuery value) {
     return new ReadStreamOptions(fromVersion, toVersion, limit, reverse, consistency, value);

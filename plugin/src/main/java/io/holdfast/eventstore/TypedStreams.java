@@ -250,7 +250,7 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
           event.type(),
           null,
           new ClassCastException(
-              "it is a %s, not a %s; register a class for its type with the store's serializer"
+              "it is a %s, not a %s; register a class for its type with the store's serializer. For persistent actors, name a type that all their events have, and pass the event adapter of their behavior"
                   .formatted(event.payload().getClass().getName(), eventType.getName())));
     }
     return (StreamDomainEvent<E>) event;

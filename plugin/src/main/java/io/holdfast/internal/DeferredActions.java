@@ -1,50 +1,68 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets answers that arrive together share the work that they cause. The answers to several batches
- * of one request arrive together, for example. Each answer defers its work. The work runs once,
- * after the last answer.
+ * Lets steps that happen together share the work that they cause. The answers to several batches of
+ * one request arrive together, for example. Each step defers its work. The work runs once, after
+ * the last step.
  */
 public final class DeferredActions {
-  private static final ThreadLocal<@Nullable Set<Runnable>> DEFERRED = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Deque<Runnable>> DEFERRED = new ThreadLocal<>();
 
   private DeferredActions() {}
 
-  /**
-   * Gives the answers on the calling thread, and then runs the actions that they deferred.
-   *
-   * @param answers gives all of the answers; its exceptions are passed on
-   */
-  public static void runAfter(Runnable answers) {
-    if (DEFERRED.get() != null) {
-      answers.run();
-      return;
-    }
-    Set<Runnable> deferred = new LinkedHashSet<>();
-    DEFERRED.set(deferred);
-    try {
-      answers.run();
-    } finally {
-      DEFERRED.remove();
-      deferred.forEach(Runnable::run);
-    }
+  /** Like {@link #getAndRun}, for steps without a result. */
+  public static void runAfter(Runnable steps) {
+    getAndRun(
+        () -> {
+          steps.run();
+          return steps;
+        });
   }
 
   /**
-   * Runs an action after the last of the answers that this thread gives. Runs it immediately if
-   * there are none. An action that is deferred several times runs once.
+   * Takes the steps on the calling thread, and then runs the actions that they deferred, even after
+   * an exception. The latest action runs first, so it can still join an earlier one.
+   */
+  public static <T> T getAndRun(Supplier<T> steps) {
+    if (areCollected()) {
+      return steps.get();
+    }
+    Deque<Runnable> deferred = new ArrayDeque<>(4);
+    DEFERRED.set(deferred);
+    try {
+      try {
+        return steps.get();
+      } finally {
+        while (!deferred.isEmpty()) {
+          deferred.pop().run();
+        }
+      }
+    } finally {
+      DEFERRED.set(null);
+    }
+  }
+
+  /** Whether {@link #defer} would wait on this thread. */
+  public static boolean areCollected() {
+    return DEFERRED.get() != null;
+  }
+
+  /**
+   * Runs an action after the last of the steps that this thread takes. Runs it immediately if there
+   * are none. An action that is deferred again before it runs still runs once.
    */
   public static void defer(Runnable action) {
-    Set<Runnable> deferred = DEFERRED.get();
+    Deque<Runnable> deferred = DEFERRED.get();
     if (deferred == null) {
       action.run();
-    } else {
-      deferred.add(action);
+    } else if (!deferred.contains(action)) {
+      deferred.push(action);
     }
   }
 }

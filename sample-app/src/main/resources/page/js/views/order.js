@@ -2,8 +2,10 @@
 import { get, getExactly, orderPath, streamPath, withQuery } from "../api.js";
 import { compareVersions } from "../compare.js";
 import { busy, empty, failure, h, loading, show, toast } from "../dom.js";
+import { cancelledNote, expiryNote } from "../expiry-note.js";
 import { money, number } from "../format.js";
 import { giveBack, pay, pick, ship } from "../order-commands.js";
+import { follow } from "../sse.js";
 
 const STEPS = ["placed", "paid", "picked", "shipped", "returned"];
 const LATEST_EVENTS = 200;
@@ -14,6 +16,9 @@ export function orderView(root, { id, signal }) {
   const buttons = h("div", { class: "row" });
   const answer = h("div", { "aria-live": "polite" });
   const body = h("div", { class: "stack" }, loading());
+  let shown = 0; // the version
+  let following = null;
+  signal.addEventListener("abort", () => following?.abort());
   show(
     root,
     h(
@@ -23,9 +28,14 @@ export function orderView(root, { id, signal }) {
       buttons,
     ),
     h("div", { class: "stack" }, answer, body),
-    h("button", { class: "hidden", tabindex: "-1", "data-key": "r", onclick: load }, "Reload"),
+    h("button", { class: "hidden", tabindex: "-1", "data-key": "r", onclick: reload }, "Reload"),
   );
   load();
+
+  function reload() {
+    shown = 0;
+    load();
+  }
 
   /** From the events, not from the list of orders: that one is a moment behind. */
   async function load() {
@@ -35,9 +45,10 @@ export function orderView(root, { id, signal }) {
         get(withQuery(streamPath(id), { reverse: true, limit: LATEST_EVENTS }), { signal }),
       ]);
       if (order.version === 0) showNothing();
-      else showOrder(order, read.events.reverse());
+      else if (order.version > shown) showOrder(order, read.events.reverse());
     } catch (error) {
       if (signal.aborted) return;
+      shown = 0;
       if (error.status === 404) showNothing();
       else {
         show(facts, eventsLink());
@@ -55,12 +66,23 @@ export function orderView(root, { id, signal }) {
     show(body, empty("There is no such order", h("a", { href: "#/orders" }, "All orders")));
   }
 
-  function showOrder({ version, state }, events) {
+  /** An order that can expire changes without a command from this page. */
+  function followWhile(canExpire, version) {
+    following?.abort();
+    following = canExpire && !signal.aborted ? new AbortController() : null;
+    if (following) follow(`${streamPath(id)}/events`, { signal: following.signal, lastId: String(version), onEvent: () => load(), onState: () => {} });
+  }
+
+  function showOrder({ version, state, payBy }, events) {
     const reached = stepOf(state);
+    shown = version;
+    followWhile(payBy !== undefined, version);
     show(facts, `${state.customer} · ${money(state.total, state.currency)}${state.refunded > 0 ? `, ${money(state.refunded, state.currency)} refunded` : ""} · version ${number(version)}, `, eventsLink());
     show(buttons, commandButton("Pay", reached === 0, "Paid", () => pay(id)), commandButton("Ship", reached === 2, "Shipped", () => ship(id)));
     show(
       body,
+      payBy && expiryNote(payBy),
+      state.status === "CANCELLED" && cancelledNote(events),
       h("ol", { class: "card steps", "aria-label": "Steps" }, STEPS.map((step, at) => h("li", { class: `${at <= reached ? "done" : ""} ${at < reached ? "passed" : ""}`, "aria-current": at === reached ? "step" : null }, step))),
       h("div", { class: "two" }, items(state, reached), compareStates(version, events)),
     );

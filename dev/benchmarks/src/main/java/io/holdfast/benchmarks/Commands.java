@@ -96,14 +96,21 @@ final class Commands {
     if (load.place() == Load.Place.ANY) {
       return stored.numbers();
     }
-    Set<String> here = streamsOfThisNode();
+    Set<String> here = streamsOn(system, streams);
     boolean isHere = load.place() == Load.Place.SAME_NODE;
     return stored.numbers().stream()
         .filter(stream -> here.contains(stored.id(stream)) == isHere)
         .toList();
   }
 
-  private Set<String> streamsOfThisNode() {
+  /** The streams whose actors run on a node. */
+  static Set<String> streamsOn(ActorSystem<?> system) {
+    String type = system.settings().config().getString("holdfast.event-store.entity-type");
+    return streamsOn(system, EntityTypeKey.create(StreamCommand.class, type));
+  }
+
+  private static Set<String> streamsOn(
+      ActorSystem<?> system, EntityTypeKey<StreamCommand> streams) {
     CompletionStage<CurrentShardRegionState> region =
         AskPattern.ask(
             ClusterSharding.get(system).shardState(),

@@ -23,6 +23,7 @@ import io.holdfast.benchmarks.Load.Activate;
 import io.holdfast.benchmarks.Load.Append;
 import io.holdfast.benchmarks.Load.AppendToTwo;
 import io.holdfast.benchmarks.Load.Decide;
+import io.holdfast.benchmarks.Load.DecideShared;
 import io.holdfast.benchmarks.Load.Handle;
 import io.holdfast.benchmarks.Load.Occupy;
 import io.holdfast.benchmarks.Load.Read;
@@ -49,6 +50,7 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
   private static final List<Variant> READERS = List.of(HOLDFAST_API, HOLDFAST, PEER);
   private static final List<Variant> DECIDERS = List.of(HOLDFAST_API, HOLDFAST_ENTITY, PEER_ENTITY);
   private static final List<Variant> GUARANTEES = List.of(HOLDFAST_API_STRICT, HOLDFAST_API);
+  private static final List<Variant> STRICT = List.of(HOLDFAST_API_STRICT);
   private static final List<Variant> SWITCHES =
       List.of(HOLDFAST, HOLDFAST_NO_FENCE, HOLDFAST_NO_FEED, HOLDFAST_NEITHER);
 
@@ -98,6 +100,9 @@ record ComparedCase(String name, String description, Load load, List<Variant> va
               new Append(EXPECTED_NEW, 1, 1, 1),
               DECIDERS),
           of("conditions", "1 stream, 200 in flight", new Append(SAME, 1, 200, 1), GUARANTEES),
+          of("shared-1000", "29 of 1,000 events", new DecideShared(1_000), STRICT),
+          of("shared-10000", "29 of 10,000 events", new DecideShared(10_000), STRICT),
+          of("shared-100000", "29 of 100,000 events", new DecideShared(100_000), STRICT),
           of("two-streams-1", "1 client, 2 streams", new AppendToTwo(SAME, 2, 1), GUARANTEES),
           of(
               "two-streams-100",

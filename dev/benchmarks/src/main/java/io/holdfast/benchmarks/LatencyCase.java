@@ -5,7 +5,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loads of {@link LatencyCommand}. Each client has its own stream, and waits for each answer.
+ * The loads of {@link LatencyCommand}. Each client waits for each answer. It has its own stream,
+ * except in the busy cases.
  */
 enum LatencyCase {
   CLIENTS_1(1),
@@ -47,7 +48,14 @@ enum LatencyCase {
   LIVE_ACTOR_1(Handover.LIVE, Use.ACTOR, 1),
   LIVE_ACTOR_64(Handover.LIVE, Use.ACTOR, 64),
   /** See {@link Replay}. */
-  REPLAY(null, Use.COMMAND, 1);
+  REPLAY(null, Use.COMMAND, 1),
+  /** All clients send commands to one stream; see {@link BusyStream}. */
+  BUSY_1(null, Use.COMMAND, 1),
+  BUSY_64(null, Use.COMMAND, 64),
+  /** The clients are spread over three nodes. */
+  BUSY_NODES(null, Use.COMMAND, 64),
+  /** The yardstick: appends at any version instead of commands. */
+  BUSY_APPENDS(null, Use.APPEND, 64);
 
   final @Nullable Handover handover;
   final Use use;
@@ -66,6 +74,16 @@ enum LatencyCase {
   /** Whether it needs several nodes, and so belongs to {@link ColdBenchmark}. */
   boolean isCold() {
     return handover != null || this == REPLAY;
+  }
+
+  /** Whether it belongs to {@link BusyBenchmark}. */
+  boolean isBusy() {
+    return name().startsWith("BUSY_");
+  }
+
+  /** The nodes of a busy case. */
+  int nodes() {
+    return this == BUSY_NODES ? 3 : 1;
   }
 
   /**

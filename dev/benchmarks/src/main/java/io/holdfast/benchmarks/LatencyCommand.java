@@ -12,11 +12,13 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "latency",
     description =
-        "The latency of durable appends, of cold streams and of a replayed log, and the time until a handler has them, beside both peers and the bare driver. It starts a server of the installed PostgreSQL.",
+        "The latency of durable appends, of cold streams, of a replayed log and of a busy stream, and the time until a handler has them, beside both peers and the bare driver. It starts a server of the installed PostgreSQL.",
     mixinStandardHelpOptions = true)
 final class LatencyCommand implements Callable<Integer> {
   @Mixin private final CassandraOptions cassandra = new CassandraOptions();
@@ -38,6 +40,11 @@ final class LatencyCommand implements Callable<Integer> {
       split = ",",
       description = "Any of ${COMPLETION-CANDIDATES} (default: all; replay only with --log).")
   private Set<LatencyCase> cases = EnumSet.noneOf(LatencyCase.class);
+
+  @Option(
+      names = "--busy",
+      description = "Short for the cases busy-1, busy-64, busy-nodes and busy-appends.")
+  private boolean busyStream;
 
   @Option(
       names = "--only",
@@ -126,7 +133,9 @@ final class LatencyCommand implements Callable<Integer> {
     JobPlan.require("--streams", streams, 1, 10_000);
     JobPlan.require("--commands", commands, 1, 100_000);
     List<LatencyCase> chosen = cases();
-    List<LatencyCase> warm = chosen.stream().filter(load -> !load.isCold()).toList();
+    List<LatencyCase> warm =
+        chosen.stream().filter(load -> !load.isCold() && !load.isBusy()).toList();
+    List<LatencyCase> busy = chosen.stream().filter(LatencyCase::isBusy).toList();
     List<LatencyCase> cold = chosen.stream().filter(LatencyCase::isCold).toList();
     Set<JobSubject> subjects = subjects();
     try (SyncShim shim = delays.isEmpty() ? null : new SyncShim();
@@ -156,10 +165,13 @@ final class LatencyCommand implements Callable<Integer> {
       if (!cold.isEmpty()) {
         measureCold(cold, sites, plan, costs);
       }
+      if (!busy.isEmpty()) {
+        measureBusy(busy, sites, plan, costs);
+      }
       run.report(
           "latency",
           results,
-          Tables.blocks(results),
+          Tables.blocks(results) + BusyGoals.markdown(results),
           Map.of(
               "replicas",
               cassandra.replicas(),
@@ -174,12 +186,16 @@ final class LatencyCommand implements Callable<Integer> {
   }
 
   private List<LatencyCase> cases() throws IOException {
+    Set<LatencyCase> named = new LinkedHashSet<>(cases);
+    if (busyStream) {
+      Stream.of(LatencyCase.values()).filter(LatencyCase::isBusy).forEach(named::add);
+    }
     List<LatencyCase> chosen =
-        new ArrayList<>(cases.isEmpty() ? EnumSet.allOf(LatencyCase.class) : cases);
+        new ArrayList<>(named.isEmpty() ? EnumSet.allOf(LatencyCase.class) : named);
     if (log != null) {
       // Refuses an unsuitable file before any process starts.
       EventLog.read(log);
-    } else if (chosen.remove(LatencyCase.REPLAY) && !cases.isEmpty()) {
+    } else if (chosen.remove(LatencyCase.REPLAY) && !named.isEmpty()) {
       throw new IllegalArgumentException("the case replay needs --log FILE");
     }
     return chosen;
@@ -297,6 +313,39 @@ final class LatencyCommand implements Callable<Integer> {
     }
   }
 
+  private void measureBusy(
+      List<LatencyCase> loads, List<Site> sites, Plan plan, DatabaseCosts costs) throws Exception {
+    Map<String, BusyBenchmark> benchmarks = new LinkedHashMap<>();
+    try {
+      for (Site site : sites) {
+        List<LatencyCase> possible = BusyBenchmark.casesOf(site.subject(), loads);
+        if (!possible.isEmpty()) {
+          String classPath = JobCommand.classPath(site.subject(), baseline);
+          BusyBenchmark benchmark =
+              new BusyBenchmark(site.another("busy"), possible, classPath, jvmOptions, costs);
+          benchmarks.put(site.subject().toString(), benchmark);
+          System.err.println("Warm-up of " + site.subject() + " for a busy stream");
+          benchmark.warmUp(plan.warmUp());
+        }
+      }
+      costs.meter().settle();
+      inRounds(
+          plan,
+          costs.shim(),
+          millis -> {
+            for (Map.Entry<String, BusyBenchmark> subject : benchmarks.entrySet()) {
+              subject
+                  .getValue()
+                  .measure(
+                      plan.window(),
+                      (load, measured) -> add(millis, load, subject.getKey(), measured));
+            }
+          });
+    } finally {
+      benchmarks.values().forEach(BusyBenchmark::close);
+    }
+  }
+
   private @Nullable String logFile() {
     return log == null ? null : log.toString();
   }
@@ -317,7 +366,7 @@ final class LatencyCommand implements Callable<Integer> {
   }
 
   private void add(int delayMillis, LatencyCase load, String subject, Latencies measured) {
-    String scenario = LatencyPage.scenario(delayMillis, load);
+    String scenario = LatencyPage.scenario(delayMillis, load.toString());
     measured.figures().forEach((figure, value) -> results.add(scenario, figure, subject, value));
     System.err.printf("  %s, %s: %s%n", scenario, subject, measured);
   }

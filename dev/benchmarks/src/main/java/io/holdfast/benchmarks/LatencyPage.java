@@ -10,41 +10,42 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Condenses the results of {@link LatencyCommand} to one table, and a plot of its first row. */
+/** Condenses the results of {@link LatencyCommand} for the documentation. */
 final class LatencyPage {
   private static final String PREFIX = "sync + ";
+  private static final String INFIX = " ms: ";
 
   private LatencyPage() {}
 
-  static String scenario(int delayMillis, LatencyCase load) {
-    return PREFIX + delayMillis + " ms: " + load;
+  static String scenario(int delayMillis, String name) {
+    return PREFIX + delayMillis + INFIX + name;
+  }
+
+  static int delayMillis(String scenario) {
+    return Integer.parseInt(scenario.substring(PREFIX.length(), scenario.indexOf(INFIX)));
+  }
+
+  static boolean isBusy(String scenario) {
+    return shows(scenario) && scenario.contains(INFIX + "busy-");
   }
 
   static boolean shows(String scenario) {
     return scenario.startsWith(PREFIX);
   }
 
-  /** Empty if the results are of other benchmarks. */
+  /** One table, and a plot of its first row. Empty if the results have only other cases. */
   static String markdown(Results results) {
     Map<String, Map<String, Map<String, List<Double>>>> cases =
         new LinkedHashMap<>(results.scenarios());
-    cases.keySet().removeIf(name -> !shows(name));
+    cases.keySet().removeIf(name -> !shows(name) || isBusy(name));
     if (cases.isEmpty()) {
       return "";
     }
-    List<String> subjects =
-        cases.values().stream()
-            .flatMap(one -> one.keySet().stream())
-            .distinct()
-            .filter(subject -> !subject.equals(JobSubject.BASELINE.toString()))
-            .toList();
-    StringBuilder text =
-        new StringBuilder("| median ms (p99) | " + String.join(" | ", subjects) + " |\n");
-    text.append("|---|").append("---:|".repeat(subjects.size())).append('\n');
+    List<String> subjects = subjects(cases);
+    StringBuilder text = header("median ms (p99)", subjects);
     cases.forEach(
         (name, measured) -> {
-          List<Map<String, List<Double>>> columns =
-              subjects.stream().map(subject -> measured.getOrDefault(subject, Map.of())).toList();
+          List<Map<String, List<Double>>> columns = columns(subjects, measured);
           text.append(row(name, columns, figures -> percentiles(figures, "")));
           text.append(
               row(
@@ -73,6 +74,46 @@ final class LatencyPage {
     Map.Entry<String, Map<String, Map<String, List<Double>>>> first =
         cases.entrySet().iterator().next();
     return text + "\n" + plot(first.getKey(), subjects, first.getValue());
+  }
+
+  /** The table of the busy stream, and its goals. Empty if the results have only other cases. */
+  static String busyMarkdown(Results results) {
+    Map<String, Map<String, Map<String, List<Double>>>> cases =
+        new LinkedHashMap<>(results.scenarios());
+    cases.keySet().removeIf(name -> !isBusy(name));
+    if (cases.isEmpty()) {
+      return "";
+    }
+    List<String> subjects = subjects(cases);
+    StringBuilder text = header("requests/s; median ms (p99)", subjects);
+    cases.forEach(
+        (name, measured) ->
+            text.append(row(name, columns(subjects, measured), LatencyPage::rateAndPercentiles)));
+    return text + "\n" + BusyGoals.markdown(results);
+  }
+
+  private static String rateAndPercentiles(Map<String, List<Double>> figures) {
+    String rate = median(figures, Latencies.REQUEST_RATE);
+    return rate.isEmpty() ? "" : rate + "; " + percentiles(figures, "");
+  }
+
+  private static List<String> subjects(Map<String, Map<String, Map<String, List<Double>>>> cases) {
+    return cases.values().stream()
+        .flatMap(one -> one.keySet().stream())
+        .distinct()
+        .filter(subject -> !subject.equals(JobSubject.BASELINE.toString()))
+        .toList();
+  }
+
+  private static StringBuilder header(String unit, List<String> subjects) {
+    StringBuilder text =
+        new StringBuilder("| " + unit + " | " + String.join(" | ", subjects) + " |\n");
+    return text.append("|---|").append("---:|".repeat(subjects.size())).append('\n');
+  }
+
+  private static List<Map<String, List<Double>>> columns(
+      List<String> subjects, Map<String, Map<String, List<Double>>> measured) {
+    return subjects.stream().map(subject -> measured.getOrDefault(subject, Map.of())).toList();
   }
 
   private static String row(

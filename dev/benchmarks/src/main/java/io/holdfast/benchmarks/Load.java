@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
   @JsonSubTypes.Type(value = Load.Read.class, name = "read"),
   @JsonSubTypes.Type(value = Load.Activate.class, name = "activate"),
   @JsonSubTypes.Type(value = Load.Decide.class, name = "decide"),
+  @JsonSubTypes.Type(value = Load.DecideShared.class, name = "decide-shared"),
   @JsonSubTypes.Type(value = Load.Handle.class, name = "handle"),
   @JsonSubTypes.Type(value = Load.Occupy.class, name = "occupy")
 })
@@ -135,6 +136,13 @@ sealed interface Load {
    * @param place where the streams live
    */
   record Handle(StoredStreams stored, Place place) implements Load {}
+
+  /**
+   * Handles commands, one at a time, each of which depends on some 29 events of a shared stream.
+   *
+   * @param events the number of events in the stream
+   */
+  record DecideShared(int events) implements Load {}
 
   /** The nodes on which streams live, as seen from the node that sends the load. */
   enum Place {

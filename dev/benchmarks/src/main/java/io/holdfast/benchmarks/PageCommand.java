@@ -46,7 +46,16 @@ final class PageCommand implements Callable<Integer> {
                 text.append("### " + title(name) + "\n\n" + Tables.markdown(variants) + "\n");
               }
             });
-    GeneratedPart.replace(page, text.toString());
+    // The busy stream has its own part, so that a run of only its cases keeps the other figures.
+    String busy = LatencyPage.busyMarkdown(results);
+    if (busy.isEmpty() || !GeneratedPart.BUSY.isIn(page)) {
+      GeneratedPart.FIGURES.replace(page, text + busy);
+    } else {
+      GeneratedPart.BUSY.replace(page, busy);
+      if (!text.isEmpty()) {
+        GeneratedPart.FIGURES.replace(page, text.toString());
+      }
+    }
     System.out.println("Written: " + page);
     return 0;
   }

@@ -11,10 +11,14 @@ import org.jspecify.annotations.Nullable;
 record Site(JobSubject subject, CassandraKeyspace keyspace, @Nullable String postgresql) {
   /** Other tables in the same database. */
   Site another(int number) {
+    return another(String.valueOf(number));
+  }
+
+  Site another(String suffix) {
     return new Site(
         subject,
         new CassandraKeyspace(
-            keyspace.cassandra(), keyspace.dataFolder(), keyspace.name() + "_" + number),
+            keyspace.cassandra(), keyspace.dataFolder(), keyspace.name() + "_" + suffix),
         postgresql);
   }
 }

@@ -50,6 +50,10 @@ final class StoreCluster implements AutoCloseable {
     return stores.get(0);
   }
 
+  EventStore store(int node) {
+    return stores.get(node);
+  }
+
   /** The node that sends the load. */
   WriterSystem node() {
     return nodes.get(0);
@@ -57,6 +61,10 @@ final class StoreCluster implements AutoCloseable {
 
   ActorSystem<?> system() {
     return nodes.get(0).system();
+  }
+
+  ActorSystem<?> system(int node) {
+    return nodes.get(node).system();
   }
 
   Measurement.Recorder recorder(Duration window) {

@@ -43,6 +43,8 @@ final class StrictSubject implements Subject {
       return Appends.measure(pairs, cluster.recorder(window), this::appendToBoth);
     } else if (load instanceof Load.Append append && append.streams() == 1) {
       return appendUnlessAnEventMatches(append.inFlight(), window);
+    } else if (load instanceof Load.DecideShared shared) {
+      return SharedDecisions.measure(store, shared.events(), window);
     }
     throw Subject.cannot(this, load);
   }

@@ -58,6 +58,20 @@ final class WorkerProcess implements AutoCloseable {
         name, ChildJvm.start(name, classPath, ProcessBuilder.Redirect.INHERIT, command));
   }
 
+  /** Starts a process with 1 GB of heap, options for a quick start, and a detailed log. */
+  static WorkerProcess startSmall(
+      String name, String classPath, Class<?> main, Object start, Path log) throws IOException {
+    List<String> command =
+        List.of(
+            "-Xmx1g",
+            "-Dholdfast.benchmarks.log-level=INFO",
+            main.getName(),
+            new ObjectMapper().writeValueAsString(start));
+    return new WorkerProcess(
+        name,
+        ChildJvm.startSmall(name, classPath, ProcessBuilder.Redirect.to(log.toFile()), command));
+  }
+
   /** A jar of this program, and the libraries in a folder beside it. */
   static String classPath(Path jar, String libraries) {
     return jar + File.pathSeparator + jar.resolveSibling(libraries) + File.separator + "*";
@@ -93,6 +107,18 @@ final class WorkerProcess implements AutoCloseable {
           "%s failed: %s".formatted(name, parsed.get("failure").asText()));
     }
     return json.treeToValue(parsed, answerType);
+  }
+
+  ChildJvm process() {
+    return process;
+  }
+
+  /** Sends SIGTERM, and fails unless the process ends within that time. */
+  void stop(Duration limit) throws InterruptedException {
+    process.terminate();
+    if (!ENDED.equals(answers.poll(limit.toSeconds(), TimeUnit.SECONDS))) {
+      throw new IllegalStateException("%s did not stop within %s".formatted(name, limit));
+    }
   }
 
   /** Ends the process with SIGKILL, and waits until it is gone. */

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "page",
     description =
-        "Keeps the results of runs in dev/chaos-testing/runs, and writes their total and the last day's waits into docs/reliability.md and docs/images.",
+        "Keeps the results of runs in dev/chaos-testing/runs, and writes their total into docs/reliability.md.",
     mixinStandardHelpOptions = true)
 final class PageCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -54,6 +54,7 @@ class ChaosRunTest {
         JsonMapper.builder().build().readTree(folder.resolve("verdict.json").toFile());
     assertThat(verdict.at("/operations/append/ok").asLong()).isPositive();
     assertThat(verdict.at("/operations/persist/ok").asLong()).isPositive();
+    assertThat(verdict.at("/operations/readLedger/ok").asLong()).isPositive();
     assertThat(verdict.at("/reached/rebuilds finished").asLong()).isPositive();
     assertThat(verdict.get("faults")).isNotEmpty();
   }

@@ -7,9 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +24,7 @@ public final class Postgres implements AutoCloseable {
 
   private final Path programs;
   private final Path folder;
+  private final List<String> launcher;
   private final Map<String, String> environment;
   private final int port = FreePort.on("127.0.0.1");
   private final String password = UUID.randomUUID().toString();
@@ -48,12 +47,7 @@ public final class Postgres implements AutoCloseable {
                         "PostgreSQL is not installed, or its programs are not on the PATH"));
     folder = Files.createTempDirectory("holdfast-postgres");
     Path secret = Files.writeString(folder.resolve("password"), password);
-    if (IS_ROOT) {
-      UserPrincipal owner =
-          folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("postgres");
-      Files.setOwner(secret, owner);
-      Files.setOwner(folder, owner);
-    }
+    launcher = asItsUser(folder, secret);
     Runtime.getRuntime().addShutdownHook(hook);
     run(
         programs.resolve("initdb"),
@@ -63,6 +57,27 @@ public final class Postgres implements AutoCloseable {
         "listen_addresses = '127.0.0.1'\nunix_socket_directories = ''\nport = " + port,
         StandardOpenOption.APPEND);
     start();
+  }
+
+  /** Gives files to the user of PostgreSQL, and returns the words before a command of that user. */
+  static List<String> asItsUser(Path... files) throws IOException {
+    if (!IS_ROOT) {
+      return List.of();
+    }
+    for (Path file : files) {
+      Files.setOwner(
+          file,
+          file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("postgres"));
+    }
+    return List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups");
+  }
+
+  int port() {
+    return port;
+  }
+
+  String password() {
+    return password;
   }
 
   public static boolean isInstalled() {
@@ -144,11 +159,7 @@ public final class Postgres implements AutoCloseable {
   }
 
   private void run(Path program, String arguments) {
-    List<String> command =
-        new ArrayList<>(
-            IS_ROOT
-                ? List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups")
-                : List.of());
+    List<String> command = new ArrayList<>(launcher);
     command.add(program.toString());
     command.addAll(List.of(arguments.split(" ")));
     Path output = folder.resolve("output");
@@ -178,12 +189,6 @@ public final class Postgres implements AutoCloseable {
     if (isRunning) {
       crash();
     }
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Programs.delete(folder);
   }
 }

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.test;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Decides about tests that need an installed program. CI must not skip them. */
 public final class Programs {
@@ -24,5 +31,26 @@ public final class Programs {
               .formatted(debianPackage));
     }
     return isInstalled;
+  }
+
+  /** The programs of a name on the PATH, and then in a folder that is usually not on it. */
+  static Stream<Path> find(String name, Path folder) {
+    return Stream.concat(
+            Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(Path::of),
+            Stream.of(folder))
+        .map(bin -> bin.resolve(name))
+        .filter(Files::isExecutable);
+  }
+
+  /** Deletes the folder of a program that has ended. */
+  static void delete(Path folder) {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

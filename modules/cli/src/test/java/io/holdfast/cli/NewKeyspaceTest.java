@@ -101,12 +101,17 @@ class NewKeyspaceTest {
     execute(
         """
         ALTER TABLE KEYSPACE_NAME.durable_states DROP refused_writes;
+        ALTER TABLE KEYSPACE_NAME.streams WITH speculative_retry = '99p';
+        ALTER TABLE KEYSPACE_NAME.snapshots WITH speculative_retry = '95p';
         UPDATE KEYSPACE_NAME.settings SET value = '6' WHERE name = 'schema-version';
         UPDATE KEYSPACE_NAME.settings SET value = '10' WHERE name = 'partition-size'""");
     Tool.Result added = tool.run("schema", "migrate", "--yes");
     assertThat(added.err()).contains("missing: durable_states.refused_writes", "ALTER TABLE");
     assertThat(added.out()).doesNotContain("missing").contains("has schema version 6");
     assertThat(version()).isEqualTo("6");
+    assertThat(List.of("events", "streams", "snapshots"))
+        .map(this::speculativeRetry)
+        .containsExactly("MIN(99p,50ms)", "MIN(99p,50ms)", "95p");
 
     try (Application running = Application.start(CASSANDRA.config(), tool.keyspace())) {
       assertThat(running.append("Order|1", 1)).isEqualTo(1);
@@ -126,7 +131,23 @@ class NewKeyspaceTest {
         assertThat(running.append("Order|2", 1)).isEqualTo(1);
         next.assertWhole(List.of("Order|1", "Order|2"));
       }
+
+      // With the latest version, too.
+      execute("ALTER TABLE KEYSPACE_NAME.streams WITH speculative_retry = '99p'");
+      Tool.Result untuned = tool.run("schema", "diff");
+      assertThat(untuned.code()).isEqualTo(ExitCode.FINE);
+      assertThat(untuned.out()).contains("warning: table streams has", "MIN(99p,50ms)");
+      Tool.Result tuned = tool.run("schema", "migrate", "--yes");
+      assertThat(tuned.err()).doesNotContain("schema version");
+      assertThat(tuned.out()).contains("The tables are as this version needs them.");
+      assertThat(running.append("Order|2", 1)).isEqualTo(2);
     }
+  }
+
+  private String speculativeRetry(String table) {
+    String select =
+        "SELECT speculative_retry FROM system_schema.tables WHERE keyspace_name = ? AND table_name = ?";
+    return CASSANDRA.session().execute(select, tool.keyspace(), table).one().getString(0);
   }
 
   @Test

@@ -2,7 +2,6 @@
 package io.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.test.Jmx;
@@ -122,24 +121,7 @@ public final class Nodetool {
 
   /** Runs a full repair of all ranges of the node. */
   public void repair(EmbeddedCassandra node, String keyspace) throws Exception {
-    Object[] repair = {
-      invoke(
-          node,
-          STORAGE,
-          "repairAsync",
-          new Object[] {keyspace, Map.of("incremental", "false", "jobThreads", "4")},
-          String.class.getName(),
-          Map.class.getName())
-    };
-    if (repair[0].equals(0)) {
-      return; // The keyspace has only one replica.
-    }
-    String status =
-        await()
-            .until(
-                () -> String.valueOf(invoke(node, STORAGE, "getParentRepairStatus", repair, "int")),
-                now -> now.startsWith("[COMPLETED") || now.startsWith("[FAILED"));
-    assertThat(status).startsWith("[COMPLETED");
+    jmx.repair(node.contactPoint().getAddress(), keyspace);
   }
 
   private static ObjectName name(String bean) throws MalformedObjectNameException {

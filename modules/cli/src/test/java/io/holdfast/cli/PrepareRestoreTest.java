@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.keyspace.AllReplicas;
+import io.holdfast.cli.keyspace.RestorePreparation;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.cassandra.tool.AllReplicas;
-import io.holdfast.internal.cassandra.tool.RestorePreparation;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.HashMap;
 import java.util.List;

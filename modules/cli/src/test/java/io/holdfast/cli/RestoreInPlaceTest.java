@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.keyspace.RestorePreparation;
 import io.holdfast.cli.verify.Damages;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.embedded.EmbeddedCassandraCluster;
 import io.holdfast.eventstore.AppendBatchInput;
-import io.holdfast.internal.cassandra.tool.RestorePreparation;
 import io.holdfast.test.Patience;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -141,11 +141,7 @@ class RunbookTest {
     Logger log = (Logger) LoggerFactory.getLogger("io.holdfast");
     log.setLevel(Level.WARN);
     log.addAppender(problems);
-    // Three replicas on one machine may need longer for the tables than the driver's 10 s.
-    Config config =
-        ConfigFactory.parseString(
-                "datastax-java-driver.advanced.control-connection.schema-agreement.timeout = 60 s")
-            .withFallback(config(cluster.nodes()));
+    Config config = config(cluster.nodes());
     ExecutorService threads = Executors.newFixedThreadPool(5);
     try {
       List<CompletableFuture<Application>> starts = new ArrayList<>();

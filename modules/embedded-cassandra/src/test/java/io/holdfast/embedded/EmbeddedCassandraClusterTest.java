@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
+import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import io.holdfast.test.FreePort;
 import io.holdfast.test.Patience;
 import io.holdfast.test.TcpRelay;
@@ -16,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,12 +69,27 @@ class EmbeddedCassandraClusterTest {
       cluster.node(1).kill();
       // A new session, because the old one may not have found the new node yet.
       try (CqlSession session = Cql.connect(cluster.node(2))) {
+        // Until the node has noticed that the others are dead, it may ask one of them for the rows.
+        await().ignoreException(ReadTimeoutException.class).until(() -> isAlone(session));
         assertThat(Cql.ids(session)).containsExactly(1, 2, 3);
       }
     }
     // Another node may use the folder now.
     assertThatThrownBy(replaced::replace).hasMessageContaining("is closed");
     assertThat(folder.resolve("node-3/data")).isNotEmptyDirectory();
+  }
+
+  private static boolean isAlone(CqlSession session) {
+    try {
+      session.execute(
+          SimpleStatement.newInstance("SELECT * FROM k.t WHERE id = 1")
+              .setConsistencyLevel(ConsistencyLevel.TWO));
+      return false;
+    } catch (AllNodesFailedException failed) {
+      return failed.getAllErrors().values().stream()
+          .flatMap(List::stream)
+          .anyMatch(UnavailableException.class::isInstance);
+    }
   }
 
   /** Repeats the statement if a node was too slow for Cassandra's own time-out. */

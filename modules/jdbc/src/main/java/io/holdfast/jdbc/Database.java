@@ -10,6 +10,7 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.internal.subscription.HandlerCalls;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
+import io.holdfast.internal.subscription.LedgerStore.Host;
 import io.holdfast.internal.subscription.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.LedgerStore.UnsettledException;
 import io.holdfast.jdbc.Transaction.Culprit;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -33,13 +35,17 @@ import java.util.concurrent.atomic.AtomicReference;
  * another cause. Every other failure is an {@link OutageException}. Thread-safe.
  */
 final class Database {
+  private interface Runner {
+    void run(Work work) throws Exception;
+  }
+
   private final Definition definition;
   private final TransactionRunner runner;
   private final Transaction.Binding binding;
   private final OffsetMemory memory;
   private final Turns turns = new Turns();
   private final AnswerLimits answers = new AnswerLimits();
-  private final AtomicReference<String> wholeTables = new AtomicReference<>("");
+  private final DatabaseFacts facts = new DatabaseFacts();
 
   /** The instances whose last batch has ended with a cancelled statement of the handler. */
   private final Set<Integer> cancelled = ConcurrentHashMap.newKeySet();
@@ -56,6 +62,35 @@ final class Database {
     this.runner = runner;
     this.binding = binding;
     this.memory = memory;
+  }
+
+  void attach(Host host) {
+    facts.attach(host);
+  }
+
+  boolean isClosed() {
+    return facts.isClosed();
+  }
+
+  boolean isSerializable() {
+    return facts.isSerializable;
+  }
+
+  /** Whether a restore may be in progress. */
+  boolean isInDoubt() {
+    return facts.restores.isInDoubt();
+  }
+
+  /** Looks at tables that have changed, and stores their stamp once they may be used. */
+  void followRestore() {
+    Work stamp =
+        transaction -> {
+          transaction.ledger().contents();
+          new RestoreEvidence(transaction.ledger()).storeStamp();
+        };
+    if (isInDoubt() && attempt(PlainTransactions::run, bookkeeping(), stamp).isEmpty()) {
+      facts.restores.settled();
+    }
   }
 
   /** Whether the tables can be read. This needs no right to create tables. */
@@ -89,7 +124,13 @@ final class Database {
         throw LedgerSchema.unreadable(refusal.get().cause());
       }
     }
-    Work check = transaction -> LedgerSchema.requireFit(transaction.ledger());
+    Work check =
+        transaction -> {
+          LedgerSchema.requireFit(transaction.ledger());
+          if (definition.createsTables()) {
+            LedgerSchema.complete(transaction.ledger());
+          }
+        };
     Optional<Failure> failure = attempt(PlainTransactions::run, bookkeeping(), check);
     if (failure.isPresent()
         && failure.get().cause() instanceof OutageException
@@ -98,7 +139,7 @@ final class Database {
       failure = attempt(PlainTransactions::run, bookkeeping(), check);
     }
     if (failure.isPresent()) {
-      throw mayBegin && SqlFailures.isMissingTable(failure.get().cause())
+      throw mayBegin && lacksTable(failure.get())
           ? LedgerSchema.unreadable(failure.get().cause())
           : verdict(failure.get(), bookkeeping());
     }
@@ -125,7 +166,7 @@ final class Database {
     Work query = transaction -> found.set(memory.check(transaction.ledger()::contents));
     boolean willCreateTables = !memory.hasHadOffset() && definition.createsTables();
     Failure failure = attempt(PlainTransactions::run, bookkeeping(), query).orElse(null);
-    if (failure != null && !(willCreateTables && SqlFailures.isMissingTable(failure.cause()))) {
+    if (failure != null && !(willCreateTables && lacksTable(failure))) {
       throw verdict(failure, bookkeeping());
     }
     return requireNonNull(found.get());
@@ -139,24 +180,30 @@ final class Database {
     }
   }
 
-  /** Replaces an offset, and nothing else. */
-  void move(OffsetChange change) throws Exception {
-    write(advancing(change, transaction -> {}));
+  /** Replaces an offset, without the application's code. */
+  void move(OffsetChange change, Work work) throws Exception {
+    write(advancing(change, work));
     memory.remember();
   }
 
   /**
    * Runs a transaction that replaces the offset of one of some instances.
    *
-   * <p>A statement that times out is either too slow for its event, or has waited for a lock. So
-   * the next attempt waits for no lock, and only a timeout in such an attempt counts.
+   * @throws LostRaceException if the caller should try again at once
    */
   void batch(OffsetChange change, int instances, Work work) throws Exception {
-    boolean isTrial = cancelled.remove(change.instance());
+    judgingTimeouts(change.instance(), work, tried -> besideOthers(change, instances, tried));
+  }
+
+  /**
+   * A statement that times out is either too slow for its event, or has waited for a lock. So the
+   * next attempt waits for no lock, and only a timeout in such an attempt counts.
+   */
+  private void judgingTimeouts(int instance, Work work, Runner through) throws Exception {
+    boolean isTrial = cancelled.remove(instance);
+    long lockWaits = isTrial ? unpreventedLockWaits() : 0;
     try {
-      besideOthers(
-          change,
-          instances,
+      through.run(
           transaction -> {
             if (isTrial) {
               transaction.ledger().dialect().waitForNoLock();
@@ -167,9 +214,17 @@ final class Database {
       if (e instanceof OutageException || !SqlFailures.isCancelled(e)) {
         throw e;
       }
-      cancelled.add(change.instance());
-      throw isTrial ? e : new OutageException(e.toString(), e);
+      cancelled.add(instance);
+      throw isTrial && unpreventedLockWaits() == lockWaits
+          ? e
+          : new OutageException(e.toString(), e);
     }
+  }
+
+  private long unpreventedLockWaits() throws Exception {
+    AtomicLong count = new AtomicLong();
+    write(transaction -> count.set(transaction.ledger().dialect().unpreventedLockWaits()));
+    return count.get();
   }
 
   private void besideOthers(OffsetChange change, int instances, Work work) throws Exception {
@@ -197,8 +252,11 @@ final class Database {
     Optional<Failure> failure = attemptFor(change.instance(), limits, advancing(change, impatient));
     if (failure.isEmpty()) {
       return false;
-    } else if (!failure.get().hasOffset() || !SqlFailures.isConflict(failure.get().cause())) {
-      throw verdict(failure.get(), limits);
+    }
+    Exception cause = failure.get().cause();
+    if (!failure.get().hasOffset()
+        || !(SqlFailures.isConflict(cause) || SqlFailures.isLostRace(cause))) {
+      throw verdictOrRace(failure.get(), limits);
     }
     turns.conflicted();
     return true;
@@ -216,6 +274,22 @@ final class Database {
 
   /** Runs a transaction while no instance has one. */
   void exclusively(Work work) throws Exception {
+    LostRaceException.retrying(
+        () -> judgingTimeouts(AnswerLimits.ALL_INSTANCES, work, this::alone));
+  }
+
+  /** Runs a transaction for an event that is set aside. The work must lock an offset. */
+  void retry(Work work) throws Exception {
+    Limits limits = Limits.ofRetry(definition.handlerTimeout());
+    LostRaceException.retrying(
+        () ->
+            judgingTimeouts(
+                AnswerLimits.ALL_INSTANCES,
+                work,
+                tried -> run(AnswerLimits.ALL_INSTANCES, limits, tried)));
+  }
+
+  private void alone(Work work) throws Exception {
     run(
         AnswerLimits.ALL_INSTANCES,
         exclusive(),
@@ -264,7 +338,7 @@ final class Database {
   private void run(int instance, Limits limits, Work work) throws Exception {
     Optional<Failure> failure = attemptFor(instance, limits, work);
     if (failure.isPresent()) {
-      throw verdict(failure.get(), limits);
+      throw verdictOrRace(failure.get(), limits);
     }
   }
 
@@ -274,7 +348,7 @@ final class Database {
   }
 
   private Optional<Failure> attempt(TransactionRunner through, Limits limits, Work work) {
-    Transaction transaction = new Transaction(definition, binding, wholeTables, limits, work);
+    Transaction transaction = new Transaction(definition, binding, facts, limits, work);
     Optional<Failure> failure = transaction.runWith(through);
     if (failure.isPresent() && failure.get().culprit() == Culprit.APPLICATION) {
       // A mark that stays would look like a restore, and the failure would never count.
@@ -288,21 +362,67 @@ final class Database {
     return failure;
   }
 
+  private Exception verdictOrRace(Failure failure, Limits limits) {
+    Exception verdict = verdict(failure, limits);
+    return SqlFailures.isLostRace(failure.cause()) ? new LostRaceException(verdict) : verdict;
+  }
+
   private Exception verdict(Failure failure, Limits limits) {
     Exception cause = failure.cause();
-    if (cause instanceof OutageException || cause instanceof UnsettledException) {
+    if (cause instanceof OutageException
+        || cause instanceof UnsettledException
+        || cause instanceof LostRaceException) {
       return cause;
     } else if (failure.culprit() == Culprit.APPLICATION && !SqlFailures.isOutage(cause)) {
-      return SqlFailures.violatesForeignKey(cause) ? new ForeignKeyException(cause) : cause;
-    } else if (!failure.hasOffset() && SqlFailures.isConflict(cause)) {
+      return explained(cause);
+    } else if (!failure.hasOffset()
+        && SqlFailures.isConflict(cause)
+        && !SqlFailures.isLostRace(cause)) {
       return new OutageException(
           "waits for a lock on holdfast_offsets, held by %s: %s"
               .formatted(holders(limits), cause.getMessage()),
           null);
-    } else if (!failure.hasOffset() && SqlFailures.isMissingTable(cause)) {
-      return memory.hasHadOffset() ? OffsetMemory.missing() : LedgerSchema.unreadable(cause);
+    } else if (!failure.hasOffset() && lacksTable(failure)) {
+      return missingTable(cause);
+    } else if (SqlFailures.isOfAnotherSession(cause)) {
+      return new OutageException(
+          "a prepared statement belongs to another session. Behind PgBouncer, add prepareThreshold=0 to the JDBC URL: "
+              + cause,
+          cause);
     }
     return new OutageException(cause.toString(), cause);
+  }
+
+  private static Exception explained(Exception ofEvent) {
+    if (SqlFailures.violatesForeignKey(ofEvent)) {
+      return new ForeignKeyException(ofEvent);
+    }
+    return SqlFailures.violatesUniqueKey(ofEvent) ? new UniqueValueException(ofEvent) : ofEvent;
+  }
+
+  /** A login to a database that does not exist fails with a similar state. */
+  private static boolean lacksTable(Failure failure) {
+    return failure.hasConnection() && SqlFailures.isMissingTable(failure.cause());
+  }
+
+  /** Advises a rebuild only if the offsets are gone. */
+  private OutageException missingTable(Exception cause) {
+    if (!memory.hasHadOffset()) {
+      return LedgerSchema.unreadable(cause);
+    }
+    facts.restores.doubt();
+    RestoreRule.Trust before = facts.restores.trust();
+    Work probe = t -> t.ledger().dialect().column("SELECT 1 FROM holdfast_offsets WHERE 1 = 0");
+    if (attempt(PlainTransactions::run, bookkeeping(), probe)
+        .filter(Database::lacksTable)
+        .isEmpty()) {
+      return new OutageException(
+          "one of Holdfast's tables is missing. The read model waits until it is back: "
+              + cause.getMessage(),
+          null);
+    }
+    facts.restores.vanished(before);
+    return OffsetMemory.missing();
   }
 
   private String holders(Limits limits) {

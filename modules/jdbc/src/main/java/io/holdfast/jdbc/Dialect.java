@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import io.holdfast.jdbc.RestoreRule.Tables;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -9,7 +10,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 
 /**
@@ -18,39 +18,48 @@ import javax.sql.DataSource;
  */
 class Dialect {
   final Pipeline pipeline;
+  final DatabaseFacts facts;
 
-  Dialect(Connection connection) {
-    this(new Pipeline(connection, false));
+  Dialect(Connection connection, DatabaseFacts facts, boolean joinsStatements) {
+    this.pipeline = new Pipeline(connection, joinsStatements, facts::qualify);
+    this.facts = facts;
   }
 
-  Dialect(Pipeline pipeline) {
-    this.pipeline = pipeline;
-  }
-
-  /**
-   * @param wholeTables identifies the tables that this node has last found outside a restore
-   */
-  static Dialect of(Connection connection, AtomicReference<String> wholeTables)
-      throws SQLException {
+  static Dialect of(Connection connection, DatabaseFacts facts) throws SQLException {
     DatabaseMetaData database = connection.getMetaData();
-    return switch (database.getDatabaseProductName()) {
-      case "PostgreSQL" -> new PostgresDialect(connection, wholeTables);
-      case "H2" -> new H2Dialect(connection);
-      default ->
-          // MySQL's driver gives its own name to each server.
-          database.getDatabaseProductVersion().contains("MariaDB")
-              ? new MariaDbDialect(connection)
-              : new Dialect(connection);
-    };
+    String product = database.getDatabaseProductName();
+    if (product.equals("PostgreSQL")) {
+      return new PostgresDialect(connection, facts);
+    } else if (product.equals("H2")) {
+      return new H2Dialect(connection, facts);
+    }
+    // MySQL's driver gives its own name to each server that speaks its protocol.
+    String version = database.getDatabaseProductVersion();
+    if (version.contains("MariaDB")) {
+      return new MariaDbDialect(connection, facts);
+    }
+    return product.equals("MySQL") && !version.contains("TiDB") && !version.contains("Vitess")
+        ? new MySqlDialect(connection, facts)
+        : new Dialect(connection, facts, false);
   }
 
   final Connection connection() throws SQLException {
     return pipeline.connection();
   }
 
-  /** Whether a transaction must lower its isolation level to see what its locks have waited for. */
-  boolean needsReadCommitted() throws SQLException {
-    return false;
+  /** The isolation level of the session, if JDBC must lower it to "read committed" for a while. */
+  Optional<Integer> levelToReplace(Limits limits) throws SQLException {
+    return limits.readsCommitted()
+        ? Optional.of(connection().getTransactionIsolation())
+            .filter(level -> level != Connection.TRANSACTION_READ_COMMITTED)
+        : Optional.empty();
+  }
+
+  /** Remembers the schema of Holdfast's tables, once a query has found them. */
+  final void findSchema(String query, String quote) throws SQLException {
+    if (facts.schema().isEmpty()) {
+      column(query).forEach(name -> facts.foundTablesIn(name, quote));
+    }
   }
 
   /** Bounds the waits. It is the first statement of a transaction of the named read model. */
@@ -64,6 +73,11 @@ class Dialect {
 
   /** Lets the remaining statements fail if they would wait for a lock. */
   void waitForNoLock() throws SQLException {}
+
+  /** Counts the waits on the server that {@link #waitForNoLock} may not have prevented. */
+  long unpreventedLockWaits() throws SQLException {
+    return 0;
+  }
 
   /** A statement without an effect; empty if no transaction is ended for its silence. */
   Optional<String> signOfLife() {
@@ -80,10 +94,22 @@ class Dialect {
     return List.of();
   }
 
-  /** Whether a restore may still be filling the tables of the ledger or of the application. */
-  boolean isBeingRestored() throws SQLException {
+  Tables tables() throws SQLException {
+    return Tables.UNSTAMPED;
+  }
+
+  /** Whether the server has started after the tables were created. That ends every restore. */
+  boolean areOlderThanServer(Tables tables) throws SQLException {
     return false;
   }
+
+  /** Whether {@link LedgerSchema#FIRST_TABLE} would help, and is not there. */
+  boolean lacksFirstTable() throws SQLException {
+    return false;
+  }
+
+  /** Keeps a restore from dropping that table until the transaction has ended. */
+  void holdFirstTable() throws SQLException {}
 
   /** Whether a tool for restores is connected to the database. */
   boolean hasRestoreSession() throws SQLException {
@@ -101,6 +127,26 @@ class Dialect {
   /** Ends the transaction from another thread, also if a framework runs a statement in it. */
   void abort(Connection own, DataSource others) throws SQLException {
     own.abort(Runnable::run);
+  }
+
+  /** Aborts a connection, so that its pool has room for the next one. */
+  static void free(Connection own) {
+    try (own) {
+      own.abort(Runnable::run);
+    } catch (SQLException ignored) {
+      // A pool reports that the connection is broken.
+    }
+  }
+
+  final void execute(String sql) throws SQLException {
+    pipeline.update(sql, List.of());
+  }
+
+  /** The first column of a query's rows. */
+  final List<String> column(String query, Object... values) throws SQLException {
+    List<String> found = new ArrayList<>();
+    pipeline.query(query, List.of(values), row -> found.add(row.getString(1)));
+    return found;
   }
 
   /** The first column of a statement's rows; empty if it is no query. */

@@ -58,6 +58,11 @@ record Effects(
     }
   }
 
+  /** Only stores a row for the transaction. */
+  void applyNothing() throws SQLException {
+    versions.store(ledger(), Map.of());
+  }
+
   void park(String stream, long version) throws SQLException {
     if (isNew(stream, version)) {
       ledger().park(stream, version);

@@ -14,10 +14,13 @@ final class H2Dialect extends Dialect {
       SELECT 'ALTER TABLE ' || name || ' ALTER ' || LOWER(column_name) || ' SET DATA TYPE '
         || CASE WHEN LOWER(column_name) = text_column THEN 'TEXT' ELSE 'VARCHAR_CASESENSITIVE(255)' END
       FROM information_schema.columns JOIN (%s) ledger ON LOWER(table_name) = name
-      WHERE table_schema = CURRENT_SCHEMA
+      WHERE table_schema = ?
         AND (LOWER(column_name) IN ('read_model', 'stream_key') AND UPPER(data_type) = 'VARCHAR_IGNORECASE'
           OR LOWER(column_name) = text_column AND character_maximum_length <= %s)"""
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
+
+  private static final String SCHEMA =
+      "SELECT table_schema FROM information_schema.tables WHERE table_schema = CURRENT_SCHEMA AND LOWER(table_name) = 'holdfast_offsets'";
 
   private static final String SET_TIMEOUT = "SET LOCK_TIMEOUT ?";
 
@@ -27,8 +30,8 @@ final class H2Dialect extends Dialect {
   /** Guarded by this object, so that no limit is set after an abort has reset it. */
   private boolean isAborted;
 
-  H2Dialect(Connection connection) {
-    super(connection);
+  H2Dialect(Connection connection, DatabaseFacts facts) {
+    super(connection, facts, false);
   }
 
   @Override
@@ -36,6 +39,7 @@ final class H2Dialect extends Dialect {
     session = run(connection(), "SELECT SESSION_ID()").get(0);
     formerTimeout = run(connection(), "SELECT LOCK_TIMEOUT()").get(0);
     limitLockWaits(Limits.millis(limits.lock()));
+    findSchema(SCHEMA, "\"");
   }
 
   @Override
@@ -67,7 +71,7 @@ final class H2Dialect extends Dialect {
 
   @Override
   List<String> repairs() throws SQLException {
-    return run(connection(), UNFIT_COLUMNS);
+    return column(UNFIT_COLUMNS, facts.schema().orElse(""));
   }
 
   /**

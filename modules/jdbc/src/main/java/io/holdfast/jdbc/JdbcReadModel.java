@@ -3,6 +3,7 @@ package io.holdfast.jdbc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
@@ -11,7 +12,10 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.jdbc.JdbcLedgerRows;
+import io.holdfast.internal.subscription.LedgerRows;
 import io.holdfast.internal.subscription.SubscriptionFailures;
+import io.holdfast.internal.subscription.SubscriptionRegistry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -72,16 +76,48 @@ public final class JdbcReadModel {
   }
 
   /**
-   * The SQL script that creates the tables which all read models share, for PostgreSQL, MariaDB and
-   * H2. Keep its comments, because MariaDB reads them.
+   * The SQL script that creates the tables which all read models share, for PostgreSQL, MariaDB,
+   * MySQL and H2. Keep its comments, because MariaDB and MySQL read them.
    */
   public static String schema() {
-    return String.join(";\n", LedgerSchema.STATEMENTS) + ";\n";
+    return LedgerSchema.script();
+  }
+
+  /**
+   * Deletes a read model like {@link DurableSubscription#delete}, together with its rows in
+   * Holdfast's tables. The application's own tables stay: drop or empty them afterwards.
+   *
+   * @return also fails with {@link RejectedException} if the database lacks Holdfast's tables
+   */
+  public static CompletionStage<Void> delete(
+      ActorSystem<?> system, EventStore store, DataSource dataSource, String name) {
+    DurableSubscription.named(name);
+    return SubscriptionRegistry.get(system, store)
+        .retire(name, rowsIn(dataSource), names -> names.delete(name));
+  }
+
+  /**
+   * Renames a read model like {@link DurableSubscription#rename}, together with its rows in
+   * Holdfast's tables. Under the new name, it continues with the next event.
+   *
+   * @return also fails with {@link RejectedException} if the database has no offset of it
+   */
+  public static CompletionStage<Void> rename(
+      ActorSystem<?> system, EventStore store, DataSource dataSource, String from, String to) {
+    DurableSubscription.named(from);
+    DurableSubscription.named(to);
+    return SubscriptionRegistry.get(system, store)
+        .retire(from, rowsIn(dataSource), names -> names.rename(from, to));
+  }
+
+  private static Optional<LedgerRows> rowsIn(DataSource dataSource) {
+    return Optional.of(new JdbcLedgerRows(requireNonNull(dataSource, "dataSource")::getConnection));
   }
 
   /**
    * Starts the read model on this node; call it on every node. It waits neither for Cassandra nor
-   * for the database.
+   * for the database. After its subscription has {@linkplain DurableSubscription#stop stopped}, it
+   * may be started again.
    *
    * @return this read model
    * @throws IllegalStateException if it is started already, or if a subscription with its name is
@@ -115,7 +151,7 @@ public final class JdbcReadModel {
 
   private synchronized JdbcReadModel start(
       ActorSystem<?> system, TransactionRunner runner, Transaction.Binding binding) {
-    if (started != null) {
+    if (started != null && !started.subscription().stopped().toCompletableFuture().isDone()) {
       throw new IllegalStateException(
           "read model '%s' is started already. Start it once; the Spring Boot starter does that for a bean"
               .formatted(definition.name()));

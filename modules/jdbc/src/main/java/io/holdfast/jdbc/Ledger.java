@@ -37,9 +37,8 @@ record Ledger(Dialect dialect, String name) {
       "SELECT feed_offset FROM holdfast_offsets WHERE read_model = ? AND instance_nr = ? FOR UPDATE";
   private static final String UPDATE_OFFSET =
       "UPDATE holdfast_offsets SET feed_offset = ? WHERE read_model = ? AND instance_nr = ?";
-  private static final String REPLACE_OFFSET = UPDATE_OFFSET + " AND feed_offset = ?";
-  private static final String REPLACE_OFFSET_IN_TABLES =
-      REPLACE_OFFSET + " AND " + PostgresDialect.TABLES + " = ?";
+  private static final String INSERT_BATCH =
+      "INSERT INTO holdfast_batches (read_model, id, instance_nr, instances, versions) VALUES (?, ?, ?, ?, ?)";
   private static final String VERSIONS =
       "SELECT stream_key, version FROM holdfast_streams WHERE read_model = ? AND stream_key ";
   private static final String INSERT_VERSIONS =
@@ -121,9 +120,11 @@ record Ledger(Dialect dialect, String name) {
           change.after());
       return true;
     }
-    if (isPostgres()) {
-      List<?> values = List.of(change.after(), name, change.instance(), change.before().get());
-      return dialect.pipeline.update(REPLACE_OFFSET, values) == 1;
+    if (dialect instanceof PostgresDialect postgres) {
+      List<Boolean> outcome = new ArrayList<>();
+      postgres.replaceOffset(name, change, false, outcome::add);
+      dialect.pipeline.flush();
+      return outcome.get(0);
     }
     // Other databases may compare long strings without their case, or not at all.
     boolean isExpected = lockOffset(change.instance()).equals(change.before());
@@ -139,17 +140,10 @@ record Ledger(Dialect dialect, String name) {
    */
   void storeOffsetUnlessRestoring(OffsetChange change, Outcome outcome) throws SQLException {
     if (dialect instanceof PostgresDialect postgres && change.before().isPresent()) {
-      dialect.pipeline.updateLater(
-          REPLACE_OFFSET_IN_TABLES,
-          List.of(
-              change.after(),
-              name,
-              change.instance(),
-              change.before().get(),
-              postgres.wholeTables()),
-          rows -> outcome.accept(rows == 1));
+      postgres.replaceOffset(name, change, true, outcome);
       return;
     }
+    dialect.holdFirstTable();
     boolean isStored = storeOffset(change);
     LedgerSchema.requireRestored(this);
     outcome.accept(isStored);
@@ -190,9 +184,21 @@ record Ledger(Dialect dialect, String name) {
   /** May wait for the next statement. */
   void addBatch(Share share, long id, String versions) throws SQLException {
     dialect.pipeline.updateLater(
-        "INSERT INTO holdfast_batches (read_model, id, instance_nr, instances, versions) VALUES (?, ?, ?, ?, ?)",
-        List.of(name, id, share.instance(), share.instances(), versions),
-        rows -> {});
+        INSERT_BATCH, List.of(name, id, share.instance(), share.instances(), versions), rows -> {});
+  }
+
+  /**
+   * Looks for one row, and locks nothing beside it. Roll back if it is missing, because PostgreSQL
+   * has then inserted it.
+   */
+  boolean hasBatch(Share share, long id) throws SQLException {
+    if (isPostgres()) {
+      List<?> row = List.of(name, id, share.instance(), share.instances(), "");
+      return dialect.pipeline.update(INSERT_BATCH + " ON CONFLICT DO NOTHING", row) == 0;
+    }
+    return !dialect
+        .column("SELECT id FROM holdfast_batches WHERE read_model = ? AND id = ?", name, id)
+        .isEmpty();
   }
 
   /**
@@ -270,6 +276,21 @@ record Ledger(Dialect dialect, String name) {
     dialect.pipeline.updateEach(
         "UPDATE holdfast_streams SET version = ? WHERE read_model = ? AND stream_key = ?", changed);
     dialect.pipeline.updateEach(INSERT_VERSIONS + "VALUES (?, ?, ?)", added);
+  }
+
+  /** Like {@link #storeVersions}, for rows that other instances may insert at the same time. */
+  void storeSharedVersions(Map<String, Long> versions) throws SQLException {
+    if (dialect instanceof InnoDbDialect) {
+      for (Map.Entry<String, Long> row : versions.entrySet()) {
+        update(
+            INSERT_VERSIONS + "VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE version = ?",
+            row.getKey(),
+            row.getValue(),
+            row.getValue());
+      }
+    } else {
+      storeVersions(versions);
+    }
   }
 
   /** There, one statement can replace several. */

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.holdfast.internal.jdbc.LedgerKeys;
 import io.holdfast.internal.subscription.LedgerStore.OutageException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /** The tables of the {@link Ledger}. */
 final class LedgerSchema {
+  /** Only MariaDB and MySQL have it; see {@link InnoDbDialect}. */
+  static final String FIRST_TABLE = "0_holdfast";
+
+  static final String CREATE_FIRST_TABLE =
+      "CREATE TABLE IF NOT EXISTS " + FIRST_TABLE + " (id INT PRIMARY KEY) ENGINE = InnoDB";
+
   // With the name first in the key of holdfast_streams, a planner without statistics reads all rows
-  // of the name. MariaDB reads the comments that begin with "!" as part of the statement.
+  // of the name. MariaDB and MySQL read the comments that begin with "!" as part of the statement.
   static final List<String> STATEMENTS =
       List.of(
           """
@@ -59,50 +62,47 @@ final class LedgerSchema {
   /** The versions of the largest batch need less room. */
   static final int MIN_TEXT_LENGTH = 3_000_000;
 
-  private static final int MAX_KEY_LENGTH = 255;
-
   private LedgerSchema() {}
 
   /** The key of a name or a stream id: the text itself if it is plain, otherwise its hash. */
   static String key(String text) {
-    if (isPlain(text)) {
-      return text;
-    }
-    try {
-      return "#"
-          + HexFormat.of()
-              .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-256", e);
-    }
+    return LedgerKeys.of(text);
   }
 
-  /** Whether the text fits a key in any character set, has no white space, and is unlike a hash. */
-  private static boolean isPlain(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) < '!' || text.charAt(i) > '~') {
-        return false;
-      }
-    }
-    return !text.isEmpty() && text.length() <= MAX_KEY_LENGTH && text.charAt(0) != '#';
+  /** The statements for a migration tool. */
+  static String script() {
+    return "/*! " + CREATE_FIRST_TABLE + " */;\n" + String.join(";\n", STATEMENTS) + ";\n";
   }
 
   static void create(Ledger ledger) throws SQLException {
     for (String sql : STATEMENTS) {
-      Dialect.run(ledger.connection(), sql);
+      ledger.dialect().execute(sql);
+    }
+  }
+
+  /** Older installations lack that table. They work without it, also if they may not create it. */
+  static void complete(Ledger ledger) throws SQLException {
+    if (ledger.dialect().lacksFirstTable()) {
+      try {
+        requireRestored(ledger); // A restore may just have dropped it.
+        ledger.dialect().execute(CREATE_FIRST_TABLE);
+      } catch (OutageException | SQLException ignored) {
+        // The next start tries again.
+      }
     }
   }
 
   static void upgrade(Ledger ledger) throws SQLException {
     for (String sql : ledger.dialect().upgrades()) {
-      Dialect.run(ledger.connection(), sql);
+      ledger.dialect().execute(sql);
     }
   }
 
   static void read(Ledger ledger) throws SQLException {
-    Dialect.run(
-        ledger.connection(),
-        "SELECT 1 FROM holdfast_offsets, holdfast_streams, holdfast_batches, holdfast_parked WHERE 1 = 0");
+    ledger
+        .dialect()
+        .column(
+            "SELECT 1 FROM holdfast_offsets, holdfast_streams, holdfast_batches, holdfast_parked WHERE 1 = 0");
   }
 
   static OutageException unreadable(Exception failure) {
@@ -112,11 +112,17 @@ final class LedgerSchema {
         null);
   }
 
-  static void requireFit(Ledger ledger) throws SQLException {
+  /** Why the tables cannot work; empty if they can. */
+  static Optional<OutageException> fault(Ledger ledger) throws SQLException {
     read(ledger);
     List<String> repairs = ledger.dialect().repairs();
-    if (!repairs.isEmpty()) {
-      throw unfit(repairs);
+    return repairs.isEmpty() ? Optional.empty() : Optional.of(unfit(repairs));
+  }
+
+  static void requireFit(Ledger ledger) throws SQLException {
+    Optional<OutageException> fault = fault(ledger);
+    if (fault.isPresent()) {
+      throw fault.get();
     }
   }
 
@@ -125,10 +131,7 @@ final class LedgerSchema {
    * on {@code holdfast_offsets}, whose lock keeps a restore from beginning.
    */
   static void requireRestored(Ledger ledger) throws SQLException {
-    if (ledger.dialect().isBeingRestored()) {
-      requireFit(ledger);
-      throw restoring();
-    }
+    ledger.dialect().facts.restores.require(new RestoreEvidence(ledger));
   }
 
   static OutageException restoring() {

@@ -9,14 +9,19 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.LedgerStore;
 import io.holdfast.internal.subscription.OffsetWitnesses;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +45,9 @@ final class LedgerTransactions implements LedgerStore {
    */
   private final Map<Integer, Versions> remembered = new ConcurrentHashMap<>();
 
+  /** By instance. Its next batch waits for the retry, which would otherwise lose each race. */
+  private final Map<Integer, CountDownLatch> retries = new ConcurrentHashMap<>();
+
   private volatile @Nullable Host attached;
 
   LedgerTransactions(Definition definition, Database database, OffsetMemory memory) {
@@ -51,6 +59,7 @@ final class LedgerTransactions implements LedgerStore {
   @Override
   public void attach(Host host) {
     attached = host;
+    database.attach(host);
   }
 
   @Override
@@ -76,6 +85,7 @@ final class LedgerTransactions implements LedgerStore {
         transaction -> {
           transaction.ledger().lockOffset(instance);
           found.complete(memory.check(transaction.ledger()::contents));
+          new RestoreEvidence(transaction.ledger()).storeStamp();
         });
     return found;
   }
@@ -83,36 +93,88 @@ final class LedgerTransactions implements LedgerStore {
   @Override
   public CompletionStage<?> handle(FeedBatch batch) throws Exception {
     OffsetChange change = batch.offset().orElseThrow();
+    giveWayToRetry(change.instance());
     if (batch.events().isEmpty()) {
-      database.move(change);
-      return DONE;
+      if (change.before().isEmpty()) {
+        database.prepare(memory.mayBegin(database)); // A handover may come before any open.
+      }
+      database.move(change, transaction -> {});
+    } else {
+      LostRaceException.retrying(() -> apply(change, effects -> effects.apply(batch.events())));
     }
-    return advance(change, effects -> effects.apply(batch.events()));
+    return DONE;
+  }
+
+  private void giveWayToRetry(int instance) throws InterruptedException {
+    CountDownLatch retry = retries.remove(instance);
+    if (retry != null) {
+      Duration limit = Limits.ofBatch(definition.handlerTimeout()).lock();
+      var unused = retry.await(Limits.millis(limit), TimeUnit.MILLISECONDS);
+    }
   }
 
   @Override
   public CompletionStage<?> park(OffsetChange change, String stream, long version)
       throws Exception {
-    return advance(change, effects -> effects.park(stream, version));
+    database.move(change, afterSummary(shareOf(change), effects -> effects.park(stream, version)));
+    return DONE;
   }
 
-  private CompletionStage<?> advance(OffsetChange change, Step step) throws Exception {
-    Ledger.Share share = new Ledger.Share(change.instance(), LedgerStore.instancesOf(change));
-    database.batch(
-        change,
-        share.instances(),
-        transaction -> {
-          Ledger ledger = transaction.ledger();
-          Ledger.Summary stored = ledger.summary(share);
-          Versions versions =
-              Versions.of(ledger, share, stored, remembered.remove(share.instance()));
-          try {
-            step.run(new Effects(transaction, versions, stored.hasParked(), definition.handler()));
-          } finally {
-            remembered.put(share.instance(), versions);
-          }
-        });
-    return DONE;
+  private static Ledger.Share shareOf(OffsetChange change) {
+    return new Ledger.Share(change.instance(), LedgerStore.instancesOf(change));
+  }
+
+  /**
+   * At the level "serializable", the summary would conflict with the batches of other read models.
+   * So a transaction at a lower level reads it, moves versions, and leaves a row to look for. It
+   * also rewrites the offset, so that no transaction with an older snapshot misses that row.
+   */
+  private void apply(OffsetChange change, Step step) throws Exception {
+    Ledger.Share share = shareOf(change);
+    if (!database.isSerializable() || change.before().isEmpty()) {
+      database.batch(change, share.instances(), afterSummary(share, step));
+      return;
+    }
+    Versions known = remembered.get(share.instance());
+    if (known == null || !known.haveRoomFor(share)) {
+      database.move(
+          new OffsetChange(change.instance(), change.before(), change.before().get()),
+          afterSummary(share, Effects::applyNothing));
+    }
+    database.batch(change, share.instances(), withoutSummary(share, step));
+  }
+
+  private Transaction.Work afterSummary(Ledger.Share share, Step step) {
+    return transaction -> {
+      Ledger ledger = transaction.ledger();
+      Ledger.Summary stored = ledger.summary(share);
+      Versions versions = Versions.of(ledger, share, stored, remembered.remove(share.instance()));
+      run(
+          step,
+          share,
+          new Effects(transaction, versions, stored.hasParked(), definition.handler()));
+    };
+  }
+
+  private Transaction.Work withoutSummary(Ledger.Share share, Step step) {
+    return transaction -> {
+      Versions versions = remembered.remove(share.instance());
+      if (versions == null
+          || !versions.haveRoomFor(share)
+          || !versions.areCurrent(transaction.ledger())) {
+        throw new LostRaceException(
+            new OutageException("another transaction has moved the versions of its streams", null));
+      }
+      run(step, share, new Effects(transaction, versions, true, definition.handler()));
+    };
+  }
+
+  private void run(Step step, Ledger.Share share, Effects effects) throws Exception {
+    try {
+      step.run(effects);
+    } finally {
+      remembered.put(share.instance(), effects.versions());
+    }
   }
 
   @Override
@@ -126,6 +188,39 @@ final class LedgerTransactions implements LedgerStore {
               .replay(stream, version, parts);
         });
     return DONE;
+  }
+
+  /**
+   * It is a batch that leaves the offset as it is, so the handler has its usual isolation level.
+   * After a restore or in a handover, the instance may have no offset that guards its streams.
+   */
+  @Override
+  public CompletionStage<?> retry(int instances, String stream, long version, List<FeedEvent> parts)
+      throws Exception {
+    Ledger.Share share = new Ledger.Share(InstanceSlices.instanceOf(stream, instances), instances);
+    Transaction.Work work = afterSummary(share, effects -> effects.replay(stream, version, parts));
+    AtomicBoolean hasOffset = new AtomicBoolean();
+    CountDownLatch over = new CountDownLatch(1);
+    retries.put(share.instance(), over);
+    try {
+      database.retry(
+          transaction -> {
+            Optional<OffsetChange> same =
+                transaction
+                    .ledger()
+                    .lockOffset(share.instance())
+                    .map(text -> new OffsetChange(share.instance(), Optional.of(text), text))
+                    .filter(change -> shareOf(change).equals(share));
+            hasOffset.set(same.isPresent());
+            if (same.isPresent()) {
+              transaction.advance(same.get());
+              work.run(transaction);
+            }
+          });
+    } finally {
+      over.countDown();
+    }
+    return hasOffset.get() ? DONE : replay(stream, version, parts);
   }
 
   @Override
@@ -155,7 +250,10 @@ final class LedgerTransactions implements LedgerStore {
     database.rebuild(
         transaction -> {
           Ledger ledger = transaction.ledger();
-          ledger.lockOffsets();
+          RestoreEvidence evidence = new RestoreEvidence(ledger);
+          if (ledger.lockOffsets().isEmpty()) {
+            ledger.dialect().facts.restores.adopt(evidence);
+          }
           LedgerSchema.requireRestored(ledger);
           List<String> offsets = Blocking.await(host.beginnings(from));
           for (int instance = 0; instance < offsets.size(); instance++) {
@@ -164,6 +262,7 @@ final class LedgerTransactions implements LedgerStore {
           transaction.call(clear);
           Blocking.await(host.rebuilding(offsets.size(), ledger.contents().parked()));
           ledger.forgetEvents();
+          evidence.storeStamp();
         });
   }
 }

@@ -13,17 +13,17 @@ import java.util.stream.Stream;
  * @param lock how long a statement waits for a lock
  * @param answer how long the node waits for the server, unless the driver has a socket timeout
  * @param silence how long the server waits for a node that holds locks
- * @param isExclusive whether the transaction locks all offsets. It must then see all that was
- *     committed while it waited
+ * @param readsCommitted whether the transaction needs that isolation level, whatever its session
+ *     has. It then sees all that was committed while it waited, and fails for no conflict of reads
  */
-record Limits(Duration lock, Duration answer, Duration silence, boolean isExclusive) {
+record Limits(Duration lock, Duration answer, Duration silence, boolean readsCommitted) {
   private static final Duration LOCK = Duration.ofSeconds(5);
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
   /** For transactions without the application's code. */
   static Limits ofBookkeeping(Optional<Duration> handlerTimeout) {
     Limits batch = ofBatch(handlerTimeout);
-    return new Limits(batch.lock, Duration.ofSeconds(30), batch.silence, false);
+    return new Limits(batch.lock, Duration.ofSeconds(30), batch.silence, true);
   }
 
   /** A lock fails before the handler's timeout, so that the status names the lock. */
@@ -44,6 +44,12 @@ record Limits(Duration lock, Duration answer, Duration silence, boolean isExclus
     return new Limits(batch.silence.multipliedBy(2), batch.answer, batch.silence, true);
   }
 
+  /** It waits like an exclusive transaction, but at the isolation level of its session. */
+  static Limits ofRetry(Optional<Duration> handlerTimeout) {
+    Limits exclusive = ofExclusive(handlerTimeout);
+    return new Limits(exclusive.lock, exclusive.answer, exclusive.silence, false);
+  }
+
   /** Its statements delete whole tables. */
   static Limits ofRebuild(Optional<Duration> handlerTimeout) {
     Limits exclusive = ofExclusive(handlerTimeout);
@@ -52,7 +58,7 @@ record Limits(Duration lock, Duration answer, Duration silence, boolean isExclus
   }
 
   Limits withAnswerOfAtLeast(Duration limit) {
-    return new Limits(lock, longer(answer, Optional.of(limit)), silence, isExclusive);
+    return new Limits(lock, longer(answer, Optional.of(limit)), silence, readsCommitted);
   }
 
   private static Duration longer(Duration usual, Optional<Duration> other) {

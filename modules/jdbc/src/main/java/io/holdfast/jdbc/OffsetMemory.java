@@ -40,7 +40,7 @@ final class OffsetMemory {
   boolean mayBegin(Database database) {
     look(database);
     ask();
-    return !hasHadOffset();
+    return !hasHadOffset() && !database.isInDoubt();
   }
 
   private void look(Database database) {
@@ -81,12 +81,19 @@ final class OffsetMemory {
 
   /**
    * Looks for the first offset, because a node that runs no instance may take one over later. By
-   * then, the witnesses of today may have stopped.
+   * then, the witnesses of today may have stopped. It also follows a restore, which instances in
+   * their backoff would see too late. It ends with the subscription on this node.
    */
   void watch(Database database, Scheduler scheduler, ExecutionContext blocking) {
+    CompletableFuture<Boolean> closed = new CompletableFuture<>();
     Runnable look =
         () -> {
+          if (database.isClosed()) {
+            closed.complete(true);
+            return;
+          }
           look(database);
+          database.followRestore();
           try {
             if (!hasAsked) {
               ask();
@@ -97,7 +104,7 @@ final class OffsetMemory {
         };
     Cancellable watch =
         scheduler.scheduleWithFixedDelay(Duration.ZERO, WATCH_INTERVAL, look, blocking);
-    seen.minimalCompletionStage().thenRun(watch::cancel);
+    closed.minimalCompletionStage().thenRun(watch::cancel);
   }
 
   /** Runs a query, and fails if the offsets have vanished. */
@@ -114,7 +121,7 @@ final class OffsetMemory {
 
   static OutageException missing() {
     return new OutageException(
-        "the database has no offset of this read model any more, or lacks one of Holdfast's tables. The read model waits until a restore brings them back. To begin again instead, call rebuild",
+        "the database has no offset of this read model any more. The read model waits until a restore brings it back. To begin again instead, call rebuild",
         null);
   }
 }

@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends Holdfast's statements of one transaction, in order. A statement whose result is not needed
@@ -30,13 +31,16 @@ final class Pipeline {
 
   private final Connection connection;
   private final boolean joinsStatements;
+  private final UnaryOperator<String> qualify;
   private final List<Step> waiting = new ArrayList<>();
 
   /**
    * @param joinsStatements whether the driver takes several statements in one string. If not, no
    *     statement waits
+   * @param qualify adds the schema to the tables in a statement
    */
-  Pipeline(Connection connection, boolean joinsStatements) {
+  Pipeline(Connection connection, boolean joinsStatements, UnaryOperator<String> qualify) {
+    this.qualify = qualify;
     this.connection = connection;
     this.joinsStatements = joinsStatements;
   }
@@ -80,7 +84,7 @@ final class Pipeline {
 
   void updateEach(String sql, List<List<?>> rows) throws SQLException {
     if (!rows.isEmpty()) {
-      try (PreparedStatement statement = connection().prepareStatement(sql)) {
+      try (PreparedStatement statement = connection().prepareStatement(qualify.apply(sql))) {
         for (List<?> row : rows) {
           bind(statement, row);
           statement.addBatch();
@@ -105,7 +109,8 @@ final class Pipeline {
     List<Step> steps = List.copyOf(waiting);
     waiting.clear();
     try (PreparedStatement statement =
-        connection.prepareStatement(steps.stream().map(Step::sql).collect(joining(";")))) {
+        connection.prepareStatement(
+            qualify.apply(steps.stream().map(Step::sql).collect(joining(";"))))) {
       bind(statement, steps.stream().flatMap(step -> step.values().stream()).toList());
       statement.execute();
       for (int i = 0; i < steps.size(); i++) {

@@ -13,7 +13,11 @@ final class PlainTransactions {
       throws Exception {
     try (Connection connection = dataSource.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
-      connection.setAutoCommit(false);
+      if (autoCommit) {
+        connection.setAutoCommit(false);
+      } else {
+        connection.commit(); // The pool's own statements may have begun a transaction.
+      }
       try {
         participant.work(connection);
         participant.beforeCommit();

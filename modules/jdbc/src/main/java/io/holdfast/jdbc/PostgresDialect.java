@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import static java.util.Objects.requireNonNull;
-
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.jdbc.RestoreRule.Tables;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 
 /**
@@ -17,9 +17,11 @@ import javax.sql.DataSource;
  * <p>Its own timeout for idle transactions misses a node that freezes in the middle of a batch of
  * statements. So the node that waits for an offset ends a silent holder.
  *
- * <p>A restore creates new tables. A node uses them only after it has found them whole: they have
- * their keys, and no {@code pg_restore} is connected, whose jobs may fill other tables after them.
- * So a transaction needs to check only that the tables are still the same.
+ * <p>The stamp is the number of {@code holdfast_offsets}, which is the same on a standby.
+ *
+ * <p>At the level "serializable", each read locks a page or a table, and conflicts with the writes
+ * of other read models there. The check of {@code ON CONFLICT} takes no such lock. So at that level
+ * it replaces the reads of the tables that each batch writes.
  */
 final class PostgresDialect extends Dialect {
   private static final String IDENTITY = "%s || '/' || extract(epoch FROM %s)";
@@ -31,7 +33,8 @@ final class PostgresDialect extends Dialect {
   private static final String BEGIN =
       """
       SELECT %s, set_config('lock_timeout', ?, true),
-        pg_try_advisory_xact_lock_shared(to_regclass('holdfast_offsets')::oid::int, ?)"""
+        pg_try_advisory_xact_lock_shared(to_regclass('holdfast_offsets')::oid::int, ?),
+        current_setting('default_transaction_isolation') = 'serializable'"""
           .formatted(IDENTITY.formatted("pg_backend_pid()", "now()"));
 
   /** {@code pg_restore} drops all keys first, and adds them when it has filled all tables. */
@@ -41,16 +44,33 @@ final class PostgresDialect extends Dialect {
       WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass(name) AND indisunique)"""
           .formatted(LedgerSchema.TABLES_AS_ROWS);
 
-  /** Identifies the tables. Another server may have given its tables the same number. */
-  static final String TABLES =
+  /** Another server may have given its tables the same number. */
+  private static final String TOKEN =
       "concat(to_regclass('holdfast_offsets')::oid, '/', extract(epoch FROM pg_postmaster_start_time()))";
 
   private static final String RESTORE_SESSIONS =
       "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'pg_restore'";
 
-  private static final String WHOLE_TABLES =
-      "SELECT %1$s WHERE NOT EXISTS (%2$s) AND (%1$s = ? OR NOT EXISTS (%3$s))"
-          .formatted(TABLES, MISSING_KEYS, RESTORE_SESSIONS);
+  private static final String TABLES =
+      "SELECT %s || CASE WHEN EXISTS (%s) THEN ' without keys' ELSE '' END, to_regclass('holdfast_offsets')::oid"
+          .formatted(TOKEN, MISSING_KEYS);
+
+  private static final String SCHEMA =
+      "SELECT nspname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE pg_class.oid = to_regclass('holdfast_offsets')";
+
+  private static final String IN_TRUSTED_TABLES = " AND " + TOKEN + " = ?";
+
+  private static final String REPLACE_OFFSET =
+      "UPDATE holdfast_offsets SET feed_offset = ? WHERE read_model = ? AND instance_nr = ? AND feed_offset = ?";
+
+  /** If the row is missing, the statement counts none, and its transaction is rolled back. */
+  private static final String REPLACE_UNREAD_OFFSET =
+      """
+      WITH changed AS (
+        INSERT INTO holdfast_offsets AS former (read_model, instance_nr, feed_offset) VALUES (?, ?, '')
+        ON CONFLICT (read_model, instance_nr) DO UPDATE SET feed_offset = ? WHERE former.feed_offset = ?
+        RETURNING feed_offset)
+      SELECT COUNT(*) FROM changed WHERE feed_offset <> ''""";
 
   private static final String SHORT_TEXTS =
       """
@@ -75,25 +95,58 @@ final class PostgresDialect extends Dialect {
   /** PostgreSQL itself looks for each deadlock only after a second. */
   private static final int DEADLOCK_MILLIS = 200;
 
-  private final AtomicReference<String> wholeTables;
   private volatile String identity = "";
+  private boolean avoidsReads;
 
-  PostgresDialect(Connection connection, AtomicReference<String> wholeTables) {
-    super(new Pipeline(connection, true));
-    this.wholeTables = wholeTables;
+  PostgresDialect(Connection connection, DatabaseFacts facts) {
+    super(connection, facts, true);
   }
 
-  /** The value of {@link #TABLES} when they were last found whole. */
-  String wholeTables() {
-    return requireNonNull(wholeTables.get());
+  /** The driver would change the session, which PgBouncer gives to others. */
+  @Override
+  Optional<Integer> levelToReplace(Limits limits) {
+    return Optional.empty();
   }
 
   @Override
   void begin(String name, Limits limits) throws SQLException {
+    avoidsReads = facts.isSerializable && !limits.readsCommitted();
+    if (limits.readsCommitted()) {
+      pipeline.updateLater("SET TRANSACTION ISOLATION LEVEL READ COMMITTED", List.of(), rows -> {});
+    }
+    findSchema(SCHEMA, "\"");
     pipeline.queryLater(
         BEGIN,
         List.of(Limits.millis(limits.lock()) + "ms", name.hashCode()),
-        row -> identity = row.getString(1));
+        row -> {
+          identity = row.getString(1);
+          facts.isSerializable = row.getBoolean(4);
+        });
+  }
+
+  /**
+   * Replaces an offset if it is the expected one. The outcome comes with the next statement.
+   *
+   * @param checksTables whether the tables must be those that the node trusts
+   */
+  void replaceOffset(String name, OffsetChange change, boolean checksTables, Ledger.Outcome outcome)
+      throws SQLException {
+    String before = change.before().orElseThrow();
+    List<Object> values =
+        new ArrayList<>(
+            avoidsReads
+                ? List.of(name, change.instance(), change.after(), before)
+                : List.of(change.after(), name, change.instance(), before));
+    String condition = checksTables ? IN_TRUSTED_TABLES : "";
+    if (checksTables) {
+      values.add(facts.restores.trust().tables().token());
+    }
+    if (avoidsReads) {
+      pipeline.queryLater(
+          REPLACE_UNREAD_OFFSET + condition, values, row -> outcome.accept(row.getInt(1) == 1));
+    } else {
+      pipeline.updateLater(REPLACE_OFFSET + condition, values, rows -> outcome.accept(rows == 1));
+    }
   }
 
   @Override
@@ -117,27 +170,30 @@ final class PostgresDialect extends Dialect {
 
   @Override
   List<String> repairs() throws SQLException {
-    List<String> repairs = new ArrayList<>(run(connection(), MISSING_KEYS));
-    repairs.addAll(run(connection(), SHORT_TEXTS));
+    List<String> repairs = new ArrayList<>(column(MISSING_KEYS));
+    repairs.addAll(column(SHORT_TEXTS));
     return repairs;
   }
 
   @Override
-  boolean isBeingRestored() throws SQLException {
-    List<String> whole = run(connection(), WHOLE_TABLES, wholeTables());
-    whole.forEach(wholeTables::set);
-    return whole.isEmpty();
+  Tables tables() throws SQLException {
+    List<Tables> found = new ArrayList<>();
+    pipeline.query(
+        TABLES,
+        List.of(),
+        row ->
+            found.add(new Tables(row.getString(1), Map.of("#holdfast_offsets", row.getLong(2)))));
+    return found.get(0);
   }
 
   @Override
   boolean hasRestoreSession() throws SQLException {
-    return !run(connection(), RESTORE_SESSIONS).isEmpty();
+    return !column(RESTORE_SESSIONS).isEmpty();
   }
 
   @Override
   List<String> confrontHolders(String name, Limits limits) throws SQLException {
-    return run(
-        connection(),
+    return column(
         HOLDERS,
         name.hashCode(),
         Limits.millis(limits.silence()),
@@ -148,11 +204,7 @@ final class PostgresDialect extends Dialect {
   /** The server does not notice a closed connection while it runs a statement. */
   @Override
   void abort(Connection own, DataSource others) throws SQLException {
-    try (own) {
-      super.abort(own, others);
-    } catch (SQLException ignored) {
-      // A pool reports that the connection is broken, and has room for the next one.
-    }
+    free(own);
     try (Connection other = others.getConnection()) {
       run(
           other,

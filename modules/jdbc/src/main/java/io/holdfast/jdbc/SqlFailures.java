@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import io.holdfast.eventstore.subscription.ParkEventException;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -14,14 +15,23 @@ import java.util.regex.Pattern;
 
 /**
  * Reads what a database says about a failure. Each test looks at all causes, because frameworks
- * wrap the exceptions of the driver. Error codes are those of MariaDB, whose SQLSTATEs say less.
+ * wrap the exceptions of the driver. Error codes are those of MariaDB and MySQL, whose SQLSTATEs
+ * say less.
  */
 final class SqlFailures {
   /** The SQLSTATE of a handler's attempt to commit, which it makes at each event alike. */
   static final String ENDS_THE_TRANSACTION = "2D000";
 
+  /** See {@link TransactionRunner#run}. */
+  private static final String STALE_ROW = "40V01";
+
   /** A deadlock, a serialization failure, and the lock timeouts of PostgreSQL and H2. */
   private static final Pattern CONFLICT = Pattern.compile("40001|40P01|55P03|HYT00");
+
+  private static final Pattern RACE = Pattern.compile("40001|40P01|" + STALE_ROW);
+
+  /** The driver has prepared a statement in another session, or another client has in this one. */
+  private static final Pattern OTHER_SESSION = Pattern.compile("26000|42P05");
 
   private static final Pattern MISSING_TABLE = Pattern.compile("42P01|42S0[234]|3[DF]000");
 
@@ -33,15 +43,29 @@ final class SqlFailures {
       Pattern.compile(
           "(08|28|53|57|58|70)...|XX00[12]|25006|2D000|40003|42703|42S22|42501|42883|42704|42P10|900(22|79|96|97)");
 
-  /** Full disks and tables, lack of memory, a read-only server, and missing rights or routines. */
+  /**
+   * Full disks and tables, lack of memory, a read-only server; missing rights, routines or
+   * databases; and a table that was replaced.
+   */
   private static final Set<Integer> ENVIRONMENT_CODES =
-      Set.of(1021, 1030, 1037, 1041, 1114, 1290, 1836, 1044, 1142, 1143, 1370, 1305);
+      Set.of(1021, 1030, 1037, 1041, 1114, 1290, 1836, 1044, 1142, 1143, 1370, 1305, 1049, 1412);
 
   private SqlFailures() {}
 
   /** Whether another transaction was in the way. */
   static boolean isConflict(Throwable failure) {
-    return any(failure, sql -> has(sql, CONFLICT) || mariaDbCode(sql) == 1205);
+    return any(
+        failure, sql -> has(sql, CONFLICT) || mariaDbCode(sql) == 1205 || mariaDbCode(sql) == 3572);
+  }
+
+  /** Whether another transaction was first. MySQL's driver gives a lock timeout the same state. */
+  static boolean isLostRace(Throwable failure) {
+    return any(failure, sql -> has(sql, RACE) && sql.getErrorCode() != 1205)
+        && causes(failure).stream().noneMatch(ParkEventException.class::isInstance);
+  }
+
+  static boolean isOfAnotherSession(Throwable failure) {
+    return any(failure, sql -> has(sql, OTHER_SESSION));
   }
 
   static boolean isMissingTable(Throwable failure) {
@@ -50,7 +74,8 @@ final class SqlFailures {
 
   /** Whether the driver has stopped waiting for the server. */
   static boolean isUnanswered(Throwable failure) {
-    return any(failure, sql -> sql.getCause() instanceof SocketTimeoutException);
+    return any(
+        failure, sql -> causes(sql).stream().anyMatch(SocketTimeoutException.class::isInstance));
   }
 
   /** Whether a statement has timed out or was cancelled, and its session has lived on. */
@@ -61,13 +86,17 @@ final class SqlFailures {
   private static boolean isCancellation(SQLException failure) {
     return "57014".equals(failure.getSQLState())
         || ("70100".equals(failure.getSQLState())
-            && (failure.getErrorCode() == 1317 || failure.getErrorCode() == 1969));
+            && (failure.getErrorCode() == 1317 || failure.getErrorCode() == 1969))
+        || mariaDbCode(failure) == 3024
+        // MySQL's driver gives these no state.
+        || failure.getClass().getSimpleName().matches("MySQL(Timeout|StatementCancelled)Exception");
   }
 
   /** Whether the database names a cause outside the events, although its connection may work. */
   static boolean isOutage(Throwable failure) {
     return isConflict(failure)
         || isMissingTable(failure)
+        || isOfAnotherSession(failure)
         || any(
             failure,
             sql ->
@@ -76,7 +105,9 @@ final class SqlFailures {
                     || sql instanceof SQLNonTransientConnectionException
                     || sql instanceof SQLRecoverableException
                     // An exhausted pool. Some drivers give this type to all states unknown to them.
-                    || (sql instanceof SQLTransientException && sql.getSQLState() == null));
+                    || (sql instanceof SQLTransientException
+                        && sql.getSQLState() == null
+                        && !isCancellation(sql)));
   }
 
   /** Whether PostgreSQL refuses statements, because an earlier one has failed. */
@@ -94,6 +125,16 @@ final class SqlFailures {
                 || mariaDbCode(sql) == 1452);
   }
 
+  /** Includes PostgreSQL's exclusion constraints. */
+  static boolean violatesUniqueKey(Throwable failure) {
+    return any(
+        failure,
+        sql ->
+            "23505".equals(sql.getSQLState())
+                || "23P01".equals(sql.getSQLState())
+                || mariaDbCode(sql) == 1062);
+  }
+
   private static boolean has(SQLException failure, Pattern states) {
     return failure.getSQLState() != null && states.matcher(failure.getSQLState()).matches();
   }
@@ -105,12 +146,16 @@ final class SqlFailures {
   }
 
   private static boolean any(Throwable failure, Predicate<SQLException> test) {
+    return causes(failure).stream()
+        .anyMatch(next -> next instanceof SQLException sql && test.test(sql));
+  }
+
+  private static Set<Throwable> causes(Throwable failure) {
     Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (Throwable next = failure; next != null && seen.add(next); next = next.getCause()) {
-      if (next instanceof SQLException sql && test.test(sql)) {
-        return true;
-      }
+    Throwable next = failure;
+    while (next != null && seen.add(next)) {
+      next = next.getCause();
     }
-    return false;
+    return seen;
   }
 }

@@ -14,7 +14,6 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +58,7 @@ final class Transaction implements TransactionRunner.Participant {
 
   private final Definition definition;
   private final Binding binding;
-  private final AtomicReference<String> wholeTables;
+  private final DatabaseFacts facts;
   private final Limits limits;
   private final Work work;
 
@@ -77,14 +76,10 @@ final class Transaction implements TransactionRunner.Participant {
   private @Nullable Exception firstFailure;
 
   Transaction(
-      Definition definition,
-      Binding binding,
-      AtomicReference<String> wholeTables,
-      Limits limits,
-      Work work) {
+      Definition definition, Binding binding, DatabaseFacts facts, Limits limits, Work work) {
     this.definition = definition;
     this.binding = binding;
-    this.wholeTables = wholeTables;
+    this.facts = facts;
     this.limits = limits;
     this.work = work;
   }
@@ -183,13 +178,13 @@ final class Transaction implements TransactionRunner.Participant {
   private void begin(Connection given) throws SQLException {
     Cancellation cancellation = new Cancellation(given);
     Connection guarded = GuardedConnection.of(given, cancellation::add);
-    Dialect dialect = Dialect.of(guarded, wholeTables);
+    Dialect dialect = Dialect.of(guarded, facts);
     ledger = new Ledger(dialect, LedgerSchema.key(definition.name()));
     limitAnswers(given);
-    if (limits.isExclusive() || dialect.needsReadCommitted()) {
-      int isolation = given.getTransactionIsolation();
+    Optional<Integer> level = dialect.levelToReplace(limits);
+    if (level.isPresent()) {
       given.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-      undo.push(used -> used.setTransactionIsolation(isolation));
+      undo.push(used -> used.setTransactionIsolation(level.get()));
     }
     undo.push(used -> dialect.end());
     undo.push(used -> cancellation.prevent());

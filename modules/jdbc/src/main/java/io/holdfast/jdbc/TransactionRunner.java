@@ -30,6 +30,10 @@ public interface TransactionRunner {
   /**
    * Runs one transaction on this thread, and returns when it is committed.
    *
+   * <p>Here and in {@link #call}, report a failure of optimistic locking as a {@code SQLException}
+   * with the state {@code 40V01}. The read model then tries again at once, and counts the failure
+   * against the event only if it recurs.
+   *
    * @throws Exception if the commit fails; or if the participant fails, after a rollback
    */
   void run(DataSource dataSource, Participant participant) throws Exception;

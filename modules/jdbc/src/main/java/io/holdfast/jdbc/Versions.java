@@ -73,14 +73,31 @@ final class Versions {
     return new Versions(share);
   }
 
+  /** Whether a transaction that reads no summary can use them, if {@link #areCurrent}. */
+  boolean haveRoomFor(Ledger.Share wanted) {
+    return share.equals(wanted) && rows > 0 && !isFull();
+  }
+
+  /** Any other writer of the share's versions first moves this instance's rows. */
+  boolean areCurrent(Ledger ledger) throws SQLException {
+    return ledger.hasBatch(share, lastId);
+  }
+
+  private boolean isLarge() {
+    return known.size() >= MAX_STREAMS / share.instances();
+  }
+
+  private boolean isFull() {
+    return isLarge() || rows >= MAX_ROWS;
+  }
+
   private void unpackIfFull(Ledger ledger) throws SQLException {
-    boolean isLarge = known.size() >= MAX_STREAMS / share.instances();
-    if (isLarge || rows >= MAX_ROWS) {
+    if (isFull()) {
       ledger.deleteBatches(LongStream.rangeClosed(lastId - rows + 1, lastId).boxed());
       ledger.storeVersions(packed);
       rows = 0;
       packed.clear();
-      if (isLarge) {
+      if (isLarge()) {
         known.clear();
       }
     }

@@ -52,8 +52,10 @@ final class Aggregates implements BeanDefinitionRegistryPostProcessor {
   }
 
   /** The serializer of an application that has none. */
-  EventSerializer serializer(HoldfastProperties.Json json) {
-    Class<?>[] types = eventTypes.values().toArray(Class<?>[]::new);
+  EventSerializer serializer(HoldfastProperties.Json json, Stream<StoredTypes> others) {
+    Class<?>[] types =
+        Stream.concat(eventTypes.values().stream(), others.flatMap(other -> other.types().stream()))
+            .toArray(Class<?>[]::new);
     try {
       return json == HoldfastProperties.Json.JACKSON3
           ? Jackson3EventSerializer.create(types)

@@ -60,7 +60,7 @@ public final class DurableSubscriptions {
             "two beans are the subscription '%s', one of them a %s: give each a name of its own"
                 .formatted(name, bean.getClass().getName()));
       }
-      started.put(name, subscription.start(system, store, bean));
+      started.put(name, subscription.start(system, bean.eventSource().orElse(store), bean));
     }
     if (ClassUtils.isPresent("io.holdfast.jdbc.JdbcReadModel", context.getClassLoader())) {
       ReadModels.start(context, system).forEach(model -> started.put(model.name(), model));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.feed.FeedFilter;
@@ -32,6 +33,14 @@ import java.util.Optional;
 public interface EventSubscription extends FeedEventHandler {
   /** The name under which the subscription stores its place, 1–200 characters. */
   String name();
+
+  /**
+   * Where the events come from; by default the application's event store. For the events of
+   * persistent actors, return a store of {@link io.holdfast.eventstore.ActorEvents}.
+   */
+  default Optional<EventStore> eventSource() {
+    return Optional.empty();
+  }
 
   /** The events to handle; by default all. */
   default FeedFilter filter() {

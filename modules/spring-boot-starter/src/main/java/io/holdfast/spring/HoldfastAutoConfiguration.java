@@ -82,6 +82,11 @@ public final class HoldfastAutoConfiguration {
     return new Nothing();
   }
 
+  @Bean
+  static SessionBuilders holdfastSessionBuilders() {
+    return new SessionBuilders();
+  }
+
   /** Gives the tables of the application the Cassandra that has its events. */
   @Bean(destroyMethod = "") // all tests of the JVM share it
   @Lazy
@@ -186,6 +191,7 @@ public final class HoldfastAutoConfiguration {
       ActorSystem<?> system,
       HoldfastProperties properties,
       Aggregates aggregates,
+      ObjectProvider<StoredTypes> storedTypes,
       ObjectProvider<EventSerializer> serializer,
       ObjectProvider<IdGenerator> idGenerator,
       ObjectProvider<InstantSource> clock,
@@ -200,7 +206,9 @@ public final class HoldfastAutoConfiguration {
         properties.store() == StoreType.MEMORY
             ? TestStores.inMemory(system.settings().config())
             : EventStore.builder(system);
-    builder.serializer(serializer.getIfAvailable(() -> aggregates.serializer(properties.json())));
+    builder.serializer(
+        serializer.getIfAvailable(
+            () -> aggregates.serializer(properties.json(), storedTypes.stream())));
     idGenerator.ifAvailable(builder::idGenerator);
     clock.ifUnique(builder::clock);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));

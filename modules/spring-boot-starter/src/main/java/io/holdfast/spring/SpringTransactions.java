@@ -104,9 +104,9 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
     }
   }
 
-  /** Another transaction has changed a versioned row, which is not the fault of an event. */
+  /** Another transaction has changed a versioned row, or the row is missing. */
   private static SQLException asConflict(OptimisticLockingFailureException lostRace) {
-    return new SQLTransactionRollbackException(lostRace.getMessage(), "40001", lostRace);
+    return new SQLTransactionRollbackException(lostRace.getMessage(), "40V01", lostRace);
   }
 
   /** Spring's manager knows the data source behind a {@code TransactionAwareDataSourceProxy}. */

@@ -5,7 +5,10 @@ import static io.holdfast.test.Patience.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.eventstore.decider.CommandResult;
 import io.holdfast.eventstore.decider.CommandService;
+import io.holdfast.eventstore.decider.Commands;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -39,6 +42,9 @@ class AggregatesTest {
 
     @Override
     public List<E> decide(String text, Integer count) {
+      if (text.isEmpty()) {
+        throw new CommandRefusedException("a note needs a text");
+      }
       return List.of(event.apply(text));
     }
 
@@ -75,6 +81,28 @@ class AggregatesTest {
               assertThat(get(store.readLastEvent("Notebook|17")).orElseThrow().payload())
                   .isEqualTo(new Noted("milk"));
               assertThat(context.getBean("notes.commandService")).isSameAs(client.second());
+            });
+  }
+
+  @Test
+  void joinsTheCommandsOfTwoAggregatesInATransaction() {
+    application
+        .withUserConfiguration(Counter.class, ByMethod.class, Client.class)
+        .run(
+            context -> {
+              Client client = context.getBean(Client.class);
+              Commands count = client.first().command("17", 5);
+
+              assertThat(get(count.and(client.second().command("17", "")).tryHandle()))
+                  .isInstanceOf(CommandResult.Refused.class);
+              assertThat(get(client.first().load("17")).version()).isZero();
+
+              Commands both = count.and(client.second().command("17", "milk")).withId("request-1");
+              var stored = get(both.handle());
+              assertThat(stored.state()).containsExactly(5L, 1);
+              assertThat(stored.streams()).containsOnlyKeys("Counter|17", "Notebook|17");
+              assertThat(get(both.tryHandle()).orThrow()).isEqualTo(stored);
+              assertThat(get(client.first().load("17")).version()).isEqualTo(1);
             });
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.testkit;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.internal.eventstore.states.HeldState;
@@ -166,7 +167,9 @@ public final class DeciderSpecification<C, S, E> {
     }
 
     /**
-     * Expects that the command was refused with an exception of this class or a subclass.
+     * Expects that {@code decide} threw an exception of this class or a subclass. With {@link
+     * CommandRefusedException}, this holds for exactly the commands that {@code tryHandle} of a
+     * command service reports as refused.
      *
      * @return the exception, for assertions on its message or fields
      */

@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.config.OptionsMap;
 import com.datastax.oss.driver.api.core.config.TypedDriverOption;
+import io.holdfast.cassandra.SessionSetup;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
@@ -20,7 +21,7 @@ final class Sessions {
   private Sessions() {}
 
   static CqlSession open(InetSocketAddress contactPoint, String localDatacenter) {
-    return CqlSession.builder()
+    return SessionSetup.sessionBuilder()
         .withConfigLoader(DriverConfigLoader.fromMap(options()))
         .withLocalDatacenter(localDatacenter)
         .addContactPoint(contactPoint)

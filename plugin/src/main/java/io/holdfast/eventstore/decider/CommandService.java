@@ -9,11 +9,12 @@ import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.internal.eventstore.StoreView;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +27,20 @@ import org.jspecify.annotations.Nullable;
  * stream is a single append, without a read. The states of long streams can also be stored, {@link
  * #withSnapshots}.
  *
- * <p>With a {@link ModelDecider}, the service reads the events on which the command depends, and
- * appends the new events if no further event of this kind was stored. It remembers nothing. It does
- * not notice a deletion between the read and the append.
+ * <p>Commands to one stream do not compete. While an append is in flight, up to 10,000 further
+ * commands wait, each for at most the timeout of an append. They are then decided in order, each on
+ * the state that the earlier ones have left, and share the next append. Commands to a mutable state
+ * without a {@link StatePolicy}, or to a stream that limits its events, get an append each.
+ * Services on different nodes take turns.
+ *
+ * <p>With a {@link ModelDecider}, no command waits for another. The service reads the events on
+ * which the command depends, and appends the new events if no further event of this kind was
+ * stored. It remembers nothing. It does not notice a deletion between the read and the append.
  *
  * <p>If another writer was faster, the service reads the new events, folds them, and decides again.
- * It does so after a short random backoff, and a limited number of times. Every command is
- * therefore decided on all events before its own, even if other writers on other nodes write to the
- * same stream, delete it or truncate it.
+ * It does so in its turn or after a short random backoff, and a limited number of times. Every
+ * command is therefore decided on all events before its own, even if other writers on other nodes
+ * write to the same stream, delete it or truncate it.
  *
  * <p>Thread-safe; does not block. The decider runs on the caller's thread and on threads of the
  * event store. At most 1,000 events of a stream are in memory at a time. Create one service and use
@@ -56,6 +63,8 @@ public final class CommandService<C, S, E> {
   final StateCache<S> states;
   final @Nullable SnapshotKeeper<S> snapshots;
 
+  private final CommandQueue<S> queue;
+
   /** The stream for an id that a caller gives. */
   private final UnaryOperator<String> streamIds;
 
@@ -65,12 +74,14 @@ public final class CommandService<C, S, E> {
       int maxAttempts,
       StateCache<S> states,
       @Nullable SnapshotKeeper<S> snapshots,
+      CommandQueue<S> queue,
       UnaryOperator<String> streamIds) {
     this.store = requireNonNull(store, "store");
     this.decider = requireNonNull(decider, "decider");
     this.maxAttempts = maxAttempts;
     this.states = states;
     this.snapshots = snapshots;
+    this.queue = queue;
     this.streamIds = streamIds;
   }
 
@@ -109,6 +120,7 @@ public final class CommandService<C, S, E> {
         DEFAULT_MAX_ATTEMPTS,
         new StateCache<>(DEFAULT_CACHED_STATES),
         null,
+        new CommandQueue<>(),
         streamIds);
   }
 
@@ -121,14 +133,19 @@ public final class CommandService<C, S, E> {
   public static <C, S, E> CommandService<C, S, E> of(
       EventStore store, ModelDecider<C, S, E> decider) {
     return new CommandService<>(
-        store, decider, DEFAULT_MAX_ATTEMPTS, new StateCache<>(0), null, UnaryOperator.identity());
+        store,
+        decider,
+        DEFAULT_MAX_ATTEMPTS,
+        new StateCache<>(0),
+        null,
+        new CommandQueue<>(),
+        UnaryOperator.identity());
   }
 
   /**
-   * This service with another maximum for how often a command is decided. When several commands
-   * compete for a stream, one of them wins each time. So a stream with many concurrent writers
-   * needs more attempts. A decision on a remembered state that turns out to be outdated does not
-   * count.
+   * This service with another maximum for how often a command is decided. Command services take
+   * turns on a busy stream, but other writers do not. So a stream with many of these needs more
+   * attempts. A decision on a remembered state that turns out to be outdated does not count.
    *
    * @param attempts at least 1; with 1, a command fails with its first conflict
    */
@@ -137,7 +154,7 @@ public final class CommandService<C, S, E> {
       throw new IllegalArgumentException(
           "maxAttempts is %s; a command is decided at least once".formatted(attempts));
     }
-    return new CommandService<>(store, decider, attempts, states, snapshots, streamIds);
+    return new CommandService<>(store, decider, attempts, states, snapshots, queue, streamIds);
   }
 
   /**
@@ -153,7 +170,7 @@ public final class CommandService<C, S, E> {
           "the number of cached states is %s; it is at least 0".formatted(streams));
     }
     return new CommandService<>(
-        store, wholeStream(), maxAttempts, new StateCache<>(streams), snapshots, streamIds);
+        store, wholeStream(), maxAttempts, new StateCache<>(streams), snapshots, queue, streamIds);
   }
 
   /**
@@ -172,19 +189,20 @@ public final class CommandService<C, S, E> {
         maxAttempts,
         states,
         new SnapshotKeeper<>(options, wholeStream()::modelFrom),
+        queue,
         streamIds);
   }
 
   /**
-   * This service over another view of the same streams, with the same remembered states. An example
-   * is {@link io.holdfast.eventstore.tracing.TracingEventStore#within}, which gives each request
-   * its own view.
+   * This service over another view of the same streams, with the same remembered states and the
+   * same queues. An example is {@link io.holdfast.eventstore.tracing.TracingEventStore#within},
+   * which gives each request its own view.
    *
    * @throws IllegalArgumentException if the other store has another {@link EventStore#config}
    */
   public CommandService<C, S, E> withStore(EventStore view) {
     requireSameStreams(view);
-    return new CommandService<>(view, decider, maxAttempts, states, snapshots, streamIds);
+    return new CommandService<>(view, decider, maxAttempts, states, snapshots, queue, streamIds);
   }
 
   void requireSameStreams(EventStore view) {
@@ -193,6 +211,14 @@ public final class CommandService<C, S, E> {
           "the store '%s' has other streams than '%s'; create another service for it"
               .formatted(view.config(), store.config()));
     }
+  }
+
+  /** Whether it makes no difference which of two services of one queue decides. */
+  @SuppressWarnings("ReferenceEquality")
+  boolean decidesLike(CommandService<?, ?, ?> other) {
+    return maxAttempts == other.maxAttempts
+        && states == other.states
+        && snapshots == other.snapshots;
   }
 
   WholeStream<C, S, E> wholeStream() {
@@ -214,7 +240,7 @@ public final class CommandService<C, S, E> {
    */
   public CompletionStage<Decided<S, E>> load(String streamId) {
     Loading<S, E> loading = new Loading<>(wholeStream());
-    return new CommandService<>(store, loading, maxAttempts, states, snapshots, streamIds)
+    return new CommandService<>(store, loading, maxAttempts, states, snapshots, queue, streamIds)
         .handle(streamId, loading);
   }
 
@@ -238,37 +264,125 @@ public final class CommandService<C, S, E> {
    *           written;
    *       <li>{@link ClassCastException}, if an event has not the type that the decider expects;
    *           nothing is written;
+   *       <li>{@link io.holdfast.eventstore.OverloadedException}, if too many commands wait for the
+   *           stream; nothing is written;
    *       <li>any other exception of the store, which is not retried. After an {@link
    *           io.holdfast.eventstore.UnknownOutcomeException} the events may be stored. To retry
-   *           the command safely, the decider must be able to recognize it.
+   *           the command safely, give it an id: {@link #handleOnce}.
    *     </ul>
    */
   public CompletionStage<Decided<S, E>> handle(String streamId, C command, EventMetadata metadata) {
+    return start(streamId, null, command, metadata, Command.Reply.throwing(this::decided));
+  }
+
+  /** Handles a command whose events have no metadata; see the other {@code handleOnce}. */
+  public CompletionStage<Decided<S, E>> handleOnce(String streamId, String commandId, C command) {
+    return handleOnce(streamId, commandId, command, EventMetadata.empty());
+  }
+
+  /**
+   * Handles a command with an id, which takes effect once. Call it again after an unknown outcome,
+   * on any node and after any restart. If the stream has events of a command with this id, the
+   * decider is not asked, and nothing is written. The result then has those events, except erased
+   * ones, and their version, together with the present state.
+   *
+   * <p>An id is remembered until 100,000 further events are in the stream, or until reads no longer
+   * return its events. A command that was refused or had no events leaves no trace, and is decided
+   * again. Snapshots have no ids, so the first command with an id after a snapshot reads the last
+   * 100,000 events. Commands are not compared: another one with the same id counts as a repeat.
+   *
+   * @param commandId 1–400 characters that name this command within its stream, such as a UUID. The
+   *     events get the tag {@code holdfast-command:} with the id, and tags are never erased
+   * @return fails as {@link #handle(String, Object, EventMetadata)} does
+   */
+  public CompletionStage<Decided<S, E>> handleOnce(
+      String streamId, String commandId, C command, EventMetadata metadata) {
+    requireNonNull(commandId, "commandId");
+    return start(streamId, commandId, command, metadata, Command.Reply.throwing(this::decided));
+  }
+
+  /** Handles a command whose events have no metadata; see the other {@code tryHandle}. */
+  public CompletionStage<CommandResult<Decided<S, E>>> tryHandle(String streamId, C command) {
+    return tryHandle(streamId, command, EventMetadata.empty());
+  }
+
+  /**
+   * Like {@link #handle(String, Object, EventMetadata)}, but completes with a value if {@code
+   * decide} throws a {@link CommandRefusedException}. Any other exception fails the stage.
+   */
+  public CompletionStage<CommandResult<Decided<S, E>>> tryHandle(
+      String streamId, C command, EventMetadata metadata) {
+    return start(streamId, null, command, metadata, Command.Reply.asValue(this::decided));
+  }
+
+  /** Handles a command whose events have no metadata; see the other {@code tryHandleOnce}. */
+  public CompletionStage<CommandResult<Decided<S, E>>> tryHandleOnce(
+      String streamId, String commandId, C command) {
+    return tryHandleOnce(streamId, commandId, command, EventMetadata.empty());
+  }
+
+  /** Like {@link #handleOnce}, but a refusal is a value, as in {@link #tryHandle}. */
+  public CompletionStage<CommandResult<Decided<S, E>>> tryHandleOnce(
+      String streamId, String commandId, C command, EventMetadata metadata) {
+    requireNonNull(commandId, "commandId");
+    return start(streamId, commandId, command, metadata, Command.Reply.asValue(this::decided));
+  }
+
+  private <R> CompletionStage<R> start(
+      String streamId,
+      @Nullable String commandId,
+      C command,
+      EventMetadata metadata,
+      Command.Reply<S, R> reply) {
     requireNonNull(streamId, "streamId");
     requireNonNull(command, "command");
     requireNonNull(metadata, "metadata");
-    String id;
-    Folding<S, E> stream;
     try {
-      id = streamIds.apply(streamId);
-      stream = new Folding<>(this, id, () -> decider.model(command));
+      String id = streamIds.apply(streamId);
+      StoreView view = StoreView.of(store);
+      Command<S> call =
+          new Command<>(
+              this,
+              view,
+              state -> Map.of(id, decide(command, state)),
+              commandId == null ? null : CommandIds.tag(id, commandId),
+              metadata,
+              reply);
+      Supplier<Scope<S>> begin =
+          () -> Scope.of(id, new Folding<>(this, view.store(), id, () -> decider.model(command)));
+      if (decider instanceof WholeStream<?, ?, ?>) {
+        queue.submit(id, call, begin);
+      } else {
+        Handling.alone(call, begin);
+      }
     } catch (Throwable thrown) {
-      return CompletableFuture.failedFuture(thrown);
+      reply.fail(thrown);
     }
-    return new Handling<>(
-            this,
-            Map.of(id, stream),
-            () ->
-                Map.of(
-                    id,
-                    stream.decided(stream.show(state -> decider.decide(command, state)), metadata)),
-            appended -> new Decided<>(stored(appended.get(id)), stream.state(), stream.version()))
-        .start();
+    return reply.stage();
   }
 
-  @SuppressWarnings("unchecked") // The payloads are the objects that the decider returned.
-  private List<StreamDomainEvent<E>> stored(@Nullable AppendBatchResult appended) {
-    return appended == null ? List.of() : (List<StreamDomainEvent<E>>) (List<?>) appended.events();
+  private List<E> decide(C command, S state) {
+    return requireNonNull(
+        decider.decide(command, state), "decide returned null; return List.of() for no events");
+  }
+
+  @SuppressWarnings("unchecked") // The payloads are objects that a decider has returned.
+  private Decided<S, E> decided(S state, Map<String, AppendBatchResult> streams) {
+    AppendBatchResult stream = streams.values().iterator().next();
+    return new Decided<>(
+        (List<StreamDomainEvent<E>>) (List<?>) stream.events(), state, stream.currentVersion());
+  }
+
+  /**
+   * A command that takes part in a {@linkplain Commands transaction}.
+   *
+   * @param streamId as for {@link #handle}
+   * @throws io.holdfast.eventstore.RejectedException if this is no valid id of an entity
+   */
+  public Commands command(String streamId, C command) {
+    requireNonNull(command, "command");
+    SeveralStreams<S> stream = stream(streamId, () -> decider.model(command));
+    return Commands.of(streamIds.apply(streamId), stream, state -> decide(command, state));
   }
 
   /**
@@ -279,8 +393,15 @@ public final class CommandService<C, S, E> {
    * @throws IllegalStateException if the service has a {@link ModelDecider}
    */
   public SeveralStreams<S> stream(String streamId) {
+    return stream(streamId, wholeStream()::initialModel);
+  }
+
+  private SeveralStreams<S> stream(String streamId, Supplier<DecisionModel<S>> initial) {
     String id = streamIds.apply(requireNonNull(streamId, "streamId"));
-    return SeveralStreams.of(this, id, wholeStream()::initialModel);
+    return new SeveralStreams<>(
+        this,
+        Set.of(id),
+        () -> Scope.of(id, new Folding<>(this, StoreView.of(store).store(), id, initial)));
   }
 
   /** Decides every command on the same states, but no event ever follows. */

@@ -28,7 +28,8 @@ public interface Decider<C, S, E> {
   /**
    * The events that follow from a command, in order; empty if nothing happens.
    *
-   * @throws RuntimeException to refuse the command. The caller receives this exception unchanged
+   * @throws CommandRefusedException to refuse the command. Any other exception refuses it, too, but
+   *     cannot be told from a bug. The caller receives the exception unchanged
    */
   List<E> decide(C command, S state);
 

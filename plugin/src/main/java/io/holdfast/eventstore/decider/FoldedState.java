@@ -23,6 +23,7 @@ import java.util.Set;
  * @param subjects the subjects whose encrypted data the state includes; only two of them if there
  *     are more
  * @param sinceNanos when the first of these events was read, or earlier, by {@link System#nanoTime}
+ * @param commandIds those of the last events
  */
 record FoldedState<S>(
     DecisionModel<S> model,
@@ -30,7 +31,8 @@ record FoldedState<S>(
     long version,
     StreamMetadata limits,
     Set<String> subjects,
-    long sinceNanos) {
+    long sinceNanos,
+    CommandIds commandIds) {
   /** Nothing is known about the stream yet. */
   private static final long UNREAD = 0;
 
@@ -41,7 +43,24 @@ record FoldedState<S>(
 
   /** A state without encrypted data, of a stream without limits. */
   FoldedState(DecisionModel<S> model, long firstVersion, long version) {
-    this(model, firstVersion, version, StreamMetadata.none(), Set.of(), System.nanoTime());
+    this(model, firstVersion, version, StreamMetadata.none(), Set.of());
+  }
+
+  /** A state that is begun now, at this version. */
+  FoldedState(
+      DecisionModel<S> model,
+      long firstVersion,
+      long version,
+      StreamMetadata limits,
+      Set<String> subjects) {
+    this(
+        model,
+        firstVersion,
+        version,
+        limits,
+        subjects,
+        System.nanoTime(),
+        new CommandIds(version + 1, List.of()));
   }
 
   /** The state before the stream was read. */
@@ -51,8 +70,7 @@ record FoldedState<S>(
 
   /** The state before the first event of the stream. */
   static <S> FoldedState<S> begin(DecisionModel<S> initial, StreamInfo stream) {
-    return new FoldedState<>(
-        initial, stream.firstVersion(), 0, stream.metadata(), Set.of(), System.nanoTime());
+    return new FoldedState<>(initial, stream.firstVersion(), 0, stream.metadata(), Set.of());
   }
 
   /**
@@ -122,7 +140,12 @@ record FoldedState<S>(
     for (StreamDomainEvent<?> event : events) {
       known = with(known, event);
     }
-    return new FoldedState<>(next, firstVersion, lastVersion, limits, known, sinceNanos);
+    return new FoldedState<>(
+        next, firstVersion, lastVersion, limits, known, sinceNanos, commandIds.after(events));
+  }
+
+  FoldedState<S> with(CommandIds ids) {
+    return new FoldedState<>(model, firstVersion, version, limits, subjects, sinceNanos, ids);
   }
 
   private static Set<String> with(Set<String> known, StreamDomainEvent<?> event) {

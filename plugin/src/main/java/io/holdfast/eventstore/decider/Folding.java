@@ -5,19 +5,25 @@ import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventQuery;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.internal.eventstore.StreamPages;
 import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +34,13 @@ import org.jspecify.annotations.Nullable;
  * {@link #release} at the end.
  */
 final class Folding<S, E> {
-  private static final int PAGE_EVENTS = 1_000;
+  static final int PAGE_EVENTS = 1_000;
 
   private final CommandService<?, S, E> service;
+  private final EventStore store;
   private final String streamId;
   private final Supplier<DecisionModel<S>> initial;
-  private final EventQuery query;
+  private EventQuery query;
   private FoldedState<S> folded;
 
   /** The state before the last read. */
@@ -50,11 +57,25 @@ final class Folding<S, E> {
   /** Whether this command alone has the state, and no read is changing it. */
   private volatile boolean isToRelease;
 
-  /** The model after the events of the last decision, if they are evolved before their append. */
+  /** The model after the decided events, if they are evolved before their append. */
   private @Nullable DecisionModel<S> evolved;
 
-  Folding(CommandService<?, S, E> service, String streamId, Supplier<DecisionModel<S>> initial) {
+  private int decidedEvents;
+  private int appendedEvents;
+
+  /** By the tag of a command: the events that it has stored before. */
+  private final Map<String, List<StreamDomainEvent<?>>> earlierCalls = new ConcurrentHashMap<>();
+
+  /**
+   * @param initial returns the state before the first event
+   */
+  Folding(
+      CommandService<?, S, E> service,
+      EventStore store,
+      String streamId,
+      Supplier<DecisionModel<S>> initial) {
     this.service = service;
+    this.store = store;
     this.streamId = streamId;
     this.initial = initial;
     this.folded = FoldedState.unread(initial.get());
@@ -62,13 +83,20 @@ final class Folding<S, E> {
     this.before = folded;
   }
 
-  S state() {
-    return folded.model().state();
+  private DecisionModel<S> model() {
+    return evolved == null ? folded.model() : evolved;
+  }
+
+  /** Supplies the state after the events that are decided by now. Use it when they are stored. */
+  Supplier<S> mark() {
+    return service.decider instanceof WholeStream<?, ?, ?>
+        ? model()::state
+        : () -> folded.model().state();
   }
 
   /** Shows the state to a decision. Its changes to the state do not last. */
   <R> R show(Function<S, R> decision) {
-    return folded.model().show(decision);
+    return model().show(decision);
   }
 
   private DecisionModel<S> initialModel() {
@@ -95,8 +123,44 @@ final class Folding<S, E> {
     }
   }
 
+  /** Lets the state and its condition cover the events of these commands. Call it first. */
+  void include(List<String> tags) {
+    if (!query.isAll()) {
+      tags.forEach(tag -> query = query.or(EventQuery.tags(tag)));
+    }
+  }
+
+  /** Finds the events of the state that have these tags, for {@link #earlierCall}. */
+  CompletionStage<Void> findEarlierCalls(List<String> tags) {
+    earlierCalls.clear();
+    EarlierCalls calls = new EarlierCalls(store, streamId);
+    return calls
+        .allIds(folded)
+        .thenCompose(
+            ids -> {
+              if (ids.from() < folded.commandIds().from()) {
+                folded = folded.with(ids);
+                remember();
+              }
+              List<CompletableFuture<Void>> searches = new ArrayList<>();
+              for (String tag : tags) {
+                searches.add(
+                    calls
+                        .find(ids, tag)
+                        .thenAccept(found -> earlierCalls.put(tag, found))
+                        .toCompletableFuture());
+              }
+              return CompletableFuture.allOf(searches.toArray(CompletableFuture<?>[]::new));
+            });
+  }
+
+  List<StreamDomainEvent<?>> earlierCall(String tag) {
+    return earlierCalls.getOrDefault(tag, List.of());
+  }
+
   /** Reads the stream to its end. */
   CompletionStage<Void> read() {
+    dropDecisions();
     before = folded;
     isToRelease = false;
     if (folded.isExpiring() || !folded.model().all(HeldState::takeBack)) {
@@ -115,7 +179,7 @@ final class Folding<S, E> {
     }
     hasSoughtSnapshot = true;
     return snapshots
-        .find(service.store, streamId)
+        .find(store, streamId)
         .thenCompose(
             found -> {
               found.ifPresent(this::goOnWith);
@@ -129,10 +193,7 @@ final class Folding<S, E> {
             .fromVersion(folded.version() + 1)
             .limit(PAGE_EVENTS)
             .matching(query);
-    return service
-        .store
-        .readStream(streamId, unread, StreamPages.PAGE_BYTES)
-        .thenCompose(this::fold);
+    return store.readStream(streamId, unread, StreamPages.PAGE_BYTES).thenCompose(this::fold);
   }
 
   private CompletionStage<Void> fold(ReadStreamResult read) {
@@ -210,25 +271,50 @@ final class Folding<S, E> {
         : ExpectedVersion.noneMatching(query, folded.version());
   }
 
-  /** The events that the service's decider has returned, as they are appended. */
-  List<NewEvent<?>> decided(List<E> events, EventMetadata metadata) {
-    if (service.decider instanceof WholeStream<?, ?, ?>) {
-      evolved = folded.model().afterNew(events); // An event that cannot be folded is not stored.
-    }
+  /**
+   * Adds the events of a decision to the state that the next one is shown. If this throws, it adds
+   * none.
+   *
+   * @return the events as they are appended
+   * @throws ClassCastException if an event is none of this stream
+   */
+  @SuppressWarnings("unchecked") // The model checks them, unless their decider has this type.
+  List<NewEvent<?>> decided(List<?> events, EventMetadata metadata, Set<String> commandTags) {
     List<NewEvent<?>> batch = new ArrayList<>();
-    for (E event : events) {
-      batch.add(NewEvent.of(event).withMetadata(metadata).withTags(service.decider.tags(event)));
+    for (Object event : events) {
+      Set<String> tags = service.decider.tags((E) event);
+      if (!commandTags.isEmpty()) {
+        tags = new HashSet<>(tags);
+        tags.addAll(commandTags);
+      }
+      batch.add(new NewEvent<>(null, null, event, metadata, tags));
     }
+    if (service.decider instanceof WholeStream<?, ?, ?>) {
+      evolved = model().afterNew(events); // An event that cannot be folded is not stored.
+    }
+    decidedEvents += batch.size();
     return batch;
   }
 
+  /** The result of a decision without events. */
+  AppendBatchResult noEvents() {
+    return new AppendBatchResult(List.of(), folded.version() + decidedEvents);
+  }
+
   /**
-   * The events that a decision over several streams has for this one, as they are appended.
-   *
-   * @throws ClassCastException if an event is none of this stream
+   * Whether a further command may be decided before the append. A mutable state could not take back
+   * just one of them, and with limits each event may push another out of the stream.
    */
-  List<NewEvent<?>> decidedElsewhere(List<?> events, EventMetadata metadata) {
-    return decided(events.stream().map(service.wholeStream().eventType()::cast).toList(), metadata);
+  boolean goesOn() {
+    return !folded.isExpiring()
+        && folded.model().all(HeldState::isShareable)
+        && model().all(HeldState::isShareable);
+  }
+
+  /** Forgets the decided events. A mutable state takes them back in a read, or at the release. */
+  void dropDecisions() {
+    evolved = null;
+    decidedEvents = 0;
   }
 
   /** Takes new events into account. */
@@ -237,6 +323,12 @@ final class Folding<S, E> {
         evolved == null || appended.events().isEmpty()
             ? folded.after(appended.events(), appended.currentVersion())
             : folded.evolvedTo(evolved, appended.events(), appended.currentVersion());
+    appendedEvents = appended.events().size();
     remember();
+  }
+
+  /** Whether the version of one of the appended events is a multiple of a number. */
+  boolean hasAppendedMultipleOf(int number) {
+    return folded.version() % number < appendedEvents;
   }
 }

@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
-import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendBatchResult;
-import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.ConcurrencyException;
-import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamClosedException;
 import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,12 +20,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * One command in progress, to one stream or to several. Only one step runs at a time, and it starts
- * the next one, so that each step sees the fields that the previous step has written.
+ * The attempts of one {@link Group}, to one stream or to several. Only one step runs at a time, and
+ * it starts the next one, so that each step sees the fields that the previous step has written.
  *
  * <p>The first decision may be based on remembered states, although others may have changed the
  * streams since. An append notices this, because it expects exactly the events of these states. If
- * the decision leads to no append, or to one that is refused, it counts for nothing: the command
+ * the decision leads to no append, or to one that is refused, it counts for nothing: the group
  * reads the events that it lacks, and is decided again.
  *
  * <p>The reads of several streams take place one after the other, so their states may never have
@@ -35,133 +33,170 @@ import java.util.function.Supplier;
  * decision without an append counts only after a read that has found nothing new in any stream:
  * when that read began, all states existed together.
  *
- * @param <R> the type of the result
+ * <p>A group that loses although it has just read has a rival. It then waits for the {@link
+ * StreamLock} of each stream, in the order of their ids.
  */
-final class Handling<R> {
+final class Handling<S> {
   private static final Backoff BACKOFF = Backoff.ofMillis(10, 500);
 
-  private final CompletableFuture<R> result = new CompletableFuture<>();
-  private final EventStore store;
+  private final Group<S> group;
+  private final Collection<Folding<?, ?>> streams;
+  private final List<String> tags;
   private final int maxAttempts;
-  private final Map<String, Folding<?, ?>> streams;
-  private final Supplier<Map<String, List<NewEvent<?>>>> decision;
-  private final Function<Map<String, AppendBatchResult>, R> answer;
+  private final Map<String, StreamLock> locks;
+  private final Consumer<Group.End<S>> ended;
 
-  /** How often this command has read the streams to their ends. */
+  /** How often this group has read the streams to their ends. */
   private int reads;
 
-  /** Whether all states existed together since the command began. */
+  /** Whether all states existed together since the last command of the group began. */
   private boolean isCertain;
 
+  private boolean hasEnded;
+
   /**
-   * @param service has the store and the number of attempts
-   * @param streams the streams on which the command depends, by their ids
-   * @param decision decides on the present states. It returns the new events by stream id
-   * @param answer makes the result, after the states have taken in what was appended
+   * @param locks by stream id, in the order of the ids. The caller releases them
+   * @param ended is called once
    */
-  Handling(
-      CommandService<?, ?, ?> service,
-      Map<String, Folding<?, ?>> streams,
-      Supplier<Map<String, List<NewEvent<?>>>> decision,
-      Function<Map<String, AppendBatchResult>, R> answer) {
-    this.store = service.store;
-    this.maxAttempts = service.maxAttempts;
-    this.streams = streams;
-    this.decision = decision;
-    this.answer = answer;
+  Handling(Group<S> group, Map<String, StreamLock> locks, Consumer<Group.End<S>> ended) {
+    this.group = group;
+    this.streams = group.scope.streams().values();
+    this.tags = group.tags();
+    this.maxAttempts = group.first().service().maxAttempts;
+    this.locks = locks;
+    this.ended = ended;
+  }
+
+  /** Handles a command that passes no queue. */
+  static <S> void alone(Command<S> command, Supplier<Scope<S>> begin) {
+    Scope<S> scope = begin.get();
+    Map<String, StreamLock> locks = new TreeMap<>();
+    // On a shared stream, the lock would hold up commands that are no rivals.
+    if (command.service().decider instanceof WholeStream<?, ?, ?>) {
+      scope.streams().keySet().forEach(id -> locks.put(id, new StreamLock(id, command.view())));
+    }
+    new Handling<>(
+            new Group<>(scope, List.of(command)),
+            locks,
+            end -> {
+              assert end.undecided().isEmpty() : "a single command rests on no other";
+              locks.values().forEach(StreamLock::release);
+              end.replies().forEach(Runnable::run);
+            })
+        .start();
   }
 
   /** Call this once. */
-  CompletionStage<R> start() {
-    boolean knowsAll = true;
-    for (Folding<?, ?> stream : streams.values()) {
-      knowsAll &= stream.recall();
-    }
-    run(knowsAll ? this::decide : this::read);
-    return result;
+  void start() {
+    run(
+        () -> {
+          boolean knowsAll = true;
+          for (var stream : group.scope.streams().entrySet()) {
+            StreamLock lock = locks.get(stream.getKey());
+            stream.getValue().include(tags);
+            knowsAll &= stream.getValue().recall();
+            knowsAll &= lock == null || lock.version() <= stream.getValue().version();
+          }
+          if (knowsAll) {
+            findRepeats();
+          } else {
+            read();
+          }
+        });
   }
 
   private void read() {
     reads++;
     ask(
-        this::readAll,
+        () -> all(Folding::read),
         done -> {
-          isCertain =
-              streams.size() == 1 || streams.values().stream().noneMatch(Folding::hasChanged);
-          decide();
+          isCertain = streams.size() == 1 || streams.stream().noneMatch(Folding::hasChanged);
+          findRepeats();
         },
         this::fail);
   }
 
-  private CompletionStage<Void> readAll() {
+  private void findRepeats() {
+    if (tags.isEmpty()) {
+      decide();
+    } else {
+      ask(() -> all(stream -> stream.findEarlierCalls(tags)), done -> decide(), this::fail);
+    }
+  }
+
+  private CompletionStage<Void> all(Function<Folding<?, ?>, CompletionStage<Void>> step) {
     CompletionStage<Void> all = CompletableFuture.completedFuture(null);
-    for (Folding<?, ?> stream : streams.values()) {
-      all = all.thenCombine(stream.read(), (others, done) -> null);
+    for (Folding<?, ?> stream : streams) {
+      all = all.thenCombine(step.apply(stream), (others, done) -> null);
     }
     return all;
   }
 
   private void decide() {
-    Map<String, List<NewEvent<?>>> events = isCertain ? decision.get() : decidedOrNone();
-    if (events.values().stream().anyMatch(batch -> !batch.isEmpty())) {
-      ask(() -> append(events), this::appended, this::refused);
+    if (group.decide()) {
+      ask(group::append, this::appended, this::refused);
     } else if (isCertain) {
-      complete(answer.apply(Map.of()));
-    } else if (reads <= maxAttempts) {
-      read();
+      end(group.stored(Map.of()));
+    } else if (reads > maxAttempts) {
+      Folding<?, ?> changed =
+          streams.stream().filter(Folding::hasChanged).findFirst().orElseThrow();
+      fail(changed.change().afterAttempts(maxAttempts));
+    } else if (reads > 1) {
+      readInTurn();
     } else {
-      streams.values().stream()
-          .filter(Folding::hasChanged)
-          .findFirst()
-          .ifPresent(stream -> fail(stream.change()));
+      read();
     }
-  }
-
-  private Map<String, List<NewEvent<?>>> decidedOrNone() {
-    try {
-      return decision.get();
-    } catch (Throwable refusal) { // It may be thrown again after a read.
-      return Map.of();
-    }
-  }
-
-  /** Streams that get no events are checked. */
-  private CompletionStage<Map<String, AppendBatchResult>> append(
-      Map<String, List<NewEvent<?>>> events) {
-    List<AppendBatchInput> batches = new ArrayList<>();
-    streams.forEach(
-        (id, stream) ->
-            batches.add(
-                AppendBatchInput.of(id, events.getOrDefault(id, List.of()))
-                    .withExpectedVersion(stream.unchanged())));
-    if (batches.size() > 1) {
-      return store.appendAll(new AppendToStreams(batches, Map.of()));
-    }
-    AppendBatchInput batch = batches.get(0);
-    return store.appendBatch(batch).thenApply(appended -> Map.of(batch.streamId(), appended));
   }
 
   private void appended(Map<String, AppendBatchResult> appended) {
-    streams.forEach(
-        (id, stream) -> {
-          AppendBatchResult events = appended.get(id);
-          if (events != null) {
-            stream.append(events);
-          }
-        });
-    complete(answer.apply(appended));
+    group
+        .scope
+        .streams()
+        .forEach(
+            (id, stream) -> {
+              AppendBatchResult events = appended.get(id);
+              if (events != null) {
+                stream.append(events);
+              }
+            });
+    end(group.stored(appended));
   }
 
   private void refused(Throwable failure) {
-    boolean isConflict = failure instanceof ConcurrencyException;
-    if (reads == 0 && (isConflict || failure instanceof RejectedException)) {
+    boolean isRejected = failure instanceof RejectedException;
+    if (isRejected && !(failure instanceof StreamClosedException) && group.halve()) {
+      decide();
+    } else if (reads == 0 && (isRejected || failure instanceof ConcurrencyException)) {
       read();
-    } else if (isConflict && reads < maxAttempts) {
+    } else if (!(failure instanceof ConcurrencyException conflict)) {
+      end(group.notStored(failure));
+    } else if (reads >= maxAttempts) {
+      end(group.notStored(conflict.afterAttempts(reads)));
+    } else if (hasTurn()) {
       long pauseMillis = ThreadLocalRandom.current().nextLong(maxPauseMillis(reads) + 1);
-      Stages.after(Duration.ofMillis(pauseMillis)).thenRun(this::read);
+      ask(() -> Stages.after(Duration.ofMillis(pauseMillis)), paused -> readInTurn(), this::fail);
     } else {
-      fail(failure);
+      readInTurn();
     }
+  }
+
+  private boolean hasTurn() {
+    return locks.values().stream().allMatch(StreamLock::isLeased);
+  }
+
+  /** Keeps the turn while it lasts, because a rival that is not busy asks only now and then. */
+  private void readInTurn() {
+    if (hasTurn()) {
+      read();
+      return;
+    }
+    locks.values().stream().skip(1).forEach(StreamLock::release);
+    CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+    for (StreamLock lock : locks.values()) {
+      all = all.thenCompose(before -> lock.acquire());
+    }
+    CompletionStage<Void> turn = all;
+    ask(() -> turn, locked -> read(), this::fail);
   }
 
   /**
@@ -200,16 +235,18 @@ final class Handling<R> {
     }
   }
 
-  private void complete(R value) {
-    streams.values().forEach(Folding::release);
-    result.complete(value);
+  private void fail(Throwable failure) {
+    end(group.failed(failure));
   }
 
-  private void fail(Throwable failure) {
-    try {
-      streams.values().forEach(Folding::release);
-    } finally {
-      result.completeExceptionally(failure);
+  private void end(Group.End<S> end) {
+    if (!hasEnded) {
+      hasEnded = true;
+      try {
+        streams.forEach(Folding::release);
+      } finally {
+        ended.accept(end);
+      }
     }
   }
 }

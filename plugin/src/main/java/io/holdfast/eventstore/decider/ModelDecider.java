@@ -22,7 +22,7 @@ public interface ModelDecider<C, S, E> {
   /**
    * The events that follow from a command, in order; empty if nothing happens.
    *
-   * @throws RuntimeException to refuse the command. The caller receives this exception unchanged
+   * @throws CommandRefusedException to refuse the command, as in {@link Decider#decide}
    */
   List<E> decide(C command, S state);
 

@@ -3,22 +3,20 @@ package io.holdfast.eventstore.decider;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.NewEvent;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.StoreView;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A few streams on whose states one decision depends. The events of the decision are stored in all
@@ -36,40 +34,31 @@ import java.util.function.Supplier;
  *                 "Account|2", account.decide(new Post(30), balances.to())));
  * }</pre>
  *
+ * <p>If each stream has a command of its own, {@link Commands} is shorter, and needs no stream ids.
+ *
  * @param <S> the type of the states together
  */
 public final class SeveralStreams<S> {
   private final CommandService<?, ?, ?> service;
   private final Set<String> ids;
-  private final Supplier<Begun<S>> begin;
+  private final Supplier<Scope<S>> begin;
 
-  /** The streams of a decision in progress, by their ids, and their states together. */
-  private record Begun<S>(Map<String, Folding<?, ?>> streams, Supplier<S> state, Shown<S> shown) {}
-
-  /** Shows the states to a decision, as {@link Folding#show} does. */
-  private interface Shown<S> {
-    Map<String, ? extends List<?>> to(Function<S, Map<String, ? extends List<?>>> decision);
-  }
-
-  private SeveralStreams(
-      CommandService<?, ?, ?> service, Set<String> ids, Supplier<Begun<S>> begin) {
+  SeveralStreams(CommandService<?, ?, ?> service, Set<String> ids, Supplier<Scope<S>> begin) {
     this.service = service;
     this.ids = ids;
     this.begin = begin;
   }
 
-  /**
-   * @param initial returns the state before the first event
-   */
-  static <S, E> SeveralStreams<S> of(
-      CommandService<?, S, E> service, String streamId, Supplier<DecisionModel<S>> initial) {
-    return new SeveralStreams<>(
-        service,
-        Set.of(streamId),
-        () -> {
-          Folding<S, E> stream = new Folding<>(service, streamId, initial);
-          return new Begun<>(Map.of(streamId, stream), stream::state, stream::show);
-        });
+  /** Whether these may be the same store, with its serializer and its keys, or views of it. */
+  @SuppressWarnings("ReferenceEquality")
+  boolean hasStoreOf(SeveralStreams<?> others) {
+    Streams these = StoreView.of(service.store).streams();
+    Streams those = StoreView.of(others.service.store).streams();
+    return these == null || those == null || these == those;
+  }
+
+  <R> SeveralStreams<R> map(Function<S, R> convert) {
+    return new SeveralStreams<>(service, ids, () -> begin.get().map(convert));
   }
 
   /**
@@ -90,24 +79,7 @@ public final class SeveralStreams<S> {
             "a decision names stream '%s' twice; each stream has one state".formatted(id));
       }
     }
-    return new SeveralStreams<>(
-        service,
-        all,
-        () -> {
-          Begun<S> these = begin.get();
-          Begun<T> those = others.begin.get();
-          Map<String, Folding<?, ?>> streams = new LinkedHashMap<>(these.streams());
-          streams.putAll(those.streams());
-          return new Begun<>(
-              streams,
-              () -> join.apply(these.state().get(), those.state().get()),
-              decision ->
-                  these
-                      .shown()
-                      .to(
-                          one ->
-                              those.shown().to(other -> decision.apply(join.apply(one, other)))));
-        });
+    return new SeveralStreams<>(service, all, () -> begin.get().and(others.begin.get(), join));
   }
 
   /** Decides on events without metadata; see the other {@code decide}. */
@@ -132,46 +104,22 @@ public final class SeveralStreams<S> {
       Function<S, Map<String, ? extends List<?>>> decision, EventMetadata metadata) {
     requireNonNull(decision, "decision");
     requireNonNull(metadata, "metadata");
-    Begun<S> begun;
+    return start(decision, null, metadata, Command.Reply.throwing(DecidedAll::new));
+  }
+
+  <R> CompletionStage<R> start(
+      Function<S, Map<String, ? extends List<?>>> decision,
+      @Nullable String commandId,
+      EventMetadata metadata,
+      Command.Reply<S, R> reply) {
     try {
-      begun = begin.get();
+      String tag = commandId == null ? null : CommandIds.tag(ids.iterator().next(), commandId);
+      Handling.alone(
+          new Command<>(service, StoreView.of(service.store), decision, tag, metadata, reply),
+          begin);
     } catch (Throwable thrown) {
-      return CompletableFuture.failedFuture(thrown);
+      reply.fail(thrown);
     }
-    return new Handling<>(
-            service,
-            begun.streams(),
-            () -> newEvents(begun, begun.shown().to(decision), metadata),
-            appended -> decided(begun, appended))
-        .start();
-  }
-
-  private static Map<String, List<NewEvent<?>>> newEvents(
-      Begun<?> begun, Map<String, ? extends List<?>> decided, EventMetadata metadata) {
-    Map<String, List<NewEvent<?>>> events = new HashMap<>();
-    decided.forEach(
-        (id, ofStream) -> {
-          Folding<?, ?> stream = begun.streams().get(id);
-          if (stream == null) {
-            throw new IllegalArgumentException(
-                "a decision has events for stream '%s', but depends only on %s; add the stream"
-                    .formatted(id, begun.streams().keySet()));
-          }
-          events.put(id, stream.decidedElsewhere(ofStream, metadata));
-        });
-    return events;
-  }
-
-  private static <S> DecidedAll<S> decided(
-      Begun<S> begun, Map<String, AppendBatchResult> appended) {
-    Map<String, AppendBatchResult> streams = new HashMap<>();
-    begun
-        .streams()
-        .forEach(
-            (id, stream) ->
-                streams.put(
-                    id,
-                    appended.getOrDefault(id, new AppendBatchResult(List.of(), stream.version()))));
-    return new DecidedAll<>(begun.state().get(), streams);
+    return reply.stage();
   }
 }

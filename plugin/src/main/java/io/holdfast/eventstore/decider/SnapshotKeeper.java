@@ -73,8 +73,7 @@ final class SnapshotKeeper<S> {
                 snapshot.firstVersion(),
                 snapshot.version(),
                 StreamMetadata.none(),
-                snapshot.subject() == null ? Set.of() : Set.of(snapshot.subject()),
-                System.nanoTime()))
+                snapshot.subject() == null ? Set.of() : Set.of(snapshot.subject())))
         : Optional.empty();
   }
 

@@ -288,8 +288,12 @@ final class WireFormat {
   /**
    * @param consistency {@code null} for linearizable
    * @param sized {@code null} unless the sender wants the size of the stream's rows
+   * @param lock {@code null} unless the sender takes or leaves the stream's advisory lock
    */
-  record Ask(String replyTo, @Nullable String consistency, @Nullable Boolean sized) {}
+  record Ask(
+      String replyTo, @Nullable String consistency, @Nullable Boolean sized, @Nullable Lock lock) {}
+
+  record Lock(long owner, boolean wanted) {}
 
   record Appended(long version, long timestamp) {}
 

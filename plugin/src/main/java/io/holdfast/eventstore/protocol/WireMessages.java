@@ -28,6 +28,7 @@ import io.holdfast.eventstore.protocol.StreamReply.Version;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.Ticket;
+import io.holdfast.internal.entity.AdvisoryLock;
 import io.holdfast.internal.entity.SizedQuery;
 import io.holdfast.internal.serialization.WireMessage;
 import io.holdfast.serialization.EventData;
@@ -236,9 +237,22 @@ final class WireMessages {
                 new WireFormat.Ask(
                     path(query.command().replyTo()),
                     WireFormat.nullable(query.command().consistency()),
-                    true),
-            body -> body.sized() == null ? getInfo(body) : new SizedQuery(getInfo(body)),
+                    true,
+                    null),
+            this::infoQuery,
             query -> true),
+        new WireMessage<>(
+            "I1",
+            AdvisoryLock.Request.class,
+            WireFormat.Ask.class,
+            request ->
+                new WireFormat.Ask(
+                    path(request.query().replyTo()),
+                    WireFormat.nullable(request.query().consistency()),
+                    null,
+                    new WireFormat.Lock(request.owner(), request.wanted())),
+            this::infoQuery,
+            request -> true),
         new WireMessage<>(
             "a1",
             Appended.class,
@@ -347,7 +361,14 @@ final class WireMessages {
   }
 
   private WireFormat.Ask body(ReadConsistency consistency, ActorRef<?> replyTo) {
-    return new WireFormat.Ask(path(replyTo), WireFormat.nullable(consistency), null);
+    return new WireFormat.Ask(path(replyTo), WireFormat.nullable(consistency), null, null);
+  }
+
+  private Object infoQuery(WireFormat.Ask body) {
+    if (body.lock() != null) {
+      return new AdvisoryLock.Request(getInfo(body), body.lock().owner(), body.lock().wanted());
+    }
+    return body.sized() == null ? getInfo(body) : new SizedQuery(getInfo(body));
   }
 
   private GetInfo getInfo(WireFormat.Ask body) {

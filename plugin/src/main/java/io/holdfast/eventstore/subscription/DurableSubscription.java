@@ -5,15 +5,23 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendResult;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.decider.Decided;
+import io.holdfast.eventstore.decider.DecidedAll;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * A named consumer of the feed of all events that stores its place in Cassandra. The subscription
@@ -26,9 +34,9 @@ import java.util.concurrent.CompletionStage;
  * only with {@link FailurePolicy#parkEvent} may parked events be handled later. With a {@link
  * TransactionalFeedHandler}, each event takes effect exactly once.
  *
- * <p>All methods act on the whole subscription, can be called on any node, and have effects that
- * survive restarts. Instances notice a change within {@code holdfast.subscription.poll-interval},
- * after their handler has finished its current event.
+ * <p>All methods but {@link #stop} act on the whole subscription, can be called on any node, and
+ * have effects that survive restarts. Instances notice a change within {@code
+ * holdfast.subscription.poll-interval}, after their handler has finished its current event.
  *
  * <p>Stages of all methods but {@link #awaitHandled} and {@link #awaitCaughtUp} fail, unwrapped,
  * with {@link RejectedException} if the subscription could not be started, as {@link #started}
@@ -53,6 +61,41 @@ public final class DurableSubscription {
     return new DurableSubscriptionBuilder(requireNonNull(name, "name"));
   }
 
+  /**
+   * Deletes a subscription with its offsets and parked events. Nodes that still run it stop it, and
+   * their handlers get up to 30 seconds to finish. A later start with the name begins anew, so
+   * remove the subscription from the application first. Succeeds if there is none.
+   *
+   * @return fails with {@link RejectedException} for a read model in SQL, which {@code
+   *     JdbcReadModel.delete} deletes, and during a renaming. Fails with {@link
+   *     UnknownOutcomeException} otherwise: call it again, also after a crash. Until then, the name
+   *     may be refused to each start
+   */
+  public static CompletionStage<Void> delete(ActorSystem<?> system, EventStore store, String name) {
+    named(name);
+    return SubscriptionRegistry.get(system, store)
+        .retire(name, Optional.empty(), names -> names.delete(name));
+  }
+
+  /**
+   * Gives a subscription another name, with its offsets, parked events and number of instances.
+   * Nodes that run it stop it, as for {@link #delete}. Start it under the new name afterwards. A
+   * start with the old name is refused until that name is deleted. Succeeds if this renaming is
+   * done already, so each node may call it before its start.
+   *
+   * @return fails with {@link RejectedException} if there is no such subscription, if the new name
+   *     is taken, while the number of instances changes, and for a read model in SQL, which {@code
+   *     JdbcReadModel.rename} renames. Fails with {@link UnknownOutcomeException} otherwise: call
+   *     it again, also after a crash. Until then, both names may be refused to each start
+   */
+  public static CompletionStage<Void> rename(
+      ActorSystem<?> system, EventStore store, String from, String to) {
+    named(from);
+    named(to);
+    return SubscriptionRegistry.get(system, store)
+        .retire(from, Optional.empty(), names -> names.rename(from, to));
+  }
+
   /** The name under which the place is stored. */
   public String name() {
     return control.name();
@@ -70,6 +113,26 @@ public final class DurableSubscription {
    */
   public CompletionStage<DurableSubscription> started() {
     return control.started(this);
+  }
+
+  /**
+   * Stops the subscription on this node only. Its instances finish their events, store their
+   * offsets, and move to the other nodes. A call of the handler is interrupted after 20 seconds,
+   * and abandoned after another 20. Waits fail on this node from then on. Can be repeated.
+   *
+   * @return the same as {@link #stopped}
+   */
+  public CompletionStage<Void> stop() {
+    return control.stop();
+  }
+
+  /**
+   * Completes when this node no longer takes part: after {@link #stop}, a deletion, a renaming, a
+   * refused start, or the end of the actor system. The name may then be started here again. Never
+   * fails.
+   */
+  public CompletionStage<Void> stopped() {
+    return control.stopped();
   }
 
   /**
@@ -109,9 +172,34 @@ public final class DurableSubscription {
   }
 
   /**
+   * Waits like {@link #awaitHandled(AppendResult, Duration)} for all events of a command that match
+   * the filter. Completes immediately if there are none, so it does not wait for the earlier events
+   * on which the command was decided.
+   */
+  public CompletionStage<Void> awaitHandled(Decided<?, ?> decided, Duration timeout) {
+    return control.awaitHandled(
+        requireNonNull(decided, "decided").events(), requireNonNull(timeout, "timeout"));
+  }
+
+  /**
+   * Waits like {@link #awaitHandled(Decided, Duration)} for the new events of all streams of a
+   * decision, at the same time. If the events of several streams are not handled, the exception
+   * names one of these streams.
+   */
+  public CompletionStage<Void> awaitHandled(DecidedAll<?> decided, Duration timeout) {
+    return Stages.unwrapped(
+        CompletableFuture.allOf(
+            requireNonNull(decided, "decided").streams().values().stream()
+                .map(appended -> awaitHandled(appended, timeout).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new)));
+  }
+
+  /**
    * Waits like {@link #awaitHandled(AppendResult, Duration)} for a stored event, for example one
-   * whose version a client got from an earlier request.
+   * whose version a client got from an earlier request. Reads the stream's version first, also if
+   * the filter excludes the stream.
    *
+   * @param streamId the whole id, such as {@code Order|17}, and not the id of an entity
    * @param version from 1; fails with {@link NotHandledException.Reason#NOT_STORED} if it is higher
    *     than the stream's version
    */
@@ -144,7 +232,10 @@ public final class DurableSubscription {
     return control.setPaused(true);
   }
 
-  /** Lets all instances continue where they stopped. */
+  /**
+   * Lets all instances continue where they stopped. It also tells a read model in SQL that the
+   * restore of its database has ended.
+   */
   public CompletionStage<Void> resume() {
     return control.setPaused(false);
   }

@@ -127,7 +127,8 @@ public final class DurableSubscriptionBuilder {
    *
    * @param system the actor system in which the store was started
    * @param store the store whose events are handled, and whose keyspace stores the subscription. If
-   *     the store is in memory, the subscription is, too: it is lost with the actor system
+   *     the store is in memory, the subscription is, too: it is lost with the actor system. The
+   *     events of persistent actors come only from {@link io.holdfast.eventstore.ActorEvents}
    * @throws IllegalStateException if the subscription is already started on this actor system
    * @throws IllegalArgumentException if a setting is out of range
    */

@@ -14,7 +14,9 @@ import java.util.Optional;
  *     because an event was parked or deleted, because none came for a long time, or because the
  *     number of instances changes
  * @param offset the change of the stored offset that belongs to the transaction. Empty when parked
- *     events are replayed: the stored offset then stays as it is
+ *     events are replayed: the stored offset then stays as it is. But see {@link
+ *     TransactionalFeedHandler#allowsOffsetsInReplays}. The events that {@link
+ *     FailurePolicy#parkStream} retries or releases by itself come with a change
  */
 public record FeedBatch(List<FeedEvent> events, Optional<OffsetChange> offset) {
   public FeedBatch {

@@ -16,7 +16,9 @@ import java.util.OptionalLong;
  * @param offset the place that it has stored; the instance may be ahead of it
  * @param attempts how often in a row the current step has failed, if the state is {@link
  *     State#RETRYING}; otherwise 0
- * @param error the last failure, if the state is {@link State#RETRYING}
+ * @param error the last failure, if the state is {@link State#RETRYING}. In another state, a
+ *     warning that the filter names an entity type or a category that only persistent actors write;
+ *     or, for {@link io.holdfast.eventstore.ActorEvents}, only the event store
  * @param parkedEvents how many events it has parked; empty if they cannot be counted, because about
  *     100,000 parked events were removed within ten days
  * @param lag how far it is behind, counted from {@code offset}

@@ -66,4 +66,13 @@ public interface TransactionalFeedHandler {
   default boolean allowsOverlappingCalls() {
     return false;
   }
+
+  /**
+   * Whether the batches of {@link DurableSubscription#replayParked()} may change the offset, like
+   * all others; by default they have none. Return true unless the handler tells replays by that.
+   * The offset then records the replay, so that a crash after its commit does not repeat the event.
+   */
+  default boolean allowsOffsetsInReplays() {
+    return false;
+  }
 }

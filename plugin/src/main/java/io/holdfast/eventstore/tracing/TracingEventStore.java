@@ -24,6 +24,8 @@ import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.eventstore.Subjects;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.eventstore.StoreView;
+import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.TypeChange;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
@@ -72,6 +74,10 @@ import org.jspecify.annotations.Nullable;
 public final class TracingEventStore implements EventStore {
   private static final String INSTRUMENTATION = "io.holdfast";
 
+  static {
+    StoreView.register(TracingEventStore.class, TracingEventStore::view);
+  }
+
   private final EventStore store;
   private final Tracer tracer;
   private final TraceMetadata metadata;
@@ -101,8 +107,7 @@ public final class TracingEventStore implements EventStore {
 
   /**
    * The same store with a fixed parent context, for callers whose context is not on their thread.
-   * Examples are a callback of an earlier stage, or a component that appends later by itself, such
-   * as a {@link io.holdfast.eventstore.decider.CommandService}.
+   * Examples are a callback of an earlier stage, or a component that appends later by itself.
    *
    * @param context the parent of every span; the current context of the thread is ignored
    */
@@ -114,6 +119,18 @@ public final class TracingEventStore implements EventStore {
   @Override
   public TracingEventStore withTimeout(Duration timeout) {
     return new TracingEventStore(store.withTimeout(timeout), tracer, metadata, parent);
+  }
+
+  private StoreView view() {
+    StoreView inner = StoreView.of(store);
+    Context caller = parent.get();
+    TracingEventStore bound = new TracingEventStore(inner.store(), tracer, metadata, () -> caller);
+    return new StoreView(
+        bound,
+        inner.sender(),
+        send -> input -> bound.appendBatch(input, inner.tracing().apply(send)),
+        inner.timeout(),
+        inner.streams());
   }
 
   /** Views of one store are equal, so that subscriptions know them for one. */
@@ -151,6 +168,11 @@ public final class TracingEventStore implements EventStore {
   }
 
   @Override
+  public Optional<EventSerializer> serializer() {
+    return store.serializer();
+  }
+
+  @Override
   public CompletionStage<Void> ready() {
     return store.ready();
   }
@@ -168,12 +190,16 @@ public final class TracingEventStore implements EventStore {
 
   @Override
   public CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput input) {
-    requireNonNull(input, "input");
+    return appendBatch(requireNonNull(input, "input"), store::appendBatch);
+  }
+
+  private CompletionStage<AppendBatchResult> appendBatch(
+      AppendBatchInput input, StoreView.Append send) {
     return append(
         input.streamId(),
         input.events().size(),
         input.expectedVersion(),
-        entries -> store.appendBatch(with(input, entries)),
+        entries -> send.apply(with(input, entries)),
         (result, span) -> stored(span, SpanOutcome.APPENDED, result.currentVersion()));
   }
 

@@ -37,8 +37,8 @@ public final class Admission {
   private boolean isBlank;
   private long epoch;
 
-  /** Whether the last attempt was returned. */
-  private boolean awaitsAttempt;
+  /** Whether another node may have a ticket. Nobody knows when it will use it, or how often. */
+  private boolean hasGivenTicket;
 
   /** For an actor that has not recovered yet. */
   public Admission() {
@@ -67,16 +67,16 @@ public final class Admission {
   public void recovered(boolean isStreamBlank, long ownedEpoch, OpenTerms.@Nullable Term left) {
     beginTerm(isStreamBlank);
     epoch = ownedEpoch;
-    awaitsAttempt = false;
+    hasGivenTicket = false;
     if (left != null && left.epoch() == epoch) {
       term = left.term();
-      awaitsAttempt = true;
+      hasGivenTicket = true;
     }
   }
 
   /** The term that the next actor should continue, if this one stops as the idle owner. */
   public Optional<OpenTerms.Term> open() {
-    return awaitsAttempt ? Optional.of(new OpenTerms.Term(epoch, term)) : Optional.empty();
+    return hasGivenTicket ? Optional.of(new OpenTerms.Term(epoch, term)) : Optional.empty();
   }
 
   /** Begins a term. May be called at any time. */
@@ -99,9 +99,8 @@ public final class Admission {
     if (stamp.earlier().terms().contains(term)) {
       term = newTerms.getAsLong();
     }
-    awaitsAttempt =
-        stamp.sender() == null ? stamp.term() != term : !stamp.sender().test(ticket(stream));
-    if (awaitsAttempt) {
+    hasGivenTicket |= stamp.sender() == null;
+    if (stamp.sender() == null ? stamp.term() != term : !stamp.sender().test(ticket(stream))) {
       return Verdict.RETURN;
     }
     return isBlank && !stamp.earlier().isEmpty() ? Verdict.CREATE_STREAM : Verdict.DECIDE;

@@ -9,15 +9,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The terms whose actors have left this node's memory while an attempt was on its way back to them.
- * The stream's next actor continues such a term. Otherwise a node that evicts its actors faster
- * than callers answer would return each attempt for ever. Thread-safe.
+ * The terms whose actors have left this node's memory after other nodes got tickets of them. The
+ * stream's next actor continues such a term. Otherwise a node that evicts its actors faster than
+ * callers answer would return each of their attempts for ever. Thread-safe.
  */
 public final class OpenTerms {
   /** A term, and the epoch of the ownership in which it lies. */
   public record Term(long epoch, long term) {}
 
   private record Left(Term term, long nanos) {}
+
+  /** Each takes some 130 bytes besides its id. */
+  private static final int MAX_STREAMS = 50_000;
 
   /** The oldest comes first. */
   private final Map<String, Left> byStream = new LinkedHashMap<>();
@@ -36,7 +39,8 @@ public final class OpenTerms {
   public synchronized void put(String streamId, Term term) {
     long now = nanoTime.getAsLong();
     Iterator<Left> oldest = byStream.values().iterator();
-    while (oldest.hasNext() && now - oldest.next().nanos() > keepNanos) {
+    while (oldest.hasNext()
+        && (now - oldest.next().nanos() > keepNanos || byStream.size() >= MAX_STREAMS)) {
       oldest.remove();
     }
     byStream.put(streamId, new Left(term, now));

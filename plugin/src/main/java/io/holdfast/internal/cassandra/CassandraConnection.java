@@ -43,6 +43,7 @@ import io.holdfast.internal.metrics.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,10 +63,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The session of one store in an actor system. It is opened on first use, unless the application
  * gives one to the actor system. Failed attempts are retried, and shown in the log, until Cassandra
- * can be used. Callers wait up to {@code connect.timeout} after the first attempt began, or longer
- * while the first attempt creates tables. After that, callers immediately get the failure of the
- * last attempt. If another attempt would fail in the same way, callers also get the failure
- * immediately, and the next attempt is made when somebody asks after a backoff.
+ * can be used. Callers wait up to {@code connect.timeout} after the first attempt began. They also
+ * wait for each attempt that has opened a session, and may be creating tables. Otherwise they
+ * immediately get the failure of the last attempt. If another attempt would fail in the same way,
+ * callers also get the failure immediately, and the next attempt is made when somebody asks after a
+ * backoff.
  *
  * <p>{@link StoreShutdown} closes the session, if it was opened here.
  */
@@ -105,13 +107,13 @@ final class CassandraConnection {
   /** Whether an attempt is in progress or will follow. */
   private boolean connecting;
 
-  /** Whether a session was opened since this series of attempts began. */
-  private volatile boolean hasAnswered;
+  /** The setup of the attempt in progress; null unless that attempt has opened a session. */
+  private volatile @Nullable SchemaSetup answered;
 
   /** The failure of the last attempt of this series. */
   private volatile @Nullable StorageException lastFailure;
 
-  private long beganNanos;
+  private volatile long beganNanos;
   private long failedNanos;
 
   /** Ends the use of the session; null until a session can be used. */
@@ -241,7 +243,6 @@ final class CassandraConnection {
       tables = current;
       connecting = true;
       beganNanos = System.nanoTime();
-      hasAnswered = false;
       lastFailure = null;
       blocking.execute(() -> attempt(1));
       CompletableFuture<Tables> waiting = current;
@@ -254,10 +255,28 @@ final class CassandraConnection {
               settings.connectRecoveryTimeout(),
               () -> {
                 started.complete(null);
+                unfinishedStart().ifPresent(late -> LOG.info(late.getMessage()));
               },
               blocking);
+    } else if (isFailed && answered != null) {
+      // The failure is out of date.
+      current = new CompletableFuture<>();
+      tables = current;
     }
     return current;
+  }
+
+  /** The reason why callers wait although Cassandra answers; empty if they do not. */
+  Optional<StorageException> unfinishedStart() {
+    return Optional.ofNullable(answered)
+        .map(
+            setup ->
+                "This node is connected to Cassandra at %s. After %s s, its start still waits for %s"
+                    .formatted(
+                        contactPoints,
+                        Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
+                        setup.awaited().orElse("its checks and prepared statements")))
+        .map(message -> new StorageException(message, Effect.NONE));
   }
 
   private boolean hasRested() {
@@ -315,11 +334,14 @@ final class CassandraConnection {
                 passed.toSeconds(),
                 attempt,
                 error,
-                hasAnswered ? "" : " Check datastax-java-driver.%s.".formatted(suspect(failure)),
+                answered != null
+                    ? ""
+                    : " Check datastax-java-driver.%s.".formatted(suspect(failure)),
                 settings.path("cassandra.connect.timeout"),
                 settings.connectTimeout().toSeconds());
     StorageException notReady = new StorageException(message, Effect.NONE, failure);
     lastFailure = notReady;
+    answered = null;
     Failures.problem(failure).ifPresent(problem -> measurements.report(problem, message));
     if (passed.plus(pause).compareTo(settings.connectTimeout()) > 0) {
       tell(CompletableFuture.failedFuture(notReady), true);
@@ -336,14 +358,13 @@ final class CassandraConnection {
 
   /**
    * Ends the waiting of callers after the timeout. An attempt may hang if something accepts
-   * connections and does not answer. But while the first attempt creates tables, Cassandra has
-   * answered, and callers wait for that attempt.
+   * connections and does not answer. But callers wait for an attempt that Cassandra has answered.
    */
   private void tellWhoWait(CompletableFuture<Tables> waiting) {
-    StorageException failure = lastFailure;
-    if (waiting.isDone() || (failure == null && hasAnswered)) {
+    if (answered != null || waiting.isDone()) {
       return;
     }
+    StorageException failure = lastFailure;
     // Only the waiting callers are told. If an attempt succeeds at this moment, later callers get
     // its result.
     waiting.completeExceptionally(failure == null ? silence() : failure);
@@ -370,6 +391,7 @@ final class CassandraConnection {
       waiting = tables;
       tables = outcome;
       connecting = goesOn;
+      answered = null;
       failedNanos = System.nanoTime();
     }
     CompletionStage<Tables> told = outcome;
@@ -413,7 +435,7 @@ final class CassandraConnection {
         return prepare(shared);
       }
       contactPoints.check();
-      return CqlSession.builder()
+      return SessionSetup.sessionBuilder()
           .withConfigLoader(new DefaultDriverConfigLoader(() -> driver))
           .buildAsync()
           .thenCompose(this::prepare);
@@ -423,7 +445,6 @@ final class CassandraConnection {
   }
 
   private CompletionStage<Tables> prepare(CqlSession opened) {
-    hasAnswered = true;
     ReplicationWatch replication = new ReplicationWatch(settings);
     Runnable stopListening = replication.listenTo(opened);
     Cancellable syncWatch = commitLogSync.watch(opened);
@@ -442,6 +463,7 @@ final class CassandraConnection {
           }
         };
     SchemaSetup setup = new SchemaSetup(opened, settings, demands, replication);
+    answered = setup;
     return commitLogSync
         .atStart(opened)
         .thenCompose(allowed -> setup.run(heldLock()))

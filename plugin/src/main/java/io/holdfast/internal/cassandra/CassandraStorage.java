@@ -22,6 +22,7 @@ import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.FenceStorage;
 import io.holdfast.internal.fence.Revocation;
+import io.holdfast.internal.fence.RowUpdate;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.metrics.Quantity;
@@ -110,6 +111,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   /** Completes when a recovery should no longer wait for the first connection. Never fails. */
   public CompletionStage<Void> started() {
     return connection.started();
+  }
+
+  /** The reason why callers wait although Cassandra answers; empty if they do not. */
+  public Optional<StorageException> unfinishedStart() {
+    return connection.unfinishedStart();
   }
 
   /** Runs an operation on the tables when they are ready. */
@@ -258,13 +264,13 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public CompletionStage<Boolean> takeOwnership(
+  public CompletionStage<RowUpdate> replaceRow(
       String persistenceId, StreamOwnership next, StreamOwnership previous) {
     return connection.guarded(tables -> tables.streams().take(persistenceId, next, previous));
   }
 
   @Override
-  public CompletionStage<Boolean> recordChange(
+  public CompletionStage<RowUpdate> recordChange(
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
     return connection.guarded(
         tables ->
@@ -272,7 +278,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public CompletionStage<Boolean> recordCheck(
+  public CompletionStage<RowUpdate> recordCheck(
       String persistenceId, UUID transaction, long expectedEpoch) {
     return with(tables -> tables.streams().recordCheck(persistenceId, transaction, expectedEpoch));
   }

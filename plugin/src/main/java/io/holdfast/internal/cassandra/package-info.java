@@ -5,9 +5,8 @@
  *
  * <p>From the bottom up: {@code session} sends requests; {@code table} has the parts that all
  * tables share; {@code events}, {@code log}, {@code snapshots}, {@code states} and {@code
- * subscriptions} have the tables; {@code schema} creates and checks them; {@code tool} serves the
- * command-line tool. Each table has a class whose name ends in {@code Table}, with its definition,
- * statements and columns.
+ * subscriptions} have the tables; {@code schema} creates and checks them. Each table has a class
+ * whose name ends in {@code Table}, with its definition, statements and columns.
  */
 @NullMarked
 package io.holdfast.internal.cassandra;

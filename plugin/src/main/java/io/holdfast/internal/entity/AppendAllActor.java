@@ -5,10 +5,13 @@ import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.attempt.Call;
+import io.holdfast.internal.failover.ReroutedException;
 import io.holdfast.serialization.EventData;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,6 +23,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class AppendAllActor {
   /** Makes the names of the actors unique. */
   private static final AtomicLong COUNTER = new AtomicLong();
+
+  private static final int TRIES = 3;
 
   private final Streams streams;
   private final StreamEntitySettings settings;
@@ -50,7 +55,7 @@ final class AppendAllActor {
                         .mapToLong(EventData::sizeInBytes)
                         .sum(),
                     settings.appendTimeout(),
-                    () -> streams.appendAll(append.parts(), UUID.randomUUID(), false, new Call()),
+                    () -> send(append, TRIES),
                     refusal -> toAll(append, refusal))
                 .whenComplete(
                     (replies, failure) ->
@@ -60,6 +65,23 @@ final class AppendAllActor {
           }
           return Behaviors.same();
         });
+  }
+
+  /** A transaction that has given way to a moving stream is not committed. */
+  private CompletionStage<Map<String, StreamReply.ToAppend>> send(AppendAll append, int tries) {
+    return streams
+        .appendAll(append.parts(), UUID.randomUUID(), false, new Call())
+        .exceptionallyCompose(
+            failure -> {
+              if (!(Stages.unwrap(failure) instanceof ReroutedException moved)) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              return tries > 1
+                  ? send(append, tries - 1)
+                  : CompletableFuture.completedFuture(
+                      toAll(
+                          append, new StreamReply.Unavailable(moved.getMessage() + "; try again")));
+            });
   }
 
   private static void reply(AppendAll append, Map<String, StreamReply.ToAppend> replies) {

@@ -58,7 +58,7 @@ final class AppendGroup implements InFlight {
     }
 
     void fail(StreamReply.ToWrite reply) {
-      send(isInTheWrite() ? reply : NOT_CONFIRMED);
+      send(isInTheWrite() || append.isInTransaction() ? reply : NOT_CONFIRMED);
     }
 
     void send(StreamReply.ToAppend reply) {
@@ -195,6 +195,11 @@ final class AppendGroup implements InFlight {
   /** The events to write. If there are none, the write only confirms the version. */
   List<RecordedEvent> events() {
     return events;
+  }
+
+  /** Whether this write is a part of a transaction, and has come as far as the decision. */
+  boolean isPrepared() {
+    return part != null && part.hasBegun();
   }
 
   /** Hears the decision about a transaction. Returns false if this write is no part of it. */

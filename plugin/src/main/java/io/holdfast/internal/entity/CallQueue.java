@@ -37,6 +37,7 @@ public final class CallQueue {
   private final Set<Waiting<?>> waiting = new LinkedHashSet<>();
   private int inFlight;
   private long bytes;
+  private long endedNanos;
 
   /** Whether a thread begins waiting calls. No other call may overtake those. */
   private boolean isStarting;
@@ -46,6 +47,7 @@ public final class CallQueue {
     this.readTimeout = readTimeout;
     this.clocks = clocks;
     this.onRefusal = onRefusal;
+    this.endedNanos = clocks.nanoTime().getAsLong();
     this.tooManyCalls =
         overloaded(
             "%s calls wait on this node, the limit (%s.max-queued-calls)"
@@ -159,6 +161,11 @@ public final class CallQueue {
     return full;
   }
 
+  /** Whether no call has been in flight for this time. */
+  synchronized boolean isQuietFor(Duration time) {
+    return inFlight == 0 && clocks.nanoTime().getAsLong() - endedNanos > time.toNanos();
+  }
+
   private synchronized boolean mayBegin() {
     return waiting.isEmpty() && !isStarting && inFlight < limits.maxConcurrentCalls();
   }
@@ -187,6 +194,7 @@ public final class CallQueue {
   private void end(long size) {
     synchronized (this) {
       inFlight--;
+      endedNanos = clocks.nanoTime().getAsLong();
       bytes -= size;
       if (isStarting || waiting.isEmpty()) {
         return;

@@ -64,6 +64,9 @@ final class EventIndex {
 
   private long version;
 
+  /** Whether names outlast the recent events. Decisions that have just read do not need that. */
+  private boolean keepsOldNames;
+
   /**
    * @param version the stream's version; nothing is known of the events up to there
    */
@@ -90,11 +93,19 @@ final class EventIndex {
   private void add(Name name, long lastVersion) {
     lastVersions.remove(name);
     lastVersions.put(name, lastVersion);
-    if (lastVersions.size() > maxNames) {
-      Iterator<Long> oldest = lastVersions.values().iterator();
-      namesAbove = oldest.next();
+    for (Iterator<Long> oldest = lastVersions.values().iterator(); oldest.hasNext(); ) {
+      long seenAt = oldest.next();
+      if (lastVersions.size() <= maxNames && (keepsOldNames || seenAt > version - recent.length)) {
+        return;
+      }
+      namesAbove = seenAt;
       oldest.remove();
     }
+  }
+
+  /** Notes that a condition concerns all events above this version. */
+  void askedAbove(long above) {
+    keepsOldNames |= above <= version - recent.length;
   }
 
   /** Adds the names that a search has seen in events below those that are known. */

@@ -4,9 +4,11 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.QueryItem;
 import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.query.StreamReader;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * Determines which events of a stream can be read: those that are not deleted and that {@code
@@ -32,8 +34,12 @@ public final class KeptEvents {
         Math.min(toVersion, info.version()),
         reverse,
         oldestMillis(info.metadata(), now),
-        query.isAll() ? null : query::matches,
+        query.isAll() ? null : filter(query),
         SizeBound.NONE);
+  }
+
+  public static List<QueryItem> filter(EventQuery query) {
+    return query.items().stream().map(item -> new QueryItem(item.types(), item.tags())).toList();
   }
 
   /** The lowest version that is neither deleted nor expired by {@code maxCount}. */

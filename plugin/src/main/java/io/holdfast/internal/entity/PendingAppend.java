@@ -90,14 +90,6 @@ record PendingAppend(
         events, expectedVersion, freshIds, replyTo, bytes, nameBytes, result, part, stamp);
   }
 
-  /**
-   * Whether the append has events for a new stream, and nothing else decides on it. Other streams
-   * may still prevent a part of a transaction.
-   */
-  boolean createsStream() {
-    return part == null && createsStream(events, expectedVersion);
-  }
-
   static boolean createsStream(List<EventData> events, ExpectedVersion expectedVersion) {
     return !events.isEmpty()
         && (expectedVersion instanceof ExpectedVersion.NoStream

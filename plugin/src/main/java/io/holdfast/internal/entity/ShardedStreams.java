@@ -10,6 +10,7 @@ import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.attempt.Ticket;
@@ -48,6 +49,9 @@ import org.jspecify.annotations.Nullable;
 public final class ShardedStreams implements Streams {
   /** How often a stream is asked for what it knows, within the time for reads. */
   private static final int QUESTIONS = 3;
+
+  /** See {@link TransactionAccess#maxSilence}. */
+  private static final Duration LEAST_SILENCE = Duration.ofMillis(400);
 
   private final StreamSharding streams;
   private final Failover failover;
@@ -113,9 +117,22 @@ public final class ShardedStreams implements Streams {
   public CompletionStage<Map<String, StreamReply.ToAppend>> appendAll(
       List<Part> parts, UUID transaction, boolean freshIds, Call call) {
     TransactionAccess reached = new TransactionAccess(drawnNow(freshIds), call);
-    return new StreamTransaction(reached, parts, transaction, appendTimeout)
-        .run()
+    return afterStart()
+        .thenCompose(
+            done -> new StreamTransaction(reached, parts, transaction, appendTimeout).run())
         .thenCompose(reached::unlessRerouted);
+  }
+
+  /**
+   * A transaction asks its streams once, for a third of its time. It spends the rest on waiting for
+   * tables that are being created. Never fails.
+   */
+  private CompletionStage<Void> afterStart() {
+    return storage.unfinishedStart().isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : Stages.within(
+                appendTimeout.multipliedBy(2), Stages.unwrapped(storage.connect()), late -> late)
+            .handle((tables, failure) -> null);
   }
 
   /** A prepared stream, and the route by which it was reached. */
@@ -125,6 +142,7 @@ public final class ShardedStreams implements Streams {
   private final class TransactionAccess implements StreamTransaction.Access {
     private final OptionalLong drawnAt;
     private final Call call;
+    private final long beganNanos = System.nanoTime();
 
     /** By stream. A part has no effect unless this node tries to commit. */
     private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
@@ -153,7 +171,9 @@ public final class ShardedStreams implements Streams {
                   part.events().size(),
                   false,
                   Outbox.Wanted.ANY,
-                  ticket -> tickets.put(part.streamId(), ticket)),
+                  ticket -> tickets.put(part.streamId(), ticket),
+                  maxSilence(),
+                  late -> transaction.ifPresent(id -> release(id, late))),
               timeout);
       return answer.whenComplete(
           (reply, failure) -> {
@@ -163,6 +183,29 @@ public final class ShardedStreams implements Streams {
               rerouted = e;
             }
           });
+    }
+
+    /**
+     * A prepared stream holds up the hand-off of its shard, behind which the next part may wait. So
+     * the transaction gives way to a silent shard. It allows for a slow node by the time that it
+     * has needed so far, which includes an answer of each stream.
+     */
+    private @Nullable Duration maxSilence() {
+      return prepared.isEmpty() ? null : LEAST_SILENCE.plusNanos(System.nanoTime() - beganNanos);
+    }
+
+    /** Frees a stream that was prepared after the transaction had given its part up. */
+    private void release(UUID transaction, Object reply) {
+      if (reply instanceof StreamReply.Prepared waits && waits.stream() != null) {
+        ActorRef<StreamCommand> stream = waits.stream();
+        var unused =
+            decide(transaction, false)
+                .thenAccept(
+                    committed ->
+                        stream.tell(
+                            new StreamCommand.EndTransaction(
+                                transaction, committed, streams.system().ignoreRef())));
+      }
     }
 
     /** The caller retries a transaction that has failed, but not one that was refused. */
@@ -243,6 +286,20 @@ public final class ShardedStreams implements Streams {
   }
 
   @Override
+  public CompletionStage<Long> lock(String streamId, long owner, boolean wanted, Duration timeout) {
+    return requests
+        .askOnce(
+            streamId,
+            replyTo ->
+                new AdvisoryLock.Request(
+                    new StreamCommand.GetInfo(ReadConsistency.OWNER, replyTo.narrow()),
+                    owner,
+                    wanted),
+            timeout)
+        .handle((reply, failure) -> reply instanceof StreamReply.Info info ? info.version() : 0L);
+  }
+
+  @Override
   public CallQueue calls() {
     return streams.calls();
   }
@@ -294,6 +351,9 @@ public final class ShardedStreams implements Streams {
 
   @Override
   public CompletionStage<Void> ready() {
+    if (access.isLeaving()) {
+      return CompletableFuture.failedFuture(new IllegalStateException(access.reason()));
+    }
     return access
         .decided()
         .thenCompose(
@@ -301,6 +361,11 @@ public final class ShardedStreams implements Streams {
                 access.isOpen()
                     ? fromStorage(storage.probe(readTimeout).<Void>thenApply(time -> null))
                     : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
+  }
+
+  @Override
+  public Optional<StorageException> unfinishedStart() {
+    return storage.unfinishedStart();
   }
 
   /** Completes when this node can use Cassandra, whether or not it is in a cluster. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
-import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.failover.Handoffs;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
@@ -35,10 +35,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Sharding buffers messages until the node has joined a cluster whose shard coordinator answers,
  * and drops them when the node leaves. Requests that wait here instead have certainly not been
- * sent.
+ * sent. A node that shuts down reaches streams through another host until its calls have ceased.
  */
 final class StreamAccess {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
+
+  /** A command is several calls, between which it reads and decides. */
+  private static final Duration QUIET = Duration.ofMillis(500);
+
+  private static final long LAST_CALLS = Duration.ofSeconds(3).toNanos();
+  private static final String SHUTS_DOWN =
+      "this actor system shuts down, and has given up its streams";
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamAccess.class);
 
@@ -56,6 +63,7 @@ final class StreamAccess {
   }
 
   private final Cluster cluster;
+  private final Handoffs handoffs;
   private final StreamEntitySettings settings;
 
   private volatile State state = State.WAITING;
@@ -67,19 +75,23 @@ final class StreamAccess {
   /** Whether requests are refused because this node has not joined a cluster. */
   private volatile boolean isOutside;
 
-  /** For each missing answer, an action that fails it. */
-  private final Set<Runnable> missing = ConcurrentHashMap.newKeySet();
+  private final SystemEnd systemEnd = new SystemEnd();
+  private volatile boolean isLeaving;
 
-  private volatile boolean systemHasEnded;
-
-  private StreamAccess(Cluster cluster, StreamEntitySettings settings) {
+  private StreamAccess(Cluster cluster, Handoffs handoffs, StreamEntitySettings settings) {
     this.cluster = cluster;
+    this.handoffs = handoffs;
     this.settings = settings;
   }
 
   /** Watches a shard region. */
-  static StreamAccess to(ActorRef region, ActorSystem<?> system, StreamEntitySettings settings) {
-    StreamAccess access = new StreamAccess(Cluster.get(system), settings);
+  static StreamAccess to(
+      ActorRef region,
+      Handoffs handoffs,
+      CallQueue calls,
+      ActorSystem<?> system,
+      StreamEntitySettings settings) {
+    StreamAccess access = new StreamAccess(Cluster.get(system), handoffs, settings);
     if (!access.hasJoined()) {
       LOG.info(
           "This node is no member of a cluster yet (its status is {}): streams wait until it is",
@@ -96,12 +108,15 @@ final class StreamAccess {
             CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
             name,
             () -> {
-              access.end();
+              access.leave();
               return CompletableFuture.completedFuture(Done.getInstance());
             });
-    system
-        .getWhenTerminated()
-        .whenCompleteAsync((done, failure) -> access.endAnswers(), SharedThreads.workers());
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseClusterExiting(),
+            name,
+            () -> access.endWhenQuiet(calls, System.nanoTime()));
+    access.systemEnd.await(system, access::end);
     return access;
   }
 
@@ -168,21 +183,44 @@ final class StreamAccess {
     decided.complete(null);
   }
 
-  /** From now on, sharding would buffer messages and drop them when it ends. */
+  /** Without another host, sharding would buffer messages and drop them when it ends. */
+  private synchronized void leave() {
+    reason = SHUTS_DOWN;
+    isLeaving = true;
+    if (state != State.OPEN || !hasJoined() || handoffs.otherRegion() == null) {
+      end();
+    }
+  }
+
+  private CompletionStage<Done> endWhenQuiet(CallQueue calls, long beganNanos) {
+    if (isOpen() && !calls.isQuietFor(QUIET) && System.nanoTime() - beganNanos < LAST_CALLS) {
+      return Clocks.system().pause(LOOK_INTERVAL).thenCompose(x -> endWhenQuiet(calls, beganNanos));
+    }
+    end();
+    return CompletableFuture.completedFuture(Done.getInstance());
+  }
+
   private synchronized void end() {
-    reason = "this actor system shuts down, and has given up its streams";
+    reason = SHUTS_DOWN;
     state = State.ENDED;
     decided.complete(null);
   }
 
   /** Whether requests can be sent. */
   boolean isOpen() {
+    if (isLeaving) {
+      leave(); // The other hosts may have left meanwhile.
+    }
     return state == State.OPEN;
+  }
+
+  boolean isLeaving() {
+    return isLeaving;
   }
 
   /** Whether requests can never be sent again. */
   boolean hasEnded() {
-    return state == State.ENDED || systemHasEnded;
+    return state == State.ENDED || systemEnd.hasCome();
   }
 
   /** Completes when requests are sent or refused. */
@@ -208,17 +246,9 @@ final class StreamAccess {
     return reason;
   }
 
-  /**
-   * Fails an answer that has not come when the actor system ends. The timers that would otherwise
-   * fail it end with the system.
-   */
+  /** See {@link SystemEnd}. */
   <T> CompletableFuture<T> untilEnd(CompletableFuture<T> answer) {
-    Runnable fail = () -> fail(answer);
-    missing.add(fail);
-    if (systemHasEnded) {
-      fail.run();
-    }
-    return answer.whenComplete((done, failure) -> missing.remove(fail));
+    return systemEnd.guard(answer);
   }
 
   /** Passes the failure of {@link #untilEnd} when the actor system ends. */
@@ -226,17 +256,6 @@ final class StreamAccess {
     var unused =
         untilEnd(new CompletableFuture<Void>())
             .whenComplete((never, failure) -> action.accept(failure));
-  }
-
-  private void endAnswers() {
-    systemHasEnded = true;
-    end();
-    missing.forEach(Runnable::run);
-  }
-
-  private static void fail(CompletableFuture<?> answer) {
-    answer.completeExceptionally(
-        new IllegalStateException("the actor system has ended before an answer came"));
   }
 
   /** Asks a shard region for the regions that it knows, until it knows one, and notices its end. */
@@ -261,8 +280,8 @@ final class StreamAccess {
       return newReceiveBuilder()
           .onMessageEquals(Look.INSTANCE, this::onLook)
           .onMessage(ShardRegion.CurrentRegions.class, this::onRegions)
-          .onSignal(Terminated.class, stopped -> onEnd(Behaviors.stopped()))
-          .onSignal(PostStop.class, stopped -> onEnd(this))
+          .onSignal(Terminated.class, stopped -> onRegionEnd())
+          .onSignal(PostStop.class, stopped -> onEnd())
           .build();
     }
 
@@ -283,9 +302,14 @@ final class StreamAccess {
       return this;
     }
 
-    private Behavior<Object> onEnd(Behavior<Object> next) {
+    private Behavior<Object> onRegionEnd() {
+      leave();
+      return hasEnded() ? Behaviors.stopped() : this;
+    }
+
+    private Behavior<Object> onEnd() {
       end();
-      return next;
+      return this;
     }
   }
 }

@@ -61,7 +61,10 @@ import org.jspecify.annotations.Nullable;
  * version that has not been acknowledged.
  *
  * <p>A part of an append to several streams is a write that ends when its transaction is decided.
- * Until then, appends, changes and linearizable queries wait, and the actor does not stop.
+ * Until then, appends, changes and linearizable queries wait, and the actor does not stop. An
+ * aborted part leaves the stream in doubt, and the loser of a race may never come back. So the
+ * actor looks at the stream at once, which claims it unless another node has. Otherwise these
+ * claims would pile up for the node's stop.
  *
  * <p>Another node may take the stream over without this actor noticing. A linearizable query or a
  * conflict is therefore answered only after a request has succeeded that began after it arrived.
@@ -140,6 +143,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private final PendingQuestions questions;
   private final RequestTimer timer;
   private final Admission admission = new Admission();
+
+  /** {@code null} until somebody asks for it. */
+  private @Nullable AdvisoryLock lock;
 
   private StreamPhase phase = new Unloaded(false);
 
@@ -228,6 +234,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return onQuestion(Question.of(ask));
     } else if (message instanceof StreamCommand.Read read) {
       return onQuestion(Question.of(read, storedEvents::read));
+    } else if (message instanceof AdvisoryLock.Request request) {
+      lock().request(request);
+      return this;
+    } else if (message instanceof AdvisoryLock.Expired lease) {
+      lock().expire(lease);
+      return this;
     } else if (message instanceof StoredRead read) {
       return onRead(read);
     } else if (message instanceof Searched searched) {
@@ -253,6 +265,19 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return onCommand(new PendingChange(change, stamp));
     }
     return Behaviors.unhandled();
+  }
+
+  private AdvisoryLock lock() {
+    if (lock == null) {
+      lock =
+          new AdvisoryLock(
+              () -> acknowledged,
+              lease -> {
+                var unused =
+                    getContext().scheduleOnce(AdvisoryLock.LEASE, getContext().getSelf(), lease);
+              });
+    }
+    return lock;
   }
 
   private void expectRetries() {
@@ -388,11 +413,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private Claiming claim() {
     begin();
-    journal.recover(
-        !phase.knowsStream()
-            && pending.peek() instanceof PendingAppend append
-            && append.createsStream(),
-        pending.bytes());
+    journal.recover(pending.bytes());
     return new Claiming(phase.knowsStream(), phase.isTaken());
   }
 
@@ -612,7 +633,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (isTaken || !nothingStored) {
       expectRetries();
     }
-    return new Unloaded(isTaken);
+    phase = new Unloaded(isTaken);
+    boolean isAborted = nothingStored && request instanceof AppendGroup group && group.isPrepared();
+    return isAborted && !isWaiting() ? look() : phase;
   }
 
   private void refuseWaiting(StreamReply.ToAny refusal) {
@@ -647,6 +670,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
       writing
           .request()
           .fail(new StreamReply.Unknown("the node stopped while the stream was written"));
+    }
+    if (lock != null) {
+      lock.close();
     }
     pending.resume();
     refuseWaiting(new StreamReply.Unavailable("the node stopped before this was its turn"));

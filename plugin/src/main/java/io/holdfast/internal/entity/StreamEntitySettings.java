@@ -78,6 +78,15 @@ public record StreamEntitySettings(
    * @param store the path of its sections
    */
   public static StreamEntitySettings of(Config root, String store) {
+    return of(root, store, false);
+  }
+
+  /** For reads of persistent actors: ids may have 32 KiB, and no append must fit the journal. */
+  public static StreamEntitySettings ofActors(Config root, String store) {
+    return of(root, store, true);
+  }
+
+  private static StreamEntitySettings of(Config root, String store, boolean ofActors) {
     Section section = Section.ofStore(root, store).section("event-store");
     String journalPath = Section.pluginOf(root, store, section.text("journal"));
     if (!root.hasPath(journalPath)) {
@@ -92,6 +101,7 @@ public record StreamEntitySettings(
               .formatted(store));
     }
     Section journal = Section.of(root, journalPath);
+    int journalBytes = ofActors ? Integer.MAX_VALUE : BatchSettings.maxBatchBytes(journal);
     return new StreamEntitySettings(
         store,
         journalPath,
@@ -103,8 +113,8 @@ public record StreamEntitySettings(
         NodeLimits.of(section, store + ".event-store"),
         section.integer("max-pending-appends", 1, 1_000_000),
         section.bytes("max-pending-bytes", 1 << 10, 1 << 30),
-        limits(root, store, section, journal),
-        section.bytes("max-batch-bytes", 1 << 10, BatchSettings.maxBatchBytes(journal)),
+        limits(root, store, section, journal, ofActors ? 32 << 10 : 0, journalBytes),
+        section.bytes("max-batch-bytes", 1 << 10, journalBytes),
         section.integer("max-read-events", 1, 1_000_000),
         ReadBytes.of(section, Section.of(root, store + ".cassandra")),
         recentIds(section),
@@ -191,7 +201,13 @@ public record StreamEntitySettings(
     }
   }
 
-  private static StreamLimits limits(Config root, String store, Section section, Section journal) {
+  private static StreamLimits limits(
+      Config root,
+      String store,
+      Section section,
+      Section journal,
+      int allowedIdLength,
+      int journalBytes) {
     BatchBound batch =
         Stream.of(
                 BatchBound.of(section, "max-batch-events"),
@@ -200,8 +216,7 @@ public record StreamEntitySettings(
                 BatchBound.of(Section.of(root, store + ".cassandra"), "partition-size"))
             .min(Comparator.comparingInt(BatchBound::events))
             .orElseThrow();
-    int maxIdLength = section.integer("max-id-length", 1, 10_000);
-    int journalBytes = BatchSettings.maxBatchBytes(journal);
+    int maxIdLength = Math.max(allowedIdLength, section.integer("max-id-length", 1, 10_000));
     int maxEventBytes = section.bytes("max-event-bytes", 1 << 10, journalBytes);
     int maxBatchBytes = section.bytes("max-batch-bytes", 1 << 10, journalBytes);
     String remedy = section.pathOf("max-event-bytes") + " and max-batch-bytes";

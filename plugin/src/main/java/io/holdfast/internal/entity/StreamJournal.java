@@ -49,11 +49,10 @@ final class StreamJournal {
   /**
    * Makes this node the stream's owner, without replaying events.
    *
-   * @param expectsNew whether an append waits that expects the stream to be new
    * @param waitingBytes the size of the commands that wait for it
    */
-  void recover(boolean expectsNew, long waitingBytes) {
-    send(new OwnerRequest.Recover(streamId, begin(), expectsNew, self), waitingBytes);
+  void recover(long waitingBytes) {
+    send(new OwnerRequest.Recover(streamId, begin(), self), waitingBytes);
   }
 
   /** Asks for the stream's state, without taking the stream if that can be avoided. */

@@ -16,6 +16,7 @@ import io.holdfast.internal.attempt.Doubts;
 import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.failover.Failover;
+import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.failover.OpenRequests.Request;
 import io.holdfast.internal.failover.Route;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.scaladsl.AskPattern;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.util.Timeout;
+import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.util.Try;
@@ -49,13 +51,25 @@ final class StreamRequests {
    * @param events the number of its events
    * @param writes whether it alone can change the stream. A part of a transaction cannot
    * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
+   * @param maxSilence see {@link Handoffs#regionFor}
+   * @param late gets a reply that comes after the attempt was given up
    */
   record Write(
-      Call call, int events, boolean writes, Outbox.Wanted ticket, Consumer<Ticket> mayAct) {}
+      Call call,
+      int events,
+      boolean writes,
+      Outbox.Wanted ticket,
+      Consumer<Ticket> mayAct,
+      @Nullable Duration maxSilence,
+      Consumer<Object> late) {
+    Write(Call call, int events, boolean writes, Outbox.Wanted ticket, Consumer<Ticket> mayAct) {
+      this(call, events, writes, ticket, mayAct, null, reply -> {});
+    }
+  }
 
   private static final long SHORTEST_NANOS = Duration.ofMillis(1).toNanos();
 
-  private final RecipientRef<ShardingEnvelope<Object>> region;
+  private final Handoffs handoffs;
   private final StreamAccess access;
   private final Failover failover;
   private final ReplyDelivery replies;
@@ -68,7 +82,7 @@ final class StreamRequests {
   private final Semaphore endings = new Semaphore(32);
 
   StreamRequests(
-      RecipientRef<ShardingEnvelope<Object>> region,
+      Handoffs handoffs,
       StreamAccess access,
       Failover failover,
       ReplyDelivery replies,
@@ -76,7 +90,7 @@ final class StreamRequests {
       Duration ticketAge,
       Scheduler scheduler,
       Clocks clocks) {
-    this.region = region;
+    this.handoffs = handoffs;
     this.access = access;
     this.failover = failover;
     this.replies = replies;
@@ -110,27 +124,27 @@ final class StreamRequests {
 
   private CompletableFuture<SizedQuery.Answer> askForState(
       String streamId, ReadConsistency consistency, Duration timeout) {
-    return whenReachable(
-            Object.class,
-            () -> {
-              Request request = failover.requests().open(streamId, failover.routeOf(streamId));
-              send(
-                  request,
-                  () ->
-                      ask(
-                          request,
-                          replyTo ->
-                              new SizedQuery(
-                                  new StreamCommand.GetInfo(consistency, replyTo.narrow())),
-                          timeout),
-                  request::answer);
-              return request.reply();
-            })
+    return askOnce(
+            streamId,
+            replyTo -> new SizedQuery(new StreamCommand.GetInfo(consistency, replyTo.narrow())),
+            timeout)
         .thenApply(
             reply ->
                 reply instanceof SizedQuery.Answer sized
                     ? sized
                     : SizedQuery.Answer.of((StreamReply.ToGetInfo) reply));
+  }
+
+  /** Sends a message that stores nothing. */
+  CompletableFuture<Object> askOnce(
+      String streamId, Function<ActorRef<Object>, Object> message, Duration timeout) {
+    return whenReachable(
+        Object.class,
+        () -> {
+          Request request = failover.requests().open(streamId, failover.routeOf(streamId));
+          send(request, () -> ask(request, message, null, timeout), request::answer);
+          return request.reply();
+        });
   }
 
   /** Sends a command to an actor that was reached on this route before. */
@@ -191,8 +205,9 @@ final class StreamRequests {
                         ask(
                             request,
                             replyTo -> new Attempt(command.apply(replyTo.narrow()), stamp),
+                            write.maxSilence(),
                             timeLeft(deadline)),
-                    reply -> onReply(request, sent, write.call(), reply)));
+                    reply -> onReply(request, sent, write, reply)));
     if (!entry.wasSent()) {
       clocks.onTimeout(request.reply(), timeout, () -> request.fail(new TimeoutException()));
     }
@@ -251,14 +266,15 @@ final class StreamRequests {
     return Duration.ofNanos(Math.max(SHORTEST_NANOS, deadlineNanos - System.nanoTime()));
   }
 
-  private static void onReply(Request request, Outbox.Entry entry, Call call, Object reply) {
+  private static void onReply(Request request, Outbox.Entry entry, Write write, Object reply) {
     if (reply instanceof AttemptReply.Returned returned) {
+      request.returned();
       entry.returned(returned.ticket());
     } else if (reply instanceof AttemptReply.Untraceable untraceable) {
-      call.setUntraceable();
+      write.call().setUntraceable();
       request.answer(new StreamReply.Unknown(untraceable.reason()));
-    } else {
-      request.answer(reply);
+    } else if (!request.answer(reply)) {
+      write.late().accept(reply);
     }
   }
 
@@ -276,11 +292,14 @@ final class StreamRequests {
   }
 
   private Future<Object> ask(
-      Request request, Function<ActorRef<Object>, Object> message, Duration timeout) {
+      Request request,
+      Function<ActorRef<Object>, Object> message,
+      @Nullable Duration maxSilence,
+      Duration timeout) {
     Function<ActorRef<Object>, ShardingEnvelope<Object>> envelope =
         replyTo -> new ShardingEnvelope<>(request.streamId(), message.apply(replyTo));
     return request.route().equals(Route.SHARDING)
-        ? ask(region, envelope, timeout)
+        ? ask(handoffs.regionFor(request, maxSilence), envelope, timeout)
         : ask(
             failover.diversion(),
             replyTo -> new Failover.Diverted(request.route(), envelope.apply(replyTo)),

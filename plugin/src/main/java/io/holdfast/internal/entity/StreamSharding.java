@@ -8,12 +8,14 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.attempt.Doubts;
 import io.holdfast.internal.attempt.OpenTerms;
 import io.holdfast.internal.failover.Failover;
+import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.query.StreamReader;
 import java.lang.reflect.RecordComponent;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +52,19 @@ public final class StreamSharding {
   private static final String DISPATCHER_PATH = "holdfast.stream-dispatcher";
   private static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig(DISPATCHER_PATH);
+
+  /** A region waits this long after a question that a moving coordinator has dropped. */
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
+  /** Paces the shards that leave a stopping node. The allocation keeps the usual interval. */
+  private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
+
+  /**
+   * The coordinator's {@code down-removal-margin}, unless the application sets one. The fence makes
+   * a second coordinator harmless. For this time after the oldest node has left, Pekko asks that
+   * node for the next hand-over, too, so the next oldest cannot leave without a gap.
+   */
+  private static final Duration REMOVAL_MARGIN = Duration.ofMillis(500);
 
   /** Each takes some 200 bytes besides its id. */
   private static final int MAX_STREAMS_IN_DOUBT = 50_000;
@@ -103,7 +118,8 @@ public final class StreamSharding {
       InstantSource clock,
       ClusterSharding sharding,
       EntityTypeKey<StreamCommand> typeKey,
-      ActorRef region,
+      Handoffs handoffs,
+      CallQueue calls,
       StreamAccess access,
       Failover failover,
       ActorSystem<?> system) {
@@ -115,7 +131,7 @@ public final class StreamSharding {
     this.failover = failover;
     this.requests =
         new StreamRequests(
-            Adapter.toTyped(region),
+            handoffs,
             access,
             failover,
             new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext()),
@@ -123,7 +139,7 @@ public final class StreamSharding {
             settings.appendTimeout(),
             system.scheduler(),
             Clocks.of(InstantSource.system(), system.executionContext()));
-    this.calls = queue(system, settings);
+    this.calls = calls;
     this.system = system;
   }
 
@@ -257,7 +273,10 @@ public final class StreamSharding {
             .withMessageExtractor(new HashCodeMessageExtractor<>(settings.numberOfShards()));
     var region =
         sharding.init(settings.role().isEmpty() ? entity : entity.withRole(settings.role()));
-    StreamAccess access = StreamAccess.to(Adapter.toClassic(region), system, settings);
+    Handoffs handoffs = new Handoffs(failover, Adapter.toClassic(region));
+    CallQueue calls = queue(system, settings);
+    StreamAccess access =
+        StreamAccess.to(Adapter.toClassic(region), handoffs, calls, system, settings);
     access.onSystemEnd(failover.requests()::end);
     failover.start(
         Adapter.toClassic(region),
@@ -265,7 +284,7 @@ public final class StreamSharding {
         DISPATCHER_PATH,
         () -> ShardedStreams.connect(system, settings));
     return new StreamSharding(
-        settings, clock, sharding, typeKey, Adapter.toClassic(region), access, failover, system);
+        settings, clock, sharding, typeKey, handoffs, calls, access, failover, system);
   }
 
   private static ClusterShardingSettings shardingSettings(
@@ -279,8 +298,16 @@ public final class StreamSharding {
         settings.passivateAfter().isZero()
             ? limited
             : limited.withIdleEntityPassivation(settings.passivateAfter());
+    ClusterShardingSettings usual = ClusterShardingSettings.create(system);
+    var tuning = usual.tuningParameters().withRebalanceInterval(STEP_INTERVAL);
+    boolean isSlow = tuning.retryInterval().toMillis() > RETRY_INTERVAL.toMillis();
+    var singleton = usual.coordinatorSingletonSettings();
+    String margin = system.settings().config().getString("pekko.cluster.down-removal-margin");
     // Even if the application has its own entities remembered: a stream starts when it is needed.
-    return ClusterShardingSettings.create(system)
+    return usual
+        .withTuningParameters(isSlow ? tuning.withRetryInterval(RETRY_INTERVAL) : tuning)
+        .withCoordinatorSingletonSettings(
+            margin.equals("off") ? singleton.withRemovalMargin(REMOVAL_MARGIN) : singleton)
         .withRememberEntities(false)
         .withPassivationStrategy(passivation);
   }

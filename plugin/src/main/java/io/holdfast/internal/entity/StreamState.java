@@ -214,6 +214,7 @@ public final class StreamState {
     }
     EventIndex known = index();
     long above = Math.max(unseen, searched.to());
+    known.askedAbove(above);
     long to = known.lastPossible(condition.query());
     Optional<EventIndex.Entry> match = known.find(condition.query(), above, to);
     if (match.isPresent()) {

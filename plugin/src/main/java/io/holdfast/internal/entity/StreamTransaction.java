@@ -12,12 +12,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -215,22 +218,48 @@ final class StreamTransaction {
                 });
   }
 
+  /** Storage retries the commit. If it fails nevertheless, an abort tells whether it was stored. */
   private CompletionStage<Map<String, StreamReply.ToAppend>> commit() {
     return access
         .decide(id, true)
-        // The commit may have taken effect without an answer. The attempt to abort it tells.
-        .exceptionallyCompose(unknown -> access.decide(id, false))
-        .thenCompose(
-            committed -> {
-              CompletionStage<Map<String, StreamReply.ToAppend>> told = tell(committed);
-              return committed
-                  ? told
-                  : CompletableFuture.completedFuture(
-                      Map.of(
-                          parts.get(0).streamId(),
-                          new StreamReply.Unavailable(
-                              "the append to several streams was aborted, because one of them has moved or has waited too long; try again")));
-            });
+        .handle(
+            (committed, failure) ->
+                failure == null
+                    ? end(committed, this::abortedByStream)
+                    : access
+                        .decide(id, false)
+                        .thenCompose(
+                            stored ->
+                                end(stored, () -> "its commit has failed: " + cause(failure))))
+        .thenCompose(ended -> ended);
+  }
+
+  private String abortedByStream() {
+    return String.format(
+        Locale.ROOT,
+        "one of them has moved, or has waited too long: the commit came after %,d ms, and a stream waits %,d ms",
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstPreparedNanos),
+        patience.toMillis());
+  }
+
+  private CompletionStage<Map<String, StreamReply.ToAppend>> end(
+      boolean committed, Supplier<String> whyAborted) {
+    CompletionStage<Map<String, StreamReply.ToAppend>> told = tell(committed);
+    return committed
+        ? told
+        : CompletableFuture.completedFuture(
+            Map.of(
+                parts.get(0).streamId(),
+                new StreamReply.Unavailable(
+                    "the append to several streams was aborted, because %s; try again"
+                        .formatted(whyAborted.get()))));
+  }
+
+  private static String cause(Throwable failure) {
+    Throwable cause = Stages.unwrap(failure);
+    return cause instanceof TimeoutException
+        ? "no answer came in time"
+        : String.valueOf(cause.getMessage());
   }
 
   /**
@@ -249,7 +278,8 @@ final class StreamTransaction {
                           reply instanceof StreamReply.Appended
                               ? reply
                               : new StreamReply.Unknown(
-                                  "the stream has not confirmed that it has its new events"));
+                                  "the stream has not confirmed that it has its new events: "
+                                      + (failure == null ? reply : cause(failure))));
           if (!part.events().isEmpty()) {
             told.put(part.streamId(), answer);
           }

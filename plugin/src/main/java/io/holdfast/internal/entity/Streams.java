@@ -6,6 +6,7 @@ import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.StorageException;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.query.StoredStreams;
 import io.holdfast.internal.serialization.SerializedSnapshot;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -62,6 +64,17 @@ public interface Streams {
     return info(streamId, consistency).thenApply(SizedQuery.Answer::of);
   }
 
+  /**
+   * See {@link AdvisoryLock.Request}.
+   *
+   * @return a version that the stream has reached. Never fails: without an answer, the caller goes
+   *     on as if it had the lock
+   */
+  default CompletionStage<Long> lock(
+      String streamId, long owner, boolean wanted, Duration timeout) {
+    return CompletableFuture.completedFuture(0L);
+  }
+
   /** Limits the calls of this node. The methods above send single attempts, and do not pass it. */
   default CallQueue calls() {
     return CallQueue.unlimited();
@@ -102,6 +115,11 @@ public interface Streams {
    *     whether waiting can help
    */
   CompletionStage<Void> ready();
+
+  /** The reason why {@link #ready} waits although Cassandra answers; empty if it does not. */
+  default Optional<StorageException> unfinishedStart() {
+    return Optional.empty();
+  }
 
   /** Whether requests will never be answered again. */
   boolean hasEnded();

@@ -24,13 +24,13 @@ record DecodedSources(EventCodec codec) {
   record Ready<I>(I item, EventCodec codec) {}
 
   /**
-   * Loads the keys with which events are encrypted.
+   * Loads the keys with which events are encrypted, or waits for the serializers of actors.
    *
    * @param event the event of an item
    */
   <I> Source<Ready<I>, NotUsed> withKeys(
       Source<I, NotUsed> items, Function<I, VersionedEvent> event) {
-    return codec.encryption() == null
+    return codec.isReady()
         ? items.map(item -> new Ready<>(item, codec))
         : items.via(
             Flow.<I>create()

@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -129,8 +130,20 @@ record EventCodec(
                         .formatted(payload.getClass().getName())));
   }
 
-  /** A codec that can decode these events. */
+  /** Whether it can decode any event without {@link #toDecode}. */
+  boolean isReady() {
+    return encryption == null && !(serializer instanceof ActorPayloads);
+  }
+
+  /** A codec that can decode these events. A serializer of Pekko may be asynchronous. */
   CompletionStage<EventCodec> toDecode(List<VersionedEvent> events) {
+    if (serializer instanceof ActorPayloads) {
+      return CompletableFuture.allOf(
+              events.stream()
+                  .map(event -> requireNonNull(event.payloads()))
+                  .toArray(CompletableFuture<?>[]::new))
+          .handle((done, unreadable) -> this);
+    }
     return encryption == null
         ? completedFuture(this)
         : encryption
@@ -151,8 +164,11 @@ record EventCodec(
     EventData data = versioned.event().data();
     try {
       EventMetadata metadata = MetadataJson.read(data.metadata());
+      CompletableFuture<List<TypedPayload>> ofActor = versioned.payloads();
       List<TypedPayload> payloads =
-          ErrorsAsExceptions.call(() -> serializer.deserialize(data.type(), data.payload()));
+          ofActor != null
+              ? ofActor.join()
+              : ErrorsAsExceptions.call(() -> serializer.deserialize(data.type(), data.payload()));
       List<StreamDomainEvent<?>> events = new ArrayList<>(payloads.size());
       for (TypedPayload read : payloads) {
         events.add(

@@ -30,7 +30,6 @@ final class RetryUntilReady {
    */
   static CompletionStage<Void> ask(
       Streams streams, Clocks clocks, Duration timeout, String timeoutPath) {
-    // There may be no other reason, for example while Cassandra is busy creating tables.
     AtomicReference<Throwable> reason =
         new AtomicReference<>(
             notReady("Cassandra and the cluster have not answered within " + timeoutPath, null));
@@ -43,7 +42,14 @@ final class RetryUntilReady {
                   FailureKind kind = FailureKind.of(failure);
                   return !kind.isFinal() && kind != FailureKind.SETUP && !streams.hasEnded();
                 });
-    clocks.onTimeout(ready, timeout, () -> ready.completeExceptionally(reason.get()));
+    clocks.onTimeout(
+        ready,
+        timeout,
+        () -> {
+          // An earlier failure is out of date while the start makes progress.
+          streams.unfinishedStart().ifPresent(ready::completeExceptionally);
+          ready.completeExceptionally(reason.get());
+        });
     return Stages.translated(ready, RetryUntilReady::notReady);
   }
 

@@ -7,6 +7,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.IdGenerator;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.entity.ActorStreams;
 import io.holdfast.internal.entity.ShardedStreams;
 import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.StreamSharding;
@@ -20,6 +21,7 @@ import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.MasterKey;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -90,6 +92,19 @@ public final class StoreBuilder implements EventStoreBuilder {
           return new Hosted(streams.apply(clock), Clocks.of(clock));
         },
         null);
+  }
+
+  /** See {@link io.holdfast.eventstore.ActorEvents}. */
+  public static EventStore ofActors(
+      ActorSystem<?> system, String config, BiFunction<Object, String, List<?>> adapter) {
+    StreamEntitySettings all = StreamEntitySettings.ofActors(system.settings().config(), config);
+    return new StreamEventStore(
+        config,
+        new ActorStreams(system, config, adapter),
+        new EventCodec(new ActorPayloads(), IdGenerator.randomUuid()),
+        Clocks.of(InstantSource.system(), system.executionContext()),
+        null,
+        all);
   }
 
   @Override

@@ -38,6 +38,7 @@ import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.TypeChange;
 import java.time.Duration;
 import java.time.Instant;
@@ -162,11 +163,20 @@ final class StreamEventStore implements EventStore {
   }
 
   @Override
+  public Optional<EventSerializer> serializer() {
+    return Optional.of(codec.serializer());
+  }
+
+  @Override
   public EventStore withTimeout(Duration timeout) {
     if (requireNonNull(timeout, "timeout").isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("timeout %s: must be above zero".formatted(timeout));
     }
     return within(timeout);
+  }
+
+  StoreView view() {
+    return new StoreView(this, this, append -> append, appendTimeout, streams);
   }
 
   private StreamEventStore within(Duration timeout) {

@@ -118,7 +118,8 @@ final class UpcastCondition {
     }
     long from = count == 1 ? last : first;
     Range range =
-        new Range(from, last, true, Long.MIN_VALUE, types.stored()::matches, SizeBound.NONE);
+        new Range(
+            from, last, true, Long.MIN_VALUE, KeptEvents.filter(types.stored()), SizeBound.NONE);
     return streams
         .stored()
         .readPage(streamId, range, count, PAGE_BYTES)

@@ -30,7 +30,7 @@ public final class Failover {
   /** The name of the parent of all shard regions. */
   final String guardian;
 
-  private final ExtendedActorSystem system;
+  final ExtendedActorSystem system;
   private final LocalStreams local = new LocalStreams();
   private final OpenRequests requests = new OpenRequests();
 

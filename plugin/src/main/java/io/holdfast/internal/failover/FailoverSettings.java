@@ -6,6 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.internal.pekko.PluginActors;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
 import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
 
 /**
@@ -30,6 +33,18 @@ public record FailoverSettings(
     return new HashCodeMessageExtractor<>(numberOfShards).shardId(streamId);
   }
 
+  /** For each shard, the id of an entity that is no stream. */
+  Map<String, String> probeIds() {
+    Map<String, String> ids = new HashMap<>();
+    // The hash codes of consecutive numbers miss most remainders of a multiple of 31.
+    SplittableRandom numbers = new SplittableRandom(0);
+    while (ids.size() < numberOfShards) {
+      String id = "holdfast-probe-" + Long.toHexString(numbers.nextLong());
+      ids.putIfAbsent(shardOf(id), id);
+    }
+    return ids;
+  }
+
   /** The lowest age at which an attempt is retried because its route has changed. */
   Duration earliestRetry() {
     return tryTimeout.dividedBy(10);
@@ -43,8 +58,20 @@ public record FailoverSettings(
     return "holdfast-routes-" + URLEncoder.encode(entityType, UTF_8);
   }
 
+  String readinessName() {
+    return "holdfast-ready-" + URLEncoder.encode(entityType, UTF_8);
+  }
+
   String standInsName() {
     return "holdfast-stand-ins-" + URLEncoder.encode(entityType, UTF_8);
+  }
+
+  String handoffsName() {
+    return "holdfast-handoffs-" + URLEncoder.encode(entityType, UTF_8);
+  }
+
+  String pathOfRegion(String guardian) {
+    return "/system/" + guardian + "/" + URLEncoder.encode(entityType, UTF_8);
   }
 
   /** The path of the actor that takes a shard's requests on a route that names a node. */

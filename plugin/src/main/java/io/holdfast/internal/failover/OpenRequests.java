@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ public final class OpenRequests {
     private final CompletableFuture<Object> reply = new CompletableFuture<>();
     private final long sentNanos = System.nanoTime();
     private volatile boolean mayBeLost;
+
+    /** Its message to Cluster Sharding, while that has no answer. */
+    volatile ShardStay.@Nullable Sent sent;
 
     private Request(String streamId, Route route) {
       this.streamId = streamId;
@@ -35,9 +39,15 @@ public final class OpenRequests {
       return reply;
     }
 
-    public void answer(Object answer) {
+    /** Notes that the stream has returned the request's message. */
+    public void returned() {
+      sent = null;
+    }
+
+    /** Returns false if the answer comes too late. */
+    public boolean answer(Object answer) {
       open.remove(this);
-      reply.complete(answer);
+      return reply.complete(answer);
     }
 
     public void fail(Throwable failure) {
@@ -63,6 +73,10 @@ public final class OpenRequests {
   public void end(Throwable failure) {
     end = failure;
     open.forEach(request -> request.fail(failure));
+  }
+
+  void forEach(Consumer<Request> action) {
+    open.forEach(action);
   }
 
   /** Notes that these requests may never be answered, whatever happens to their routes later. */

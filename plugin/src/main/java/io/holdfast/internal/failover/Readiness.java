@@ -9,6 +9,7 @@ import io.holdfast.internal.failover.FailoverMessage.Ask;
 import io.holdfast.internal.failover.FailoverMessage.Report;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -24,6 +25,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.pattern.Patterns;
 
 /**
@@ -39,6 +41,7 @@ public final class Readiness {
   enum State {
     READY,
     UNKNOWN,
+    STOPPING,
     UNREADY
   }
 
@@ -57,10 +60,9 @@ public final class Readiness {
       ExtendedActorSystem system,
       FailoverSettings settings,
       Supplier<CompletionStage<Integer>> schemaVersion) {
-    String type = URLEncoder.encode(settings.entityType(), UTF_8);
     this.system = system;
-    this.name = "holdfast-ready-" + type;
-    this.formerFailover = "holdfast-failover-" + type;
+    this.name = settings.readinessName();
+    this.formerFailover = "holdfast-failover-" + URLEncoder.encode(settings.entityType(), UTF_8);
     this.timeout = settings.clusterTimeout();
     this.schemaVersion = schemaVersion;
   }
@@ -77,16 +79,25 @@ public final class Readiness {
       Supplier<CompletionStage<?>> connect,
       Supplier<CompletionStage<Integer>> schemaVersion) {
     Readiness readiness = new Readiness((ExtendedActorSystem) system, settings, schemaVersion);
+    ClusterShardingSettings sharding = ClusterShardingSettings.create(system);
+    Map<String, String> probes = settings.probeIds();
+    ActorRef nobody = readiness.system.provider().ignoreRef();
+    ReadyAllocation allocation =
+        new ReadyAllocation(
+            ClusterSharding.get(system).defaultShardAllocationStrategy(sharding),
+            Duration.ofNanos(sharding.tuningParameters().rebalanceInterval().toNanos()),
+            readiness::of,
+            (region, shard) ->
+                region.tell(
+                    new ShardingEnvelope<>(probes.getOrDefault(shard, shard), new Identify(0)),
+                    nobody));
     try {
       readiness.system.systemActorOf(
-          Props.create(Answers.class, () -> new Answers(connect)), readiness.name);
+          Props.create(Answers.class, () -> new Answers(connect, allocation)), readiness.name);
     } catch (InvalidActorNameException exists) {
       // An earlier start of this store has failed at a later step.
     }
-    return new ReadyAllocation(
-        ClusterSharding.get(system)
-            .defaultShardAllocationStrategy(ClusterShardingSettings.create(system)),
-        readiness::of);
+    return allocation;
   }
 
   /** Waits for a node that is still connecting. Never fails. */
@@ -131,14 +142,23 @@ public final class Readiness {
 
   private static final class Answers extends AbstractActor {
     private final Supplier<CompletionStage<?>> connect;
+    private final ReadyAllocation allocation;
 
-    Answers(Supplier<CompletionStage<?>> connect) {
+    Answers(Supplier<CompletionStage<?>> connect, ReadyAllocation allocation) {
       this.connect = connect;
+      this.allocation = allocation;
     }
 
     @Override
     public Receive createReceive() {
-      return receiveBuilder().matchEquals(QUESTION, question -> answer(getSender())).build();
+      return receiveBuilder()
+          .matchEquals(QUESTION, question -> answer(getSender()))
+          .match(ActorRef.class, stoppingRegion -> empty(stoppingRegion, getSender()))
+          .build();
+    }
+
+    private void empty(ActorRef region, ActorRef asker) {
+      allocation.nextStep(region).thenAccept(goesOn -> asker.tell(goesOn, ActorRef.noSender()));
     }
 
     private void answer(ActorRef asker) {

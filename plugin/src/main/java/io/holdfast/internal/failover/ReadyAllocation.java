@@ -2,13 +2,16 @@
 package io.holdfast.internal.failover;
 
 import io.holdfast.internal.failover.Readiness.State;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
@@ -26,12 +29,18 @@ import scala.util.Try;
 /**
  * Gives shards only to nodes that are known to be ready, and takes them from nodes that are known
  * not to be. While no node is ready, the others get shards, so that callers learn the cause.
- * Thread-safe.
+ *
+ * <p>It also empties a node that is about to stop. The coordinator stores two changes for each
+ * shard that moves, one after the other. If a region gave up all its shards at once, calls to each
+ * of them would wait for nearly all these changes. Thread-safe.
  */
 final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private static final ExecutionContext DIRECT = ExecutionContext.parasitic$.MODULE$;
+  private static final int SHARDS_PER_STEP = 3;
 
   private final ShardAllocationStrategy usual;
+  private final long intervalNanos;
+  private final BiConsumer<ActorRef, String> locate;
   private final Function<ActorRef, CompletionStage<State>> readiness;
 
   /** The last answer about each region. A ready region is not asked again. */
@@ -47,17 +56,31 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
 
   private int undecided;
 
+  /** The regions of stopping nodes, each with the answer to its last {@link #nextStep}. */
+  private final Map<ActorRef, CompletableFuture<Boolean>> stopping = new HashMap<>();
+
+  private List<String> lastStep = List.of();
+  private long balancedNanos;
+
   /**
+   * @param interval between two usual rebalancings. The coordinator asks more often
    * @param readiness asks about the node of a region; never fails
+   * @param locate makes a region find the home of a shard
    */
   ReadyAllocation(
-      ShardAllocationStrategy usual, Function<ActorRef, CompletionStage<State>> readiness) {
+      ShardAllocationStrategy usual,
+      Duration interval,
+      Function<ActorRef, CompletionStage<State>> readiness,
+      BiConsumer<ActorRef, String> locate) {
     this.usual = usual;
+    this.intervalNanos = interval.toNanos();
     this.readiness = readiness;
+    this.locate = locate;
   }
 
   @Override
-  public void start(ActorSystem system) {
+  public synchronized void start(ActorSystem system) {
+    balancedNanos = System.nanoTime();
     if (usual instanceof ActorSystemDependentAllocationStrategy dependent) {
       dependent.start(system);
     }
@@ -112,23 +135,67 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   public synchronized Future<Set<String>> rebalance(
       scala.collection.immutable.Map<ActorRef, IndexedSeq<String>> current,
       Set<String> inProgress) {
-    if (current.size() <= 1 || inProgress.nonEmpty()) {
-      return Future.successful(setOf(List.of()));
+    if (inProgress.nonEmpty()) {
+      return Promise.<Set<String>>apply().future(); // The coordinator would log each answer.
     }
     Map<ActorRef, IndexedSeq<String>> regions = CollectionConverters.asJava(current);
+    stopping.keySet().retainAll(regions.keySet());
+    if (!stopping.isEmpty()) {
+      return Future.successful(setOf(step(regions)));
+    }
+    lastStep = List.of();
+    if (regions.size() <= 1 || System.nanoTime() - balancedNanos < intervalNanos) {
+      return Future.successful(setOf(List.of()));
+    }
+    balancedNanos = System.nanoTime();
     ask(regions);
     return after(
         CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new)),
         () -> toMove(regions, inProgress));
   }
 
+  /**
+   * Begins or continues to empty a region. Completes at the next step, with whether shards still
+   * have to move, but only if this node's coordinator knows the region.
+   */
+  synchronized CompletionStage<Boolean> nextStep(ActorRef region) {
+    CompletableFuture<Boolean> goesOn = new CompletableFuture<>();
+    stopping.put(region, goesOn);
+    return goesOn;
+  }
+
+  /** The shards that stopping nodes give up now: none until the last ones have new homes. */
+  private List<String> step(Map<ActorRef, IndexedSeq<String>> regions) {
+    List<String> placed = shardsOf(regions, region -> true);
+    if (!placed.containsAll(lastStep)) {
+      return List.of();
+    }
+    List<ActorRef> hosts =
+        regions.keySet().stream().filter(region -> stateOf(region) == State.READY).toList();
+    List<String> left = hosts.isEmpty() ? List.of() : shardsOf(regions, stopping::containsKey);
+    stopping.forEach(
+        (region, goesOn) -> {
+          boolean hasLastAnswer = goesOn.complete(!left.isEmpty()) && left.isEmpty();
+          if (hasLastAnswer && region.path().address().hasLocalScope()) {
+            // The coordinator moves next, and tells no region a home for about a second.
+            hosts.forEach(host -> placed.forEach(shard -> locate.accept(host, shard)));
+          }
+        });
+    lastStep = left.stream().limit(SHARDS_PER_STEP).toList();
+    return lastStep;
+  }
+
+  private static List<String> shardsOf(
+      Map<ActorRef, IndexedSeq<String>> regions, Predicate<ActorRef> isWanted) {
+    return regions.entrySet().stream()
+        .filter(region -> isWanted.test(region.getKey()))
+        .flatMap(region -> CollectionConverters.asJava(region.getValue()).stream())
+        .toList();
+  }
+
   private synchronized Future<Set<String>> toMove(
       Map<ActorRef, IndexedSeq<String>> regions, Set<String> inProgress) {
-    List<String> stranded =
-        regions.entrySet().stream()
-            .filter(region -> stateOf(region.getKey()) == State.UNREADY)
-            .flatMap(region -> CollectionConverters.asJava(region.getValue()).stream())
-            .toList();
+    List<String> stranded = shardsOf(regions, region -> stateOf(region) == State.UNREADY);
     return !stranded.isEmpty() && states.containsValue(State.READY)
         ? Future.successful(setOf(stranded))
         : usual.rebalance(toScala(best(regions)), inProgress);
@@ -153,7 +220,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
 
   /** A region may be chosen before its first answer; the shard then waits for that. */
   private State stateOf(ActorRef region) {
-    return states.getOrDefault(region, State.READY);
+    return stopping.containsKey(region) ? State.STOPPING : states.getOrDefault(region, State.READY);
   }
 
   private Map<ActorRef, IndexedSeq<String>> best(Map<ActorRef, IndexedSeq<String>> regions) {

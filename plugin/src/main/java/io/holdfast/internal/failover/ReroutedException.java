@@ -8,6 +8,6 @@ public final class ReroutedException extends TimeoutException {
   private static final long serialVersionUID = 1L;
 
   ReroutedException(String streamId) {
-    super("stream '%s' has failed over before it answered".formatted(streamId));
+    super("stream '%s' has moved before it answered".formatted(streamId));
   }
 }

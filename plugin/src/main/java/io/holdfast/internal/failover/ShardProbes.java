@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
@@ -35,12 +34,7 @@ final class ShardProbes {
 
   void doubtAll() {
     sent.clear();
-    // The hash codes of consecutive numbers miss most remainders of a multiple of 31.
-    SplittableRandom numbers = new SplittableRandom(0);
-    while (unconfirmed.size() < settings.numberOfShards()) {
-      String id = "holdfast-probe-" + Long.toHexString(numbers.nextLong());
-      unconfirmed.putIfAbsent(settings.shardOf(id), id);
-    }
+    unconfirmed.putAll(settings.probeIds());
   }
 
   /** Passes the ids of the entities whose probes are due. */

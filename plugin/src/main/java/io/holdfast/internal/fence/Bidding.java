@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,16 +21,11 @@ import org.jspecify.annotations.Nullable;
  * before it reads the bids, so either it finds a bid, or the bidder finds the mark. A writer that
  * loses must claim the stream in full. Thread-safe.
  *
- * <p>The bid for a new stream is a <em>birth</em>. Usually a recovery has found that the stream has
- * no row. An <em>early birth</em> saves that read: it is added to a stream that the caller expects
- * to be new. If the stream exists after all, the birth stays in its row. It is never removed,
- * because a read whose replicas answer before the claim and after the removal would see neither. So
- * early births pause after a wrong expectation.
+ * <p>The bid for a new stream is a <em>birth</em>. It is never removed, because a read whose
+ * replicas answer before a claim and after the removal would see neither. So a writer adds one only
+ * after it has found that the stream has no row.
  */
 final class Bidding {
-  /** The number of expectations in a row that must be right before early births resume. */
-  private static final int PAUSE = 100;
-
   /**
    * The writer's findings after it added a bid.
    *
@@ -44,12 +37,6 @@ final class Bidding {
   private final UUID writer;
   private final Epochs epochs;
   private final CommitLog log;
-
-  /** The highest epoch of this writer's births. Guarded by this object. */
-  private long latestEpoch;
-
-  /** The remainder of the {@link #PAUSE}. Guarded by this object. */
-  private int pause;
 
   Bidding(FenceStorage<?> storage, UUID writer, Clocks clocks, CommitLog log) {
     this.storage = storage;
@@ -65,8 +52,7 @@ final class Bidding {
    */
   CompletionStage<Long> create(CachedStream stream) {
     long epoch = epochs.next(0);
-    use(epoch);
-    return addBirth(stream, epoch)
+    return bid(stream, Bid.birth(new Owner(writer, epoch)), null)
         .thenApply(
             outcome -> {
               if (!outcome.hasWon()) {
@@ -77,59 +63,6 @@ final class Bidding {
               }
               return epoch;
             });
-  }
-
-  /**
-   * Recovers a stream that is expected to be new, with an early birth if one is allowed.
-   *
-   * @param recovery recovers the stream in the usual way
-   * @param claim takes the stream with this row, if the birth has lost
-   */
-  CompletionStage<CachedStream> recoverNew(
-      CachedStream stream,
-      Supplier<CompletionStage<CachedStream>> recovery,
-      Function<StreamOwnership, CompletionStage<CachedStream>> claim) {
-    if (stream.epoch > 0 || stream.inDoubt) {
-      return recovery.get();
-    }
-    long epoch = epochs.next(0);
-    if (isPaused() || !use(epoch)) {
-      return recovery
-          .get()
-          .whenComplete((found, failure) -> count(failure == null && found.epoch == 0));
-    }
-    stream.inDoubt = true;
-    return addBirth(stream, epoch)
-        // Failures pause early births as well: each leaves a stream in doubt, and so in memory.
-        .whenComplete((outcome, failure) -> count(failure == null && outcome.hasWon()))
-        .thenCompose(
-            outcome ->
-                outcome.hasWon()
-                    ? completedFuture(stream.become(epoch, 0, 0, null))
-                    : claim.apply(outcome.row().orElseThrow()));
-  }
-
-  /**
-   * Records the epoch of a birth, and returns whether it is above those of all earlier births. If
-   * it is not, a stream that this writer has created and forgotten may have the same birth, and
-   * would seem to be new.
-   */
-  private synchronized boolean use(long epoch) {
-    boolean isUnused = epoch > latestEpoch;
-    latestEpoch = Math.max(latestEpoch, epoch);
-    return isUnused;
-  }
-
-  private synchronized boolean isPaused() {
-    return pause > 0;
-  }
-
-  private synchronized void count(boolean wasNew) {
-    pause = wasNew ? Math.max(0, pause - 1) : PAUSE;
-  }
-
-  private CompletionStage<Outcome> addBirth(CachedStream stream, long epoch) {
-    return bid(stream, Bid.birth(new Owner(writer, epoch)), null);
   }
 
   /**
@@ -162,10 +95,5 @@ final class Bidding {
         ? storage.takeOwnership(
             stream.persistenceId, row.takenBy(writer, row.epoch(), row.head()), row)
         : completedFuture(true);
-  }
-
-  @Override
-  public synchronized String toString() {
-    return "latest birth " + latestEpoch + ", pause " + pause;
   }
 }

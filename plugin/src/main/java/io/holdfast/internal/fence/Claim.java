@@ -5,7 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StreamTakenException;
 import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogProof;
@@ -288,6 +290,12 @@ final class Claim {
             done ->
                 storage.takeOwnership(
                     persistenceId, previous.takenBy(writer, epoch, head), previous))
+        // The next attempt assumes nothing about this one.
+        .exceptionallyCompose(
+            failure ->
+                Stages.unwrap(failure) instanceof StreamTakenException
+                    ? completedFuture(false)
+                    : CompletableFuture.failedFuture(failure))
         .thenCompose(
             taken ->
                 taken

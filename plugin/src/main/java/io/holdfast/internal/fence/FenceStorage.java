@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StreamTakenException;
 import io.holdfast.internal.writerlog.BatchCopy;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogStorage;
@@ -59,28 +60,52 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   CompletionStage<Void> contest(String persistenceId, long claimedEpoch);
 
   /**
-   * Replaces the stream's row unless a conditional write has changed it, and returns whether it
-   * did. The epoch alone is not enough: the owner may have deleted events meanwhile, and the new
-   * head may rest on deleted events. The bids may have changed.
+   * Replaces the stream's row unless a conditional write has changed it. The epoch alone is not
+   * enough: the owner may have deleted events meanwhile, and the new head may rest on deleted
+   * events. The bids may have changed.
    *
    * @param next the new row; its {@code checkedBy} is ignored
    */
-  CompletionStage<Boolean> takeOwnership(
+  CompletionStage<RowUpdate> replaceRow(
       String persistenceId, StreamOwnership next, StreamOwnership previous);
 
   /**
-   * Sets {@code deleted_to} and the properties if the stream still has the expected epoch. Returns
-   * whether it had.
+   * {@linkplain #replaceRow Replaces the stream's row}, and returns whether it did. A repeated
+   * write may be refused because of its own effect, so the row decides then. The whole row must
+   * match, because two claims can draw the same epoch. Otherwise the stage fails with a {@link
+   * StreamTakenException}: the row may have been stored, and replaced since.
    */
-  CompletionStage<Boolean> recordChange(
+  default CompletionStage<Boolean> takeOwnership(
+      String persistenceId, StreamOwnership next, StreamOwnership previous) {
+    return replaceRow(persistenceId, next, previous)
+        .thenCompose(
+            update ->
+                update.wasApplied() || !update.wasRepeated()
+                    ? CompletableFuture.completedFuture(update.wasApplied())
+                    : StorageException.ofUnknownEffect(readOwnership(persistenceId))
+                        .thenApply(
+                            row -> {
+                              if (row.filter(next::isUnchangedIn).isEmpty()) {
+                                throw new StreamTakenException(
+                                    "another writer has changed stream '%s' while a write of its row got no answer"
+                                        .formatted(persistenceId),
+                                    StorageException.Effect.UNKNOWN);
+                              }
+                              return true;
+                            }));
+  }
+
+  /** Sets {@code deleted_to} and the properties if the stream still has the expected epoch. */
+  CompletionStage<RowUpdate> recordChange(
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch);
 
   /**
    * Records that a transaction has checked the stream, if the stream still has the expected epoch.
    * From then on, the condition of {@link #takeOwnership} fails for everybody who does not know of
-   * the check. Returns whether the stream had that epoch.
+   * the check.
    */
-  CompletionStage<Boolean> recordCheck(String persistenceId, UUID transaction, long expectedEpoch);
+  CompletionStage<RowUpdate> recordCheck(
+      String persistenceId, UUID transaction, long expectedEpoch);
 
   /**
    * Decides a transaction if nobody has decided it. The decision is kept for ever, since a batch

@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
  * <p>Thread-safe.
  */
 final class Sealing {
-  /** Keeps a seal at a few kilobytes. */
-  private static final int MAX_DOUBTS = 500;
+  /** Keeps a seal at 80 kB. An outage may leave each write in flight in doubt. */
+  private static final int MAX_DOUBTS = 10_000;
 
   /** Claimers copy the dependencies into their log rows. */
   private static final int MAX_DEPENDENCIES = 100;

@@ -10,6 +10,7 @@ import io.holdfast.internal.StorageException.Effect;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,19 +18,30 @@ import org.jspecify.annotations.Nullable;
  * replaces the stream's properties. The change is recorded in the stream's row first, in one step.
  * Only then are the events deleted from storage. The stream is in doubt until the change is
  * recorded.
+ *
+ * <p>A change or a check keeps the epoch, which is its only condition. So if storage has repeated
+ * the write, another attempt could still arrive, and undo a later change or check. The writer then
+ * claims the stream again, which ends the epoch. The stream's actor notices nothing.
  */
 final class StreamChange {
   private final FenceStorage<?> storage;
   private final UUID writer;
   private final Bidding bidding;
+  private final Claim claim;
   private final Fence fence;
   private final WriterListener listener;
 
   StreamChange(
-      FenceStorage<?> storage, UUID writer, Bidding bidding, Fence fence, WriterListener listener) {
+      FenceStorage<?> storage,
+      UUID writer,
+      Bidding bidding,
+      Claim claim,
+      Fence fence,
+      WriterListener listener) {
     this.storage = storage;
     this.writer = writer;
     this.bidding = bidding;
+    this.claim = claim;
     this.fence = fence;
     this.listener = listener;
   }
@@ -111,8 +123,28 @@ final class StreamChange {
             skipped -> skipped.become(skipped.epoch, sequenceNr, sequenceNr, skipped.properties));
   }
 
+  /**
+   * Records a transaction's check in the stream's row, so that a writer that takes the stream
+   * decides the transaction before it changes anything. Completes after the decision.
+   */
+  CompletionStage<Void> check(
+      CachedStream stream, UUID transaction, Supplier<CompletionStage<Decision>> decision) {
+    return claimed(stream)
+        .thenCompose(
+            own -> {
+              stream.inDoubt = true;
+              return storage.recordCheck(stream.persistenceId, transaction, stream.epoch);
+            })
+        .thenCompose(
+            update ->
+                update.wasApplied()
+                    ? decision.get().thenCompose(decided -> settle(stream, update))
+                    : refused(stream, update))
+        .thenApply(settled -> null);
+  }
+
   /** Claims a stream that this writer owns by a bid, because conditions see only claims. */
-  CompletionStage<CachedStream> claimed(CachedStream stream) {
+  private CompletionStage<CachedStream> claimed(CachedStream stream) {
     return stream.epoch > 0 && stream.wonRow == null
         ? completedFuture(stream)
         : record(stream, stream.highestSequenceNr, stream.deletedTo, stream.properties);
@@ -130,29 +162,65 @@ final class StreamChange {
         epoch ->
             store(stream, epoch, deleteTo, properties)
                 .thenCompose(
-                    recorded -> {
-                      if (!recorded) {
-                        return StreamLoader.lost(stream, listener);
+                    update -> {
+                      if (!update.wasApplied()) {
+                        return refused(stream, update);
                       }
                       stream.wonRow = null;
-                      return completedFuture(stream.change(epoch, highest, deleteTo, properties));
+                      return settle(stream.change(epoch, highest, deleteTo, properties), update);
                     }));
+  }
+
+  /** Another writer has the stream. It may have taken it after an earlier attempt. */
+  private CompletionStage<CachedStream> refused(CachedStream stream, RowUpdate update) {
+    CompletionStage<CachedStream> lost = StreamLoader.lost(stream, listener);
+    return update.wasRepeated() ? StorageException.ofUnknownEffect(lost) : lost;
+  }
+
+  /** Ends the doubt after an applied write, by a claim if the write was repeated. */
+  private CompletionStage<CachedStream> settle(CachedStream stream, RowUpdate update) {
+    stream.inDoubt = update.wasRepeated();
+    if (!update.wasRepeated()) {
+      return completedFuture(stream);
+    }
+    RecoveredStream known = stream.recovered();
+    return StorageException.ofUnknownEffect(
+        storage
+            .readOwnership(stream.persistenceId)
+            .thenApply(Optional::orElseThrow)
+            .thenCompose(
+                row ->
+                    row.claimedEpoch() == known.epoch()
+                        ? claim.run(stream, row)
+                        : StreamLoader.lost(stream, listener))
+            .thenCompose(
+                claimed -> {
+                  // The claim may have begun again, and taken the stream from another writer.
+                  stream.inDoubt =
+                      stream.replacedEpoch != known.epoch()
+                          || !stream.recovered().hasContentOf(known);
+                  return stream.inDoubt
+                      ? StreamLoader.lost(stream, listener)
+                      : completedFuture(stream);
+                }));
   }
 
   /**
    * Stores a change. The first change of a stream that this writer owns by a bid claims the stream,
-   * in the same epoch.
+   * in the same epoch. No other attempt of that claim can meet its condition afterwards.
    */
-  private CompletionStage<Boolean> store(
+  private CompletionStage<RowUpdate> store(
       CachedStream stream, long epoch, long deleteTo, @Nullable String properties) {
     String persistenceId = stream.persistenceId;
     StreamOwnership won = stream.wonRow;
     return won == null
         ? storage.recordChange(persistenceId, deleteTo, properties, epoch)
-        : storage.takeOwnership(
-            persistenceId,
-            new StreamOwnership(writer, epoch, won.head(), deleteTo, properties),
-            won);
+        : storage
+            .takeOwnership(
+                persistenceId,
+                new StreamOwnership(writer, epoch, won.head(), deleteTo, properties),
+                won)
+            .thenApply(RowUpdate::once);
   }
 
   /**

@@ -69,10 +69,6 @@ final class StreamLoader {
         .thenCompose(mine -> mine ? completedFuture(stream) : load(stream, true));
   }
 
-  CompletionStage<CachedStream> claim(CachedStream stream, StreamOwnership row) {
-    return claim.run(stream, row);
-  }
-
   /** See {@link Writer#read}. */
   CompletionStage<FoundStream> read(CachedStream stream, Moment asked) {
     return isStillOwned(stream, asked)

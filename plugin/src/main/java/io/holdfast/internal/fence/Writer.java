@@ -46,7 +46,6 @@ public final class Writer<R> {
   private final StreamCache cache;
   private final CommitLog log;
   private final StreamLoader loader;
-  private final Bidding bidding;
   private final Fence fence;
   private final BatchWrite<R> batchWrite;
   private final StreamChange streamChange;
@@ -95,7 +94,7 @@ public final class Writer<R> {
             settings.minVoidDelay(),
             listener::logged,
             fence::confirmLog);
-    this.bidding = new Bidding(storage, id, clocks, log);
+    Bidding bidding = new Bidding(storage, id, clocks, log);
     ColdStreams cold = new ColdStreams(storage, settings);
     Claim claim = new Claim(storage, id, clocks, log, cold, bidding, settings, listener);
     this.loader =
@@ -108,7 +107,7 @@ public final class Writer<R> {
             claim,
             listener,
             predecessor == null ? null : predecessor.loader);
-    this.streamChange = new StreamChange(storage, id, bidding, fence, listener);
+    this.streamChange = new StreamChange(storage, id, bidding, claim, fence, listener);
     this.batchWrite = new BatchWrite<>(storage, id, bidding, streamChange, fence, log, settings);
     this.sealing = new Sealing(storage, id, cache, log);
   }
@@ -131,21 +130,6 @@ public final class Writer<R> {
     Moment asked = fence.now();
     return inOrder(
         persistenceId, stream -> loader.own(stream, asked).thenApply(CachedStream::recovered));
-  }
-
-  /**
-   * Like {@link #recover}, for a caller that expects the stream to be new and will write to it
-   * next. If the stream is new, it may be {@linkplain Bidding created} now, which saves a read.
-   */
-  public CompletionStage<RecoveredStream> recoverNew(String persistenceId) {
-    Moment asked = fence.now();
-    return inOrder(
-        persistenceId,
-        stream ->
-            bidding
-                .recoverNew(
-                    stream, () -> loader.own(stream, asked), row -> loader.claim(stream, row))
-                .thenApply(CachedStream::recovered));
   }
 
   /**
@@ -264,30 +248,14 @@ public final class Writer<R> {
                 .thenCompose(
                     known ->
                         known.highestSequenceNr == sequenceNr
-                            ? streamChange
-                                .claimed(known)
-                                .thenCompose(own -> hold(own, transaction, prepared))
+                            ? streamChange.check(
+                                known, transaction, () -> decision(transaction, prepared))
                             : failedFuture(
                                 new StorageException(
                                     "stream '%s' stands at %s, but a transaction depends on %s: another actor wrote to this stream; recover it first"
                                         .formatted(
                                             persistenceId, known.highestSequenceNr, sequenceNr),
                                     Effect.NONE))));
-  }
-
-  /**
-   * Records the check in the stream's row, so that a writer that takes the stream decides the
-   * transaction before it changes anything.
-   */
-  private CompletionStage<Void> hold(
-      CachedStream stream, UUID transaction, Supplier<CompletionStage<Decision>> prepared) {
-    stream.inDoubt = true;
-    return storage
-        .recordCheck(stream.persistenceId, transaction, stream.epoch)
-        .thenCompose(
-            recorded ->
-                recorded ? decision(transaction, prepared) : StreamLoader.lost(stream, listener))
-        .thenAccept(decided -> stream.inDoubt = false);
   }
 
   private CompletionStage<Decision> decision(
@@ -411,9 +379,9 @@ public final class Writer<R> {
   }
 
   /**
-   * May follow {@link #end}, and makes claims from this writer {@linkplain Sealing cheap}. Later
-   * operations fail with effect {@code NONE}. The stage never fails: claims are safe without a
-   * seal.
+   * Makes claims from this writer {@linkplain Sealing cheap}, once its log has {@linkplain #end
+   * ended}. The writer need not be retired. Later operations fail with effect {@code NONE}. The
+   * stage never fails: claims are safe without a seal.
    */
   public CompletionStage<Void> seal() {
     return sealing.run();
@@ -465,11 +433,6 @@ public final class Writer<R> {
   /** For tests. */
   StreamCache cache() {
     return cache;
-  }
-
-  /** For tests. */
-  Bidding bidding() {
-    return bidding;
   }
 
   /** For tests. */

@@ -118,7 +118,8 @@ public final class CurrentWriter {
 
   private void endIfIdle(ActiveWriter used) {
     if (used.replaced && used.underWay == 0) {
-      end(used.writer)
+      doubts
+          .end(used.writer)
           .whenComplete(
               (done, failure) -> {
                 if (failure != null) {
@@ -168,14 +169,10 @@ public final class CurrentWriter {
                 .thenCombine(doubts.maintain(writer), (maintained, settled) -> null));
   }
 
-  private CompletionStage<Void> end(Writer<?> writer) {
-    return doubts.end(writer).thenCompose(ended -> writer.seal());
-  }
-
   private CompletionStage<Void> end() {
     return CompletableFuture.allOf(
         all().stream()
-            .map(one -> end(one.writer).toCompletableFuture())
+            .map(one -> doubts.end(one.writer).toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
 

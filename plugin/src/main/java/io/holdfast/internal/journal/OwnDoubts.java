@@ -78,11 +78,12 @@ public final class OwnDoubts {
   }
 
   /**
-   * Ends a writer. If its doubts cannot be settled, it is not retired: it falls silent, and other
-   * nodes {@linkplain StreamSweep sweep} its streams.
+   * Ends and seals a writer. The seal names the doubts, so it need not wait for their claims, which
+   * may outlast a stop. If they cannot be settled, the writer is not retired: it falls silent, and
+   * other nodes {@linkplain StreamSweep sweep} its streams.
    */
   CompletionStage<Void> end(Writer<?> writer) {
-    return writer.end(doubts -> settle(writer, doubts));
+    return writer.end(doubts -> writer.seal().thenCompose(stored -> settle(writer, doubts)));
   }
 
   private CompletionStage<Void> settle(Writer<?> writer, List<String> persistenceIds) {

@@ -31,12 +31,8 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
   /**
    * Makes this actor system the stream's owner without replaying events. Otherwise it works like a
    * recovery. The answer is {@link OwnerAnswer.State}.
-   *
-   * @param expectsNew whether the actor will write next, and expects the stream to be new. This
-   *     changes only what the recovery costs
    */
-  record Recover(String persistenceId, long correlation, boolean expectsNew, ActorRef replyTo)
-      implements OwnerRequest {
+  record Recover(String persistenceId, long correlation, ActorRef replyTo) implements OwnerRequest {
     public Recover {
       requireNonNull(persistenceId, "persistenceId");
       requireNonNull(replyTo, "replyTo");

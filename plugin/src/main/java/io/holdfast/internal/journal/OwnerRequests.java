@@ -93,16 +93,13 @@ public final class OwnerRequests {
                 return found.isRecovered() ? state : new OwnerAnswer.Seen(state);
               });
     }
-    boolean expectsNew = request instanceof OwnerRequest.Recover recover && recover.expectsNew();
     CompletionStage<RecoveredStream> state =
         request instanceof OwnerRequest.Change change
             ? Stopwatch.start(measurements, TimedOperation.DELETION)
                 .stopAfter(
                     writer.change(w -> w.change(persistenceId, stream -> erasing(change, stream))))
             : Stopwatch.start(measurements, TimedOperation.RECOVERY)
-                .stopAfter(
-                    writer.use(
-                        w -> expectsNew ? w.recoverNew(persistenceId) : w.recover(persistenceId)));
+                .stopAfter(writer.use(w -> w.recover(persistenceId)));
     return state.thenApply(stream -> stateOf(request, stream));
   }
 

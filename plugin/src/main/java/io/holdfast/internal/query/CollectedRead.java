@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 record CollectedRead(
     ReadBudget budget,
     Supplier<CompletionStage<EventPages>> open,
+    RowEvents events,
     Supplier<PageBuilder> builders,
     long fullBytes,
     Executor executor) {
@@ -55,9 +56,7 @@ record CollectedRead(
         .read(room.bytes() - before)
         .thenComposeAsync(
             page -> {
-              boolean wantsMore =
-                  page.rows().stream()
-                      .allMatch(row -> result.add(StreamReader.toEvent(row.persistenceId(), row)));
+              boolean wantsMore = page.rows().stream().allMatch(row -> result.add(events.of(row)));
               if (!wantsMore || !pages.hasNext()) {
                 return completedFuture(result.build(pages.goneTo()));
               }

@@ -138,6 +138,13 @@ public final class EventEnvelopes {
         .thenApply(found -> Option.apply(found.orElse(null)));
   }
 
+  /**
+   * The events of a row without envelopes. Fails with the exception of the serializer or adapter.
+   */
+  CompletableFuture<List<Object>> events(EventRow row) {
+    return row.payload(objects).thenApply(payload -> adapted(payload, row.manifest()));
+  }
+
   private List<Object> adapted(Object payload, String manifest) {
     return CollectionConverters.asJava(
         adapters.get(payload.getClass()).fromJournal(payload, manifest).events());

@@ -195,13 +195,19 @@ public final class SettledEvents {
 
   /** The highest sequence number, including deleted events; 0 for a stream without events. */
   public CompletionStage<Long> highestSequenceNr(String persistenceId) {
+    return whole(persistenceId)
+        .thenApply(settled -> KeptDeletions.usedTo(settled.sequenceNr(), settled.properties()));
+  }
+
+  /** A stream with all events that were acknowledged before the call. */
+  CompletionStage<SettledStream> whole(String persistenceId) {
     return settle(persistenceId, Long.MAX_VALUE)
         .thenApply(
             settled -> {
               if (!settled.complete()) {
                 throw unsettled(persistenceId, settled);
               }
-              return KeptDeletions.usedTo(settled.sequenceNr(), settled.properties());
+              return settled;
             });
   }
 

@@ -7,6 +7,7 @@ import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -35,6 +36,14 @@ public interface StoredStreams {
 
   /** The time at which the latest events of the feed begin; empty if it has fewer. */
   CompletionStage<Optional<Instant>> findLatest(FeedFilter filter, Instant before, int events);
+
+  /**
+   * Explains why a reader of the feed gets nothing, if its filter names streams that only
+   * {@linkplain RowEvents others} write.
+   */
+  default CompletionStage<Optional<String>> blindSpot(FeedFilter filter) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
 
   /** Resolves an offset of the feed: "now" and a time become positions. */
   CompletionStage<FeedOffset> find(FeedOffset from);

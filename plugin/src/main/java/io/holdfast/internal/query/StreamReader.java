@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.query;
 
+import com.typesafe.config.Config;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.QueryItem;
 import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventOutlines;
 import io.holdfast.internal.cassandra.events.EventPages;
-import io.holdfast.internal.cassandra.events.EventRow;
-import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
 import io.holdfast.internal.cassandra.session.ReadAhead;
 import io.holdfast.internal.cassandra.session.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PageSize;
@@ -21,6 +21,7 @@ import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
+import io.holdfast.serialization.TypedPayload;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -29,18 +30,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the events of event store streams page by page, from any node and without any load on the
- * stream's actor. Thread-safe.
+ * Reads the events of event store streams, or else those of persistent actors, page by page, from
+ * any node and without any load on the stream's actor. Thread-safe.
  *
  * <p>The caller limits a read to a version that the stream's owner has acknowledged. All events up
  * to there are settled and cannot vanish. Events above that version are never read.
@@ -54,7 +56,7 @@ public final class StreamReader implements StoredStreams {
    *     acknowledged
    * @param reverse whether to begin with the highest version
    * @param oldestMillis the earliest timestamp to include, in milliseconds since 1970
-   * @param filter selects events by type and tags; {@code null} for all
+   * @param filter selects events that match one of its items; {@code null} for all
    * @param sizes what is known of the stream's rows
    */
   public record Range(
@@ -62,7 +64,7 @@ public final class StreamReader implements StoredStreams {
       long toVersion,
       boolean reverse,
       long oldestMillis,
-      @Nullable BiPredicate<String, Set<String>> filter,
+      @Nullable List<QueryItem> filter,
       SizeBound sizes) {
     /** A range with all events of any age. */
     public static Range of(long fromVersion, long toVersion, boolean reverse) {
@@ -92,7 +94,8 @@ public final class StreamReader implements StoredStreams {
 
     /** Whether the range includes an event at one of its versions. */
     public boolean includes(long timestampMillis, String type, Set<String> tags) {
-      return timestampMillis >= oldestMillis && (filter == null || filter.test(type, tags));
+      return timestampMillis >= oldestMillis
+          && (filter == null || filter.stream().anyMatch(item -> item.matches(type, tags)));
     }
   }
 
@@ -100,8 +103,14 @@ public final class StreamReader implements StoredStreams {
    * An event with its version.
    *
    * @param version the event's version in its stream, from 1
+   * @param payloads what Pekko makes of the event of a persistent actor; otherwise {@code null}
    */
-  public record VersionedEvent(long version, RecordedEvent event) {}
+  public record VersionedEvent(
+      long version, RecordedEvent event, @Nullable CompletableFuture<List<TypedPayload>> payloads) {
+    public VersionedEvent(long version, RecordedEvent event) {
+      this(version, event, null);
+    }
+  }
 
   /**
    * Events from the beginning of a range.
@@ -128,6 +137,8 @@ public final class StreamReader implements StoredStreams {
   private final End end;
   private final Feed feed;
   private final SettledEvents settled;
+  private final RowEvents events;
+  private final BlindSpots blindSpots;
   private final int pageSize;
   private final Executor executor;
 
@@ -140,6 +151,10 @@ public final class StreamReader implements StoredStreams {
 
   /** A reader for applications, whose pages and offsets must always complete. */
   public StreamReader(ClassicActorSystemProvider system, String store, End end) {
+    this(system, store, end, new RowEvents(null));
+  }
+
+  private StreamReader(ClassicActorSystemProvider system, String store, End end, RowEvents events) {
     this.storage = CassandraStorage.of(system, store);
     this.feed = Feed.get(system, store);
     Section sections = Section.ofStore(system.classicSystem().settings().config(), store);
@@ -150,6 +165,29 @@ public final class StreamReader implements StoredStreams {
         FormerSettings.advanced(sections, "event-store").integer("page-size", 1, 10_000);
     this.end = end;
     this.executor = system.classicSystem().dispatcher();
+    this.events = events;
+    this.blindSpots = new BlindSpots(system.classicSystem(), feed, events);
+  }
+
+  /**
+   * A reader of the events of persistent actors.
+   *
+   * @param adapter gets each event that the journal's adapters give, with the stored manifest
+   */
+  public static StreamReader ofActors(
+      ActorSystem system, String store, End end, BiFunction<Object, String, List<?>> adapter) {
+    Config config = system.settings().config();
+    String journal = QuerySettings.of(Section.ofStore(config, store)).writePlugin();
+    EventEnvelopes pekko = new EventEnvelopes(system, Section.pluginOf(config, store, journal));
+    return new StreamReader(system, store, end, RowEvents.ofActors(pekko, adapter));
+  }
+
+  /** The versions of a stream that the feed has now. It asks no owner. */
+  public CompletionStage<Range> storedRange(String streamId) {
+    return end.guard(
+        Stages.on(executor, settled.whole(streamId))
+            .thenApply(found -> Range.of(found.deletedTo() + 1, found.sequenceNr(), false))
+            .toCompletableFuture());
   }
 
   /** The most rows in a page of events. */
@@ -181,6 +219,7 @@ public final class StreamReader implements StoredStreams {
     return new CollectedRead(
             storage.readBudget(),
             () -> storage.eventPages(streamId, rows(range, limit)),
+            events,
             () -> new PageBuilder(range, limit, maxBytes, sizeOf),
             PageSize.held(1, Math.min(maxBytes, Integer.MAX_VALUE)),
             executor)
@@ -199,47 +238,26 @@ public final class StreamReader implements StoredStreams {
       String streamId, long fromVersion, long toVersion, EventOutlines.Visitor visitor) {
     return storage
         .with(tables -> tables.events().outlines().visit(streamId, fromVersion, toVersion, visitor))
-        .thenCompose(
-            rest ->
-                rest < fromVersion
-                    ? CompletableFuture.completedFuture(null)
-                    : visitWhole(streamId, Range.of(fromVersion, rest, true), visitor));
+        .thenCompose(rest -> visitWhole(streamId, fromVersion, rest, visitor));
   }
 
   /** Reads whole rows, also those of earlier builds. Fails if events are missing. */
   private CompletionStage<Void> visitWhole(
-      String streamId, Range range, EventOutlines.Visitor visitor) {
-    return open(streamId, range, Use.byNode())
+      String streamId, long from, long to, EventOutlines.Visitor visitor) {
+    if (to < from) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return readStored(streamId, Range.of(from, to, true), pageSize, PageSize.BYTES)
         .thenCompose(
-            pages ->
-                visit(
-                    streamId,
-                    pages,
-                    event -> {
-                      EventData data = event.event().data();
-                      return visitor.visit(event.version(), data.id(), data.type(), data.tags());
-                    }));
-  }
-
-  private CompletionStage<Void> visit(
-      String streamId, ReadAhead<EventRow> pages, Predicate<VersionedEvent> visitor) {
-    return visitNext(streamId, pages, visitor).whenComplete((done, failure) -> pages.close());
-  }
-
-  private CompletionStage<Void> visitNext(
-      String streamId, ReadAhead<EventRow> pages, Predicate<VersionedEvent> visitor) {
-    return pages
-        .next()
-        .thenComposeAsync(
-            rows -> {
-              boolean more =
-                  rows.isPresent()
-                      && rows.get().stream().allMatch(row -> visitor.test(toEvent(streamId, row)));
-              return more
-                  ? visitNext(streamId, pages, visitor)
-                  : CompletableFuture.completedFuture(null);
-            },
-            executor);
+            page -> {
+              for (VersionedEvent event : page.events()) {
+                EventData data = event.event().data();
+                if (!visitor.visit(event.version(), data.id(), data.type(), data.tags())) {
+                  return CompletableFuture.completedFuture(null);
+                }
+              }
+              return visitWhole(streamId, from, page.continueFrom().orElse(0), visitor);
+            });
   }
 
   @Override
@@ -251,20 +269,13 @@ public final class StreamReader implements StoredStreams {
                 .get()
                 .thenCompose(
                     known ->
-                        open(streamId, known, Use.byConsumer())
-                            .thenApply(pages -> new Reading(streamId, pages))),
-        Reading::next,
-        reading -> reading.pages().close());
-  }
-
-  /** One run of a source. */
-  private record Reading(String streamId, ReadAhead<EventRow> pages) {
-    CompletionStage<Optional<List<VersionedEvent>>> next() {
-      return pages
-          .next()
-          .thenApply(
-              page -> page.map(rows -> rows.stream().map(row -> toEvent(streamId, row)).toList()));
-    }
+                        storage.readEvents(
+                            streamId, rows(known, Long.MAX_VALUE), Use.byConsumer())),
+        pages ->
+            pages
+                .next()
+                .thenApply(page -> page.map(rows -> rows.stream().map(events::of).toList())),
+        ReadAhead::close);
   }
 
   /**
@@ -276,7 +287,7 @@ public final class StreamReader implements StoredStreams {
   @Override
   public Source<VersionedEvent, NotUsed> live(
       String streamId, Supplier<CompletionStage<Long>> fromVersion) {
-    return settled.live(streamId, fromVersion, Long.MAX_VALUE).map(row -> toEvent(streamId, row));
+    return settled.live(streamId, fromVersion, Long.MAX_VALUE).map(events::of);
   }
 
   @Override
@@ -287,31 +298,35 @@ public final class StreamReader implements StoredStreams {
   }
 
   @Override
+  public CompletionStage<Optional<String>> blindSpot(FeedFilter filter) {
+    return blindSpots.find(filter);
+  }
+
+  @Override
   public CompletionStage<FeedOffset> find(FeedOffset from) {
     return end.guard(Stages.on(executor, feed.find(from)).toCompletableFuture());
   }
 
   @Override
   public Source<FeedItem, NotUsed> subscribeAll(FeedFilter filter, FeedOffset from) {
-    return feed.live(filter, from).via(new MapConcat<>(StreamReader::items));
+    return items(filter, feed.live(filter, from));
   }
 
   @Override
   public Source<FeedItem, NotUsed> readAll(FeedFilter filter, FeedOffset from) {
-    return feed.current(filter, from).via(new MapConcat<>(StreamReader::items));
+    return items(filter, feed.current(filter, from));
   }
 
-  /** Other persistent actors may use the same tables. Their events are skipped. */
-  private static List<FeedItem> items(FeedRow item) {
-    EventRow row = item.row();
-    return row.content() instanceof StreamEvent
-        ? List.of(
-            new FeedItem(row.persistenceId(), toEvent(row.persistenceId(), row), item.offset()))
-        : List.of();
-  }
-
-  private CompletionStage<ReadAhead<EventRow>> open(String streamId, Range range, Use use) {
-    return storage.readEvents(streamId, rows(range, Long.MAX_VALUE), use);
+  private Source<FeedItem, NotUsed> items(FeedFilter filter, Source<FeedRow, NotUsed> rows) {
+    Predicate<FeedRow> takes = blindSpots.taking(filter);
+    return rows.via(
+        new MapConcat<FeedRow, FeedItem>(
+            item ->
+                takes.test(item)
+                    ? List.of(
+                        new FeedItem(
+                            item.row().persistenceId(), events.of(item.row()), item.offset()))
+                    : List.of()));
   }
 
   private EventPages.Range rows(Range range, long limit) {
@@ -322,17 +337,7 @@ public final class StreamReader implements StoredStreams {
         pageSize(),
         range.reverse(),
         row -> range.includes(row.timestampMillis(), row.type(), row.tags()),
+        range.filter(),
         range.sizes());
-  }
-
-  static VersionedEvent toEvent(String streamId, EventRow row) {
-    if (row.content() instanceof StreamEvent stream) {
-      return new VersionedEvent(
-          row.sequenceNr(),
-          new RecordedEvent(stream.data(), row.timestampMillis(), stream.transaction()));
-    }
-    throw new IllegalArgumentException(
-        "event %s of '%s' was written by a persistent actor of its own, not by an event store; give streams other ids than persistent actors"
-            .formatted(row.sequenceNr(), streamId));
   }
 }

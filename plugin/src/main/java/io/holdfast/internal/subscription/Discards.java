@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  */
 public record Discards(ParkedRows rows) {
   /** Marks are rows of parked events, in a partition that no instance has. */
-  private static final int PARTITION = -1;
+  static final int PARTITION = -1;
 
   /** Removes an event, if it is parked. */
   public CompletionStage<Void> discard(ParkedEvent event) {

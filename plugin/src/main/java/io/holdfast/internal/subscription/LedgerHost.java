@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -49,6 +50,18 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
                               stream.getKey(), Collections.min(stream.getValue()), Long.MAX_VALUE)
                           .thenCompose(found -> InTurn.each(found, row -> remove(rows, row))));
             });
+  }
+
+  @Override
+  public CompletionStage<OptionalLong> lastResume() {
+    return local
+        .read()
+        .thenApply(now -> now.paused() ? OptionalLong.empty() : OptionalLong.of(now.pauseStamp()));
+  }
+
+  @Override
+  public boolean isClosed() {
+    return local.isClosed();
   }
 
   private static CompletionStage<Void> remove(ParkedRows rows, ParkedEvent event) {

@@ -15,12 +15,14 @@ import io.holdfast.internal.subscription.LedgerStore.Contents;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -32,6 +34,9 @@ import java.util.stream.IntStream;
  * safe because the ledger leaves out the events that it has.
  */
 final class LedgerProgress implements ProgressStore {
+  /** A pool may wait much longer for a database that is down. */
+  private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(10);
+
   private final LedgerStore ledger;
   private final LocalSubscription local;
   private final HandlerCalls calls;
@@ -58,6 +63,15 @@ final class LedgerProgress implements ProgressStore {
   @Override
   public void meet(OffsetWitnesses witnesses) {
     ledger.meet(witnesses);
+  }
+
+  /** A request to resume counts only for tables that the ledger has seen before it. */
+  @Override
+  public CompletionStage<Void> beforeResume() {
+    CompletableFuture<Void> seen = new CompletableFuture<>();
+    reads.get().whenComplete((contents, failure) -> seen.complete(null));
+    local.clocks().onTimeout(seen, LOOK_TIMEOUT, () -> seen.complete(null));
+    return seen;
   }
 
   @Override
@@ -157,8 +171,24 @@ final class LedgerProgress implements ProgressStore {
 
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
+    return replay(event, parts, false);
+  }
+
+  @Override
+  public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
+    return replay(event, parts, true);
+  }
+
+  private CompletionStage<Commit> replay(
+      ParkedEvent event, List<FeedEvent> parts, boolean isRetry) {
+    int instances = local.definition().instances();
     return calls
-        .<Object>call(Turn.NONE, () -> ledger.replay(event.streamId(), event.version(), parts))
+        .<Object>call(
+            Turn.NONE,
+            () ->
+                isRetry
+                    ? ledger.retry(instances, event.streamId(), event.version(), parts)
+                    : ledger.replay(event.streamId(), event.version(), parts))
         .handle((done, failure) -> Optional.ofNullable(failure))
         .thenCompose(
             failure ->
@@ -166,19 +196,22 @@ final class LedgerProgress implements ProgressStore {
                     ? copies
                         .unmark(event.streamId(), event.version())
                         .thenApply(done -> new Commit.Committed())
-                    : replayAfter(HandlerException.at(parts, failure.get()), event, parts));
+                    : replayAfter(
+                        HandlerException.at(parts, failure.get()), event, parts, isRetry));
   }
 
   /** The event before may be discarded, which the ledger does not know yet. */
   private CompletionStage<Commit> replayAfter(
-      HandlerException failure, ParkedEvent event, List<FeedEvent> parts) {
+      HandlerException failure, ParkedEvent event, List<FeedEvent> parts, boolean isRetry) {
     return failure
         .unsettled()
         .map(first -> copies.dropIfDiscarded(first.stream(), first.version()))
         .orElse(completedFuture(false))
         .thenCompose(
             isDropped ->
-                isDropped ? replay(event, parts) : completedFuture(failure.refusal(Blame.OUTAGE)));
+                isDropped
+                    ? replay(event, parts, isRetry)
+                    : completedFuture(failure.refusal(Blame.OUTAGE)));
   }
 
   @Override

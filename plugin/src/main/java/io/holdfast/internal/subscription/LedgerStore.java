@@ -9,6 +9,7 @@ import io.holdfast.feed.FeedOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,12 @@ public interface LedgerStore extends TransactionalFeedHandler {
      * @param parked the events that the rebuild removes from the list
      */
     CompletionStage<Void> rebuilding(int instances, Map<String, Set<Long>> parked);
+
+    /** Differs after each request to resume. Empty while the subscription is paused. */
+    CompletionStage<OptionalLong> lastResume();
+
+    /** Whether the subscription has ended on this node. */
+    boolean isClosed();
   }
 
   /** The number of instances that share the streams when an offset is stored; 0 in a handover. */
@@ -155,6 +162,12 @@ public interface LedgerStore extends TransactionalFeedHandler {
    * @param parts empty if the event is discarded or deleted; it need not be the first one then
    */
   CompletionStage<?> replay(String stream, long version, List<FeedEvent> parts) throws Exception;
+
+  /** Like {@link #replay}, but may run as a batch of the stream's instance does. */
+  default CompletionStage<?> retry(
+      int instances, String stream, long version, List<FeedEvent> parts) throws Exception {
+    return replay(stream, version, parts);
+  }
 
   /**
    * Locks all offsets, fails unless they equal {@code before}, and stores those in {@code changed}.

@@ -8,9 +8,11 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.Retirement.RetiredException;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
@@ -35,7 +37,9 @@ public final class LocalSubscription {
   private final Build build;
   private final KnownDefinition definition;
   private final ProgressStore progress;
+  private final Retries retries;
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
+  private final CompletableFuture<String> retired = new CompletableFuture<>();
 
   /** For each piece of work, the action that asks it to stop. */
   @GuardedBy("this")
@@ -61,9 +65,27 @@ public final class LocalSubscription {
             consumer.store().knownTypes(),
             consumer.store().typeChanges(),
             consumer.handling().policy().keepsOrder());
-    this.definition =
-        new KnownDefinition(consumer, build, first, () -> node.store().read(consumer.name()));
+    this.definition = new KnownDefinition(consumer, build, first, this::readStored);
+    this.retries = new Retries(node);
     this.progress = ProgressStore.of(this);
+  }
+
+  private CompletionStage<Subscription> readStored() {
+    return store()
+        .read(name())
+        .whenComplete(
+            (found, failure) -> {
+              if (failure != null
+                  && Stages.unwrap(failure) instanceof RetiredException reason
+                  && retired.complete(String.valueOf(reason.getMessage()))) {
+                close();
+              }
+            });
+  }
+
+  /** Completes with the reason when a read finds the subscription deleted or renamed. */
+  public CompletionStage<String> retired() {
+    return retired;
   }
 
   public SubscriptionNode node() {
@@ -100,6 +122,10 @@ public final class LocalSubscription {
 
   public ProgressStore progress() {
     return progress;
+  }
+
+  public Retries retries() {
+    return retries;
   }
 
   public Build build() {
@@ -164,7 +190,7 @@ public final class LocalSubscription {
   }
 
   public ParkedRows parked(Subscription in) {
-    return new ParkedRows(store(), name(), in);
+    return new ParkedRows(store(), name(), in, this::read);
   }
 
   /** A row for {@link ParkedRows#park}. Its id is new, because a removed row never comes back. */
@@ -174,9 +200,9 @@ public final class LocalSubscription {
         0, stream, version, offset, attempts, error, clocks().wall().instant(), node.ids().get());
   }
 
-  /** Whether the shutdown has begun, in any phase. */
+  /** Whether the subscription stops here, or the shutdown has begun in any phase. */
   public boolean isNodeStopping() {
-    return node.isStopping().getAsBoolean();
+    return isClosed() || node.isStopping().getAsBoolean();
   }
 
   /** Whether no work may begin any more. */
@@ -208,11 +234,13 @@ public final class LocalSubscription {
   /** Stops all work, and completes when it has ended. */
   public CompletionStage<Done> close() {
     List<Runnable> all;
+    boolean isIdle;
     synchronized (this) {
+      all = isClosed ? List.of() : List.copyOf(running);
       isClosed = true;
-      all = List.copyOf(running);
+      isIdle = running.isEmpty();
     }
     all.forEach(Runnable::run);
-    return all.isEmpty() ? completedFuture(Done.getInstance()) : stopped;
+    return isIdle ? completedFuture(Done.getInstance()) : stopped;
   }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -11,6 +10,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.store.Retirement;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
@@ -65,6 +65,9 @@ public final class MemorySubscriptions implements SubscriptionStore {
   private final Map<String, UUID> interruptions = new HashMap<>();
 
   @GuardedBy("this")
+  private final Map<String, Long> pauseStamps = new HashMap<>();
+
+  @GuardedBy("this")
   private final Map<InstanceKey, UUID> owners = new HashMap<>();
 
   @GuardedBy("this")
@@ -84,11 +87,12 @@ public final class MemorySubscriptions implements SubscriptionStore {
         .thenApply(
             beginning -> {
               synchronized (this) {
-                return subscriptions.computeIfAbsent(
+                subscriptions.computeIfAbsent(
                     name,
                     added ->
                         new Subscription(
                             instances, SubscriptionStore.newOwner(), beginning, false, 0, 0));
+                return get(name);
               }
             });
   }
@@ -106,33 +110,96 @@ public final class MemorySubscriptions implements SubscriptionStore {
   }
 
   private synchronized Subscription get(String name) {
-    Subscription row = requireNonNull(subscriptions.get(name), name);
-    return new Subscription(
-        row.instances(),
-        row.generation(),
-        row.beginning(),
-        row.paused(),
-        row.firstInstances(),
-        row.nextInstances(),
-        builds.get(name),
-        interruptions.get(name));
+    return Retirement.requireInService(stored(name));
+  }
+
+  private synchronized Optional<Subscription> stored(String name) {
+    Subscription row = subscriptions.get(name);
+    return row == null
+        ? Optional.empty()
+        : Optional.of(
+            new Subscription(
+                row.instances(),
+                row.generation(),
+                row.beginning(),
+                row.paused(),
+                row.firstInstances(),
+                row.nextInstances(),
+                builds.get(name),
+                interruptions.get(name),
+                pauseStamps.getOrDefault(name, 0L)));
   }
 
   @Override
   public CompletionStage<Subscription> read(String name) {
-    return completedFuture(get(name));
+    return find(name).thenApply(Retirement::requireInService);
+  }
+
+  @Override
+  public CompletionStage<Optional<Subscription>> find(String name) {
+    return completedFuture(stored(name));
+  }
+
+  @Override
+  public synchronized CompletionStage<Boolean> insert(String name, Subscription definition) {
+    return subscriptions.putIfAbsent(name, definition) == null
+        ? setBuild(name, null, definition.build())
+        : completedFuture(false);
+  }
+
+  @Override
+  public synchronized CompletionStage<Void> remove(String name, String build) {
+    if (builds.remove(name, build)) {
+      subscriptions.remove(name);
+      interruptions.remove(name);
+    }
+    return completedFuture(null);
+  }
+
+  @Override
+  public synchronized CompletionStage<Map<Integer, UUID>> owners(String name) {
+    return completedFuture(
+        owners.entrySet().stream()
+            .filter(row -> row.getKey().name().equals(name))
+            .collect(Collectors.toMap(row -> row.getKey().instance(), Map.Entry::getValue)));
+  }
+
+  @Override
+  public synchronized CompletionStage<Void> removeInstance(String name, int instance, UUID owner) {
+    InstanceKey key = new InstanceKey(name, instance);
+    if (owners.remove(key, owner)) {
+      progress.remove(key);
+    }
+    return completedFuture(null);
+  }
+
+  @Override
+  public synchronized CompletionStage<Boolean> replaceInstance(
+      String name, int instance, @Nullable UUID owner, Progress reported) {
+    InstanceKey key = new InstanceKey(name, instance);
+    boolean isOwner = Objects.equals(owner, owners.get(key));
+    if (isOwner) {
+      owners.put(key, SubscriptionStore.newOwner());
+      progress.put(key, reported);
+    }
+    return completedFuture(isOwner);
   }
 
   @Override
   public CompletionStage<Map<String, Subscription>> readEach(List<String> names) {
-    return completedFuture(names.stream().collect(Collectors.toMap(name -> name, this::get)));
+    Map<String, Subscription> found = new HashMap<>();
+    names.forEach(name -> stored(name).ifPresent(row -> found.put(name, row)));
+    return completedFuture(found);
   }
 
   @Override
   public synchronized CompletionStage<Boolean> setBuild(
-      String name, @Nullable String before, String next) {
+      String name, @Nullable String before, @Nullable String next) {
     return completedFuture(
-        next.equals(builds.compute(name, (key, now) -> Objects.equals(now, before) ? next : now)));
+        subscriptions.containsKey(name)
+            && Objects.equals(
+                next,
+                builds.compute(name, (key, now) -> Objects.equals(now, before) ? next : now)));
   }
 
   @Override
@@ -166,7 +233,8 @@ public final class MemorySubscriptions implements SubscriptionStore {
 
   @Override
   public synchronized CompletionStage<Void> setPaused(String name, boolean paused) {
-    Subscription old = get(name);
+    Subscription old = stored(name).orElseGet(() -> get(name));
+    pauseStamps.merge(name, 1L, Long::sum);
     subscriptions.put(
         name,
         new Subscription(
@@ -182,7 +250,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
   @Override
   public synchronized CompletionStage<Boolean> setNextInstances(
       String name, Subscription before, int next) {
-    Subscription old = get(name);
+    Subscription old = stored(name).orElseThrow();
     boolean isSame =
         old.generation().equals(before.generation())
             && old.nextInstances() == before.nextInstances();
@@ -203,7 +271,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
   @Override
   public synchronized CompletionStage<Void> rescale(
       String name, Subscription before, FeedOffset beginning) {
-    Subscription old = get(name);
+    Subscription old = stored(name).orElseThrow();
     if (old.generation().equals(before.generation())) {
       subscriptions.put(
           name,

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -92,6 +93,12 @@ public interface ProgressStore {
     /** Passes events, perhaps none, to the handler, and moves on to the offset. */
     CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset);
 
+    /** The same for an event that still has rows; see {@link #mayPassParkedLate}. */
+    default CompletionStage<Commit> handle(
+        List<FeedEvent> events, FeedOffset offset, Optional<Receipt> receipt) {
+      return handle(events, offset);
+    }
+
     /** Moves on past an event whose row is stored. */
     CompletionStage<Commit> park(Delivery event);
   }
@@ -112,6 +119,11 @@ public interface ProgressStore {
   /** Is called once, before the node runs an instance. */
   default void meet(OffsetWitnesses witnesses) {}
 
+  /** Lets the store see what a call of {@code resume()} refers to. The stage never fails. */
+  default CompletionStage<Void> beforeResume() {
+    return CompletableFuture.completedFuture(null);
+  }
+
   /** Whether offsets are stored with the effects. The instances' reports are only copies then. */
   boolean storesOffsets();
 
@@ -122,7 +134,8 @@ public interface ProgressStore {
 
   /**
    * Whether a transaction that was given up, or that of a former owner, may still move the offset
-   * past an event of which only a row says that it is parked.
+   * past an event of which only a row says that it is parked. Such a store removes the rows of an
+   * event itself, after its commit.
    */
   default boolean mayPassParkedLate() {
     return false;
@@ -144,6 +157,11 @@ public interface ProgressStore {
    * @param parts none if the event is gone, or is not for the handler
    */
   CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts);
+
+  /** Like {@link #replay}, in place of the instance, which has set the event aside. */
+  default CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
+    return replay(event, parts);
+  }
 
   /** The reason why the number of instances cannot change like this; empty if it can. */
   default Optional<String> obstacle(int from, int to) {

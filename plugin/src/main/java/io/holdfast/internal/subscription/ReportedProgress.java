@@ -60,6 +60,11 @@ record ReportedProgress(EventHandling handling) implements ProgressStore {
     return pass(Turn.NONE, parts);
   }
 
+  @Override
+  public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
+    return pass(new Turn(event.instance(), false), parts);
+  }
+
   private CompletionStage<Commit> pass(Turn turn, List<FeedEvent> events) {
     return handling
         .handle(turn, events)

@@ -14,6 +14,8 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.StoreView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -136,6 +138,12 @@ public final class Selection {
 
   FeedFilter widest() {
     return widest;
+  }
+
+  /** Explains why the own filter gives no events, if only other writers have its streams. */
+  public CompletionStage<Optional<String>> blindSpot() {
+    Streams streams = StoreView.of(store).streams();
+    return streams == null ? completedFuture(Optional.empty()) : streams.stored().blindSpot(own);
   }
 
   private boolean awaitsBuilds() {

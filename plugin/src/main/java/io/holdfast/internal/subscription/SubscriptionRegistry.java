@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.subscription.store.CassandraSubscriptions;
@@ -12,9 +13,13 @@ import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.net.URLEncoder;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -31,7 +36,9 @@ public final class SubscriptionRegistry {
 
   private final String scope;
   private final SubscriptionNode node;
-  private final Set<String> started = ConcurrentHashMap.newKeySet();
+
+  /** By name, the action that stops each subscription. */
+  private final Map<String, Supplier<CompletionStage<Void>>> started = new ConcurrentHashMap<>();
 
   /**
    * @param scope distinguishes the store from others of the same cluster
@@ -85,24 +92,15 @@ public final class SubscriptionRegistry {
     return node.settings();
   }
 
-  /**
-   * The state of a stored subscription on this node. Its work stops in the phase {@code
-   * service-stop} of the coordinated shutdown. Requests are answered by then, and streams can still
-   * be used.
-   */
+  /** The state of a stored subscription on this node. */
   public LocalSubscription local(
       ActorSystem<?> system, EventConsumer consumer, Subscription stored) {
-    LocalSubscription local =
-        new LocalSubscription(
-            node,
-            consumer,
-            new StreamedFeed(system, consumer.store()),
-            () -> Measurements.get(system).subscription(scope, consumer.name()),
-            stored);
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseServiceStop(), processName(consumer.name()), local::close);
-    return local;
+    return new LocalSubscription(
+        node,
+        consumer,
+        new StreamedFeed(system, consumer.store()),
+        () -> Measurements.get(system).subscription(scope, consumer.name()),
+        stored);
   }
 
   /** The name of a subscription's processes in the cluster. */
@@ -119,17 +117,28 @@ public final class SubscriptionRegistry {
    * Registers a name. A second start with the same name is refused here, because it would silently
    * get no instances.
    */
-  public void add(String name) {
-    if (!started.add(name)) {
+  public void add(String name, Supplier<CompletionStage<Void>> stop) {
+    if (started.putIfAbsent(name, stop) != null) {
       throw new IllegalStateException(
           "subscription '%s' is started on this actor system already; start it once on each node"
               .formatted(name));
     }
   }
 
-  /** Allows another start after one that was refused. */
+  /** Allows another start after one that was refused or has stopped. */
   public void remove(String name) {
     started.remove(name);
+  }
+
+  /** Deletes or renames a subscription. Afterwards, it has stopped on this node. */
+  public CompletionStage<Void> retire(
+      String name,
+      Optional<LedgerRows> ledger,
+      Function<SubscriptionNames, CompletionStage<Void>> change) {
+    Supplier<CompletionStage<Void>> stop =
+        started.getOrDefault(name, () -> CompletableFuture.completedFuture(null));
+    return Stages.unwrapped(
+        change.apply(SubscriptionNames.of(store(), ledger)).thenCompose(done -> stop.get()));
   }
 
   private static final class All implements Extension {

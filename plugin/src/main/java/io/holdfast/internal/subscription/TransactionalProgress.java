@@ -4,14 +4,12 @@ package io.holdfast.internal.subscription;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.FeedEvent;
-import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.feed.offset.InstanceSlices;
-import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
@@ -34,13 +32,24 @@ record TransactionalProgress(
     LocalSubscription local,
     TransactionalFeedHandler handler,
     boolean allowsOverlap,
+    HandlerTransactions transactions,
     Map<Integer, SharedRead<Optional<String>>> waitingReads)
     implements ProgressStore {
   /** The most instances whose offsets a handler must store in one string. */
   private static final int MAX_MERGED = 32;
 
   TransactionalProgress(LocalSubscription local, TransactionalFeedHandler handler) {
-    this(local, handler, handler.allowsOverlappingCalls(), new ConcurrentHashMap<>());
+    this(local, handler, handler.allowsOverlappingCalls());
+  }
+
+  private TransactionalProgress(
+      LocalSubscription local, TransactionalFeedHandler handler, boolean allowsOverlap) {
+    this(
+        local,
+        handler,
+        allowsOverlap,
+        new HandlerTransactions(local, handler, allowsOverlap),
+        new ConcurrentHashMap<>());
   }
 
   @Override
@@ -53,20 +62,8 @@ record TransactionalProgress(
     return true;
   }
 
-  private Turn turn(int instance) {
-    return allowsOverlap ? Turn.NONE : new Turn(instance, true);
-  }
-
   private CompletionStage<Optional<String>> text(int instance) {
-    return local.handling().calls().ask(turn(instance), () -> handler.offset(instance));
-  }
-
-  private CompletionStage<?> transaction(
-      int instance, List<FeedEvent> events, Optional<OffsetChange> change) {
-    return local
-        .handling()
-        .calls()
-        .<Object>call(turn(instance), () -> handler.handle(new FeedBatch(events, change)));
+    return transactions.offset(instance);
   }
 
   @Override
@@ -90,7 +87,7 @@ record TransactionalProgress(
       @Override
       public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
         return chain
-            .discreet(text(instance))
+            .discreet(transactions.open(instance))
             .thenCompose(
                 text -> {
                   OffsetText found = OffsetText.parse(text);
@@ -111,8 +108,13 @@ record TransactionalProgress(
 
       @Override
       public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
-        return chain.commit(
-            events, offset, change -> transaction(instance, events, Optional.of(change)));
+        return handle(events, offset, Optional.empty());
+      }
+
+      @Override
+      public CompletionStage<Commit> handle(
+          List<FeedEvent> events, FeedOffset offset, Optional<Receipt> receipt) {
+        return chain.commit(events, offset, change -> transactions.commit(change, events, receipt));
       }
 
       @Override
@@ -142,10 +144,20 @@ record TransactionalProgress(
 
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
-    int instance = InstanceSlices.instanceOf(event.streamId(), local.definition().instances());
+    return replay(event, parts, handler.allowsOffsetsInReplays());
+  }
+
+  @Override
+  public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
+    return replay(event, parts, true);
+  }
+
+  private CompletionStage<Commit> replay(
+      ParkedEvent event, List<FeedEvent> parts, boolean withOffset) {
     return parts.isEmpty()
         ? completedFuture(new Commit.Committed())
-        : transaction(instance, parts, Optional.empty())
+        : transactions
+            .replay(event, parts, withOffset)
             .handle(
                 (done, failure) ->
                     failure == null
@@ -231,8 +243,8 @@ record TransactionalProgress(
       int instance, Optional<String> before, OffsetText after) {
     return before.equals(Optional.of(after.text()))
         ? completedFuture(Optional.of(after))
-        : transaction(
-                instance, List.of(), Optional.of(new OffsetChange(instance, before, after.text())))
+        : transactions
+            .commit(new OffsetChange(instance, before, after.text()), List.of(), Optional.empty())
             .thenApply(done -> Optional.of(after));
   }
 }

@@ -18,16 +18,8 @@ final class Backlog {
 
   /** How many of the first batches fit into a row; at least one. */
   static int fitting(List<LogEntry> batches) {
-    int bytes = 0;
-    int fitting = 0;
-    while (fitting < Math.min(MAX_ENTRIES, batches.size())) {
-      bytes += batches.get(fitting).sizeInBytes();
-      if (fitting > 0 && bytes > LogRow.MAX_BYTES) {
-        break;
-      }
-      fitting++;
-    }
-    return fitting;
+    return count(
+        batches.stream().limit(MAX_ENTRIES).map(one -> new Pending(List.of(one))).toList());
   }
 
   void add(Pending batch) {
@@ -56,11 +48,15 @@ final class Backlog {
   }
 
   List<Pending> take() {
-    return takeFirst(hasAdoptions() ? adoptions : entries);
+    List<Pending> waiting = hasAdoptions() ? adoptions : entries;
+    List<Pending> first = waiting.subList(0, count(waiting));
+    List<Pending> taken = List.copyOf(first);
+    first.clear();
+    return taken;
   }
 
-  /** Takes as many batches as a row has room for, and at least one. */
-  private static List<Pending> takeFirst(List<Pending> waiting) {
+  /** As many batches as a row has room for, and at least one. */
+  private static int count(List<Pending> waiting) {
     int count = 0;
     int entries = 0;
     long bytes = 0;
@@ -72,10 +68,7 @@ final class Backlog {
       }
       count++;
     }
-    List<Pending> first = waiting.subList(0, count);
-    List<Pending> taken = List.copyOf(first);
-    first.clear();
-    return taken;
+    return count;
   }
 
   /** All state. */

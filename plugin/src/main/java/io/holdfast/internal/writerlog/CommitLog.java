@@ -145,7 +145,7 @@ public final class CommitLog {
   }
 
   /**
-   * Issues a batch.
+   * Issues a batch. Its rows and an early entry leave together.
    *
    * @param write stores the rows of the batch, which need this log position, and {@linkplain
    *     #append logs} it
@@ -162,7 +162,7 @@ public final class CommitLog {
       issued.add(position);
     }
     return register()
-        .thenCompose(registered -> write.apply(position))
+        .thenCompose(registered -> DeferredActions.getAndRun(() -> write.apply(position)))
         .whenComplete((acknowledged, failure) -> issued.ended(batch, position, failure));
   }
 

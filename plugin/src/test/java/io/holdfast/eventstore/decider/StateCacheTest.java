@@ -54,7 +54,8 @@ class StateCacheTest {
 
   private static FoldedState<Integer> state(Set<String> subjects, long sinceNanos) {
     FoldedState<Integer> state = state(1, 1);
-    return new FoldedState<>(state.model(), 1, 1, state.limits(), subjects, sinceNanos);
+    return new FoldedState<>(
+        state.model(), 1, 1, state.limits(), subjects, sinceNanos, state.commandIds());
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.Unanswered;
+import io.holdfast.internal.entity.AdvisoryLock;
 import io.holdfast.internal.entity.SizedQuery;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
@@ -399,6 +400,15 @@ class StreamProtocolSerializerTest {
         (ObjectNode) fields(new SizedQuery.Answer(info, new SizeBound(1, 9, 300)), "i1");
     assertThat(answer.remove("sizes")).hasToString("{\"from\":1,\"to\":9,\"rowBytes\":300}");
     assertThat(answer).isEqualTo(fields(info, "i1"));
+  }
+
+  @Test
+  void writesARequestForTheLockAsAQueryWithOneMoreField() throws IOException {
+    StreamCommand.GetInfo ask =
+        (StreamCommand.GetInfo) Objects.requireNonNull(messages().get("get-info"));
+    ObjectNode request = (ObjectNode) fields(new AdvisoryLock.Request(ask, -7, true), "I1");
+    assertThat(request.remove("lock")).hasToString("{\"owner\":-7,\"wanted\":true}");
+    assertThat(request).isEqualTo(fields(ask, "I1"));
   }
 
   @Test

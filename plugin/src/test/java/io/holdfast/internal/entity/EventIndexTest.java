@@ -137,6 +137,22 @@ class EventIndexTest {
   }
 
   @Test
+  void remembersTagsOfOldEventsOnlyAfterAConditionHasAskedForThem() {
+    for (int i = 0; i < 100; i++) {
+      assertThat(decide(EventQuery.tags("tag-" + i % 7), i)).isZero();
+      append("type", "tag-" + i % 7);
+    }
+    assertThat(searches).isZero();
+    assertThat(decide(EventQuery.tags("none"), 0)).isZero();
+    assertThat(searches).isEqualTo(1);
+    for (int i = 0; i < 100; i++) {
+      append("type", "tag-" + i % 7);
+    }
+    assertThat(decide(EventQuery.tags("another"), 0)).isZero();
+    assertThat(searches).isEqualTo(1);
+  }
+
+  @Test
   void readsOldEventsOnceWhereItRemembersTheirTags() {
     for (int i = 0; i < 1_000; i++) {
       append("type", "tag-" + i % 7);

@@ -103,6 +103,46 @@ class StreamTransactionTest {
         .isEqualTo(Map.of("checked", CHANGED));
   }
 
+  /** A transaction of one stream, whose commit fails. */
+  private static StreamReply.ToAppend withFailedCommit(boolean isStored) throws Exception {
+    ActorRef<StreamCommand> stream = TestInbox.<StreamCommand>create().getRef();
+    StreamTransaction.Access failing =
+        new StreamTransaction.Access() {
+          @Override
+          public CompletionStage<StreamReply.ToPrepare> prepare(
+              Part part, Optional<UUID> transaction, Duration timeout) {
+            return CompletableFuture.completedFuture(new StreamReply.Prepared(stream));
+          }
+
+          @Override
+          public CompletionStage<Boolean> decide(UUID transaction, boolean commit) {
+            return commit
+                ? CompletableFuture.failedFuture(new IllegalStateException("too few replicas"))
+                : CompletableFuture.completedFuture(isStored);
+          }
+
+          @Override
+          public CompletionStage<StreamReply.ToAppend> tell(
+              ActorRef<StreamCommand> prepared, UUID transaction, boolean committed) {
+            assertThat(committed).isEqualTo(isStored);
+            return CompletableFuture.completedFuture(new StreamReply.Appended(1, 1));
+          }
+        };
+    List<Part> parts = List.of(new Part("s", List.of(EVENT), ExpectedVersion.any()));
+    return Patience.get(
+            new StreamTransaction(failing, parts, UUID.randomUUID(), Duration.ofMinutes(1)).run())
+        .get("s");
+  }
+
+  @Test
+  void namesTheFailureOfACommitUnlessItIsStored() throws Exception {
+    assertThat(withFailedCommit(true)).isInstanceOf(StreamReply.Appended.class);
+    assertThat(withFailedCommit(false))
+        .isEqualTo(
+            new StreamReply.Unavailable(
+                "the append to several streams was aborted, because its commit has failed: too few replicas; try again"));
+  }
+
   /** Each stream waits for the decision from the moment at which it is prepared. */
   @Test
   void givesTheOtherStreamsTheTimeForWhichTheFirstOneWaits() throws Exception {

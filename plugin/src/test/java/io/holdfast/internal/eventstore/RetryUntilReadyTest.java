@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,6 +45,8 @@ class RetryUntilReadyTest {
             (streams, method, arguments) -> {
               if (method.getName().equals("hasEnded")) {
                 return false;
+              } else if (method.getName().equals("unfinishedStart")) {
+                return Optional.empty();
               }
               assertThat(method.getName()).isEqualTo("ready");
               CompletionStage<Void> next = left.poll();

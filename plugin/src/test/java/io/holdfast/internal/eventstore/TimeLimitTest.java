@@ -24,6 +24,7 @@ import io.holdfast.test.Patience;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +57,7 @@ class TimeLimitTest {
                 switch (method.getName()) {
                   case "calls" -> CallQueue.unlimited();
                   case "hasEnded" -> false;
+                  case "unfinishedStart" -> Optional.empty();
                   case "stored" -> streams;
                   case "reachable" -> reachable;
                   default -> {

@@ -14,6 +14,7 @@ import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.FenceStorage;
 import io.holdfast.internal.fence.Revocation;
+import io.holdfast.internal.fence.RowUpdate;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.fence.Writer;
@@ -347,7 +348,9 @@ final class CopiesWorld {
         case "readRevocations" -> later("fence read", () -> List.copyOf(inbox));
         case "takeOwnership" ->
             later("conditional update", () -> take((StreamOwnership) a[1], (StreamOwnership) a[2]));
-        case "recordChange" -> later("conditional update", () -> record((long) a[1], (long) a[3]));
+        case "recordChange" ->
+            later("conditional update", () -> record((long) a[1], (long) a[3]))
+                .thenApply(applied -> RowUpdate.once((boolean) applied));
         case "deleteEvents" -> later("deletion of rows", () -> erase((long) a[2]));
         case "removeCopies" ->
             bug == Bug.COPIES_ARE_REMOVED_AFTER_THE_DELETION

@@ -9,6 +9,7 @@ import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.FenceStorage;
 import io.holdfast.internal.fence.Revocation;
+import io.holdfast.internal.fence.RowUpdate;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -123,7 +124,7 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   }
 
   @Override
-  public CompletionStage<Boolean> takeOwnership(
+  public CompletionStage<RowUpdate> replaceRow(
       String id, StreamOwnership next, StreamOwnership previous) {
     StreamOwnership row = requireNonNull(streams.get(id));
     boolean applies =
@@ -132,17 +133,17 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
       claims.put(id, next);
       interpret(id);
     }
-    return completedFuture(applies);
+    return completedFuture(RowUpdate.once(applies));
   }
 
   @Override
-  public CompletionStage<Boolean> recordChange(
+  public CompletionStage<RowUpdate> recordChange(
       String id, long deletedTo, @Nullable String properties, long epoch) {
     StreamOwnership row = requireNonNull(claims.get(id));
     return row.epoch() == epoch
-        ? takeOwnership(
+        ? replaceRow(
             id, new StreamOwnership(row.owner(), epoch, row.head(), deletedTo, properties), row)
-        : completedFuture(false);
+        : completedFuture(RowUpdate.once(false));
   }
 
   @Override
@@ -263,7 +264,7 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   }
 
   @Override
-  public CompletionStage<Boolean> recordCheck(String id, UUID transaction, long epoch) {
+  public CompletionStage<RowUpdate> recordCheck(String id, UUID transaction, long epoch) {
     throw new UnsupportedOperationException();
   }
 

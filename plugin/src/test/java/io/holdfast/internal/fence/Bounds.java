@@ -57,6 +57,7 @@ final class Bounds {
   private boolean fullClaimer;
   private int coldReads;
   private boolean hedge;
+  private boolean resend;
 
   private Bounds(int writers, int activations, int writes, String description) {
     this.writers = writers;
@@ -121,6 +122,7 @@ final class Bounds {
     copy.fullClaimer = fullClaimer;
     copy.coldReads = coldReads;
     copy.hedge = hedge;
+    copy.resend = resend;
     change.accept(copy);
     return copy;
   }
@@ -264,7 +266,7 @@ final class Bounds {
     return with(count + " checks", copy -> copy.checks = count);
   }
 
-  /** Each actor may expect its stream to be new when it recovers, whether or not it is. */
+  /** Each writer may add a birth without reading the row first, as released builds do. */
   Bounds withEarlyBirths() {
     return with("early births", copy -> copy.earlyBirths = true);
   }
@@ -378,6 +380,15 @@ final class Bounds {
 
   boolean hedge() {
     return hedge;
+  }
+
+  /** One conditional write may be sent again. Its first attempt arrives at any step, or never. */
+  Bounds withResend() {
+    return with("a resend", copy -> copy.resend = true);
+  }
+
+  boolean resend() {
+    return resend;
   }
 
   int coldReadsOf(int writer) {

@@ -165,6 +165,12 @@ enum Fault {
   COLD_READ_WITHOUT_REVOCATIONS,
   /** The second copy of a hedged write gets its write time when it arrives. */
   DUPLICATE_WITH_NEW_TIME,
+  /** A conditional write that was sent again takes its own effect for another writer's. */
+  OWN_EFFECT_TAKEN_FOR_REFUSAL,
+  /** A claim that was sent again takes any row with its epoch for its own. */
+  EPOCH_TAKEN_FOR_OWN_CLAIM,
+  /** A writer goes on in its epoch although an attempt of a change or a check may still arrive. */
+  EPOCH_KEPT_AFTER_RESEND,
   /** An incomplete last batch is cleared without a look at the log. */
   DAMAGE_TAKEN_FOR_UNACKNOWLEDGED,
   /** Nobody asks the log about last rows that have lost their headers. */

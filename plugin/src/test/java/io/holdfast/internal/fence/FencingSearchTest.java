@@ -34,7 +34,8 @@ class FencingSearchTest {
         Bounds.of(2, 1, 0).withParts(1).withDeletions(1),
         Bounds.of(2, 1, 0).withParts(1).withFeed(1),
         Bounds.of(2, 1, 2).withSkips(1),
-        Bounds.of(1, 3, 2).withEarlyBirths().withStoppedClocks().forgetful());
+        Bounds.of(1, 3, 2).withStoppedClocks().forgetful(),
+        Bounds.of(1, 3, 2).withEarlyBirths().forgetful());
   }
 
   @ParameterizedTest
@@ -309,6 +310,29 @@ class FencingSearchTest {
     assertNoViolation(bounds, 100);
   }
 
+  private static Bounds resent(int writers, int writes) {
+    return takeover(Bounds.of(writers, 1, writes)).withResend();
+  }
+
+  static List<Bounds> resendBounds() {
+    return List.of(
+        resent(3, 1).withQuietWriter(),
+        resent(2, 1).withFailures(1),
+        resent(2, 1).withFeed(1),
+        resent(2, 1).withDeletions(1),
+        resent(2, 1).withDeletions(1).withClaimingWriter(),
+        resent(1, 2).withDeletions(2).withClaimingWriter().withFeed(1).withFailures(1),
+        resent(2, 1).withChecks(1),
+        resent(2, 0).withParts(1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("resendBounds")
+  @Tag("slow")
+  void aConditionalWriteMayBeSentAgain(Bounds bounds) {
+    assertNoViolation(bounds, 100);
+  }
+
   /** The fence needs replicas that keep what they have acknowledged. */
   @Test
   void aClaimClearsTheLastCopyOfAnEventThatAReplicaHasForgotten() {
@@ -320,6 +344,7 @@ class FencingSearchTest {
 
   static List<Bounds> largerBounds() {
     return List.of(
+        resent(2, 1).withChecks(2),
         rivals().withChecks(1),
         rivals().withReader().withQuietWriter(),
         rivals().withFeed(1).withFailures(1),
@@ -523,6 +548,14 @@ class FencingSearchTest {
         Arguments.of(Fault.DUPLICATE_WITH_NEW_TIME, takeover(once).withHedge()),
         Arguments.of(
             Fault.DUPLICATE_WITH_NEW_TIME, once.withRestart().withDeletions(1).withHedge()),
+        Arguments.of(Fault.OWN_EFFECT_TAKEN_FOR_REFUSAL, resent(1, 1).withDeletions(1)),
+        Arguments.of(
+            Fault.OWN_EFFECT_TAKEN_FOR_REFUSAL, resent(2, 1).withDeletions(1).withClaimingWriter()),
+        Arguments.of(
+            Fault.EPOCH_KEPT_AFTER_RESEND, resent(1, 2).withDeletions(2).withClaimingWriter()),
+        Arguments.of(Fault.EPOCH_KEPT_AFTER_RESEND, resent(2, 1).withChecks(2)),
+        Arguments.of(Fault.EPOCH_TAKEN_FOR_OWN_CLAIM, resent(3, 1)),
+        Arguments.of(Fault.DECISION_REPLACED, resent(2, 0).withParts(1)),
         Arguments.of(Fault.DAMAGE_TAKEN_FOR_UNACKNOWLEDGED, damaged()),
         Arguments.of(Fault.HEADERLESS_ROWS_IGNORED, damaged()),
         Arguments.of(Fault.LATE_BATCH_TAKEN_FOR_DAMAGED, damaged()),
@@ -569,6 +602,7 @@ class FencingSearchTest {
         once.withSuccessions(1),
         once.withSeals(),
         once.withEarlyBirths(),
+        resent(2, 1).withDeletions(1).withClaimingWriter(),
         Bounds.of(1, 2, 1).withEarlyBirths().forgetful(),
         Bounds.of(1, 1, 2).withReplicas().withHints().withReplacement().withPartReads(1),
         early(1, 1, 1),

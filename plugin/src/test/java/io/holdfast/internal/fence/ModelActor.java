@@ -2,11 +2,13 @@
 package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.StreamTakenException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,8 +147,8 @@ final class ModelActor {
     }
     if (state == State.IDLE && activations > 0) {
       choices.add(choice("recovers", () -> recover(false)));
-      if (bounds.earlyBirthsOf(index)) {
-        choices.add(choice("recovers a stream that it expects to be new", () -> recover(true)));
+      if (bounds.earlyBirthsOf(index) && !ending.isSealed() && knowsNothing()) {
+        choices.add(choice("adds an early birth", () -> recover(true)));
       }
     }
     if (state == State.ACTIVE) {
@@ -225,16 +227,20 @@ final class ModelActor {
     writer = newWriter();
   }
 
-  private void recover(boolean expectsNew) {
+  private void recover(boolean isEarly) {
     activations--;
     state = State.RECOVERING;
     toRecover = world.answered();
     answers.add("recover");
     Writer<String> recovering = writer();
     view.recovering =
-        !asking && !bounds.seals() && bounds.weeks() == 0 && bounds.logDeletions() == 0;
+        !asking
+            && !bounds.seals()
+            && !bounds.resend()
+            && bounds.weeks() == 0
+            && bounds.logDeletions() == 0;
     begin(
-        () -> expectsNew ? recovering.recoverNew(World.STREAM) : recovering.recover(World.STREAM),
+        () -> isEarly ? addEarlyBirth(recovering) : recovering.recover(World.STREAM),
         (recovered, failure) -> {
           if (failure == null) {
             view.recordAdoptions(recovering.id());
@@ -243,6 +249,38 @@ final class ModelActor {
             stop();
           }
         });
+  }
+
+  private boolean knowsNothing() {
+    CachedStream stream = writer.cache().find(World.STREAM);
+    return !asking && (stream == null || (stream.epoch == 0 && !stream.inDoubt));
+  }
+
+  /**
+   * Recovers as released builds do if an append expects a new stream: they add a birth without
+   * reading the row first, and claim the stream if the birth loses. They never repeat the epoch of
+   * an earlier birth, which {@link #skew} ensures here.
+   */
+  private CompletionStage<RecoveredStream> addEarlyBirth(Writer<String> former) {
+    Bidding bidding = new Bidding(view, former.id(), clocks(), former.log());
+    return former
+        .cache()
+        .inOrder(
+            World.STREAM,
+            stream -> {
+              stream.inDoubt = true;
+              return bidding
+                  .create(stream)
+                  .thenApply(won -> stream.become(won, 0, 0, null).recovered());
+            })
+        .exceptionallyCompose(
+            failure -> {
+              if (!(Stages.unwrap(failure) instanceof StreamTakenException)) {
+                return failedFuture(failure);
+              }
+              view.repeatsRow = !ending.isSealed();
+              return former.recover(World.STREAM);
+            });
   }
 
   /** Uses up the activation if the read has to recover the stream. */
@@ -477,13 +515,19 @@ final class ModelActor {
     state = State.DELETING;
     answers.add("delete to " + to);
     world.requestDeletion(to);
+    // Only a resend can make a refusal false. To see that, each change needs its own properties.
+    String properties = World.properties(to) + (bounds.resend() ? "w" + index + deletions : "");
     begin(
-        () -> writer().change(World.STREAM, to, Optional.of(World.properties(to))),
+        () -> writer().change(World.STREAM, to, Optional.of(properties)),
         (deleted, failure) -> {
           if (failure == null) {
             world.acknowledgeDeletion(to);
+            epoch = bounds.resend() ? epochOf(writer) : epoch;
             state = State.ACTIVE;
           } else {
+            if (bounds.resend() && effectOf(failure) == Effect.NONE) {
+              world.refuse(List.of(properties));
+            }
             skipDeletionIfPlanted();
             stop();
           }
@@ -665,9 +709,6 @@ final class ModelActor {
     }
     text.append(answers).append(identities).append(writer.isExpired());
     text.append(writer.isLogClosed() ? "closed" : "");
-    if (bounds.earlyBirthsOf(index) && (activations > 0 || state == State.RECOVERING)) {
-      text.append(writer.bidding());
-    }
     Writer<String> former = predecessor;
     if (former != null) {
       text.append(successions).append(former.openRevocations());

@@ -21,6 +21,7 @@ final class ModelEnding {
   private final ModelStorage.View view;
   private final Fault fault;
   private Step step;
+  private boolean isSealed;
 
   ModelEnding(Writer<String> writer, ModelStorage.View view, boolean isAllowed, Fault fault) {
     this.writer = writer;
@@ -33,6 +34,11 @@ final class ModelEnding {
     return step == Step.RUNNING;
   }
 
+  /** Whether the writer admits no more operations. */
+  boolean isSealed() {
+    return isSealed;
+  }
+
   void begin() {
     step = Step.ENDING_LOG;
     // A writer that has never owned a stream stores no seal, which would hide its doubts from the
@@ -43,6 +49,7 @@ final class ModelEnding {
 
   private CompletionStage<Void> seal() {
     step = Step.SEALING;
+    isSealed = true;
     return switch (fault) {
       case SEALED_WRITER_GOES_ON ->
           writer.cache().awaitDoubts().thenCompose(ids -> store(ids.stream()));

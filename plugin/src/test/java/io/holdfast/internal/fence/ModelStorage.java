@@ -125,6 +125,7 @@ final class ModelStorage {
     private final Effectful<?> effect;
     private final CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
     private boolean expired;
+    private boolean resent;
 
     /** The replicas that it has not reached, if it is a write to replicas. */
     private final TreeSet<Integer> remaining = new TreeSet<>();
@@ -161,6 +162,29 @@ final class ModelStorage {
       succeed(Pair.SINGLE);
     }
 
+    boolean mayBeResent() {
+      return (effect instanceof Update || effect instanceof Decide) && !expired;
+    }
+
+    /** Nobody waits for the first attempt any more, and the second one gets the answer. */
+    void resend() {
+      resent = true;
+      orphans.add(new Request(writer, label, write, conditional, effect));
+      prune();
+    }
+
+    private RowUpdate repeated(RowUpdate update) {
+      if (fault == Fault.EPOCH_TAKEN_FOR_OWN_CLAIM
+          && effect instanceof Update claim
+          && claim.write instanceof Take take
+          && take.next.epoch() == epoch(ownership)) {
+        return new RowUpdate(true, true);
+      }
+      Fault hiding =
+          update.wasApplied() ? Fault.EPOCH_KEPT_AFTER_RESEND : Fault.OWN_EFFECT_TAKEN_FOR_REFUSAL;
+      return new RowUpdate(update.wasApplied(), fault != hiding);
+    }
+
     /** A row of the log that is replaced where storage refuses it. */
     boolean isBatchesRow() {
       return effect instanceof Log log && !log.isMarker();
@@ -187,7 +211,7 @@ final class ModelStorage {
         orphans.add(this);
       }
       prune();
-      future.complete(result);
+      future.complete(resent && result instanceof RowUpdate update ? repeated(update) : result);
     }
 
     /** The replicas that it may reach, and no other with it. */
@@ -255,7 +279,7 @@ final class ModelStorage {
 
     String state() {
       String seen = effect instanceof Look look && look.seen != null ? " saw " + look.seen : "";
-      return label + seen + (expired ? " expired" : "");
+      return label + seen + (expired ? " expired" : "") + (resent ? " again" : "");
     }
   }
 
@@ -737,6 +761,19 @@ final class ModelStorage {
     }
   }
 
+  /** The answer to one attempt of a conditional update of {@code streams}. */
+  private record Update(Effectful<Boolean> write) implements Effectful<RowUpdate> {
+    @Override
+    public RowUpdate takeEffect() {
+      return RowUpdate.once(write.takeEffect());
+    }
+
+    @Override
+    public boolean isSpent() {
+      return write.isSpent();
+    }
+  }
+
   /** A conditional update of {@code streams}; expects no row, or one with births only, or all. */
   private final class Take implements Effectful<Boolean> {
     private final StreamOwnership next;
@@ -1209,7 +1246,7 @@ final class ModelStorage {
     private final Set<UUID> knownSeals = new TreeSet<>();
 
     /** Whether the next read of the row is answered like the last one. */
-    private boolean repeatsRow;
+    boolean repeatsRow;
 
     /** The answer to the next read of the tail, if a planted bug has read it already. */
     private @Nullable Tail earlyTail;
@@ -1242,6 +1279,10 @@ final class ModelStorage {
 
     private <T> CompletionStage<T> write(String label, Effectful<T> effect) {
       return request(label, true, false, effect);
+    }
+
+    private CompletionStage<RowUpdate> update(String label, Effectful<Boolean> write) {
+      return request(label, true, true, new Update(write));
     }
 
     private <T> CompletionStage<T> read(String label, Effectful<T> value) {
@@ -1388,14 +1429,13 @@ final class ModelStorage {
     }
 
     @Override
-    public CompletionStage<Boolean> takeOwnership(
+    public CompletionStage<RowUpdate> replaceRow(
         String persistenceId, StreamOwnership next, StreamOwnership previous) {
       takenEpoch = next.epoch();
       if (previous.claimedEpoch() == 0) {
         remember(0);
         return afterwards(
-            previous.epoch(),
-            request("create " + shortened(next), true, true, new Take(next, null)));
+            previous.epoch(), update("create " + shortened(next), new Take(next, null)));
       }
       if (previous.owner().getMostSignificantBits() != writer && !log(previous.owner()).isEmpty()) {
         LogRow last = log(previous.owner()).lastEntry().getValue();
@@ -1405,38 +1445,34 @@ final class ModelStorage {
       long expectedEpoch = previous.claimedEpoch();
       String label = "take " + shortened(next) + " if e" + expectedEpoch;
       remember(0);
-      return afterwards(expectedEpoch, request(label, true, true, new Take(next, previous)));
+      return afterwards(expectedEpoch, update(label, new Take(next, previous)));
     }
 
-    private CompletionStage<Boolean> afterwards(
-        long expectedEpoch, CompletionStage<Boolean> taken) {
+    private CompletionStage<RowUpdate> afterwards(
+        long expectedEpoch, CompletionStage<RowUpdate> taken) {
       Revoke late = revocationToCome;
       return late == null
           ? taken
           : taken.thenCompose(
-              applied ->
-                  applied
-                      ? write("late revocation of e" + expectedEpoch, late)
-                      : completedFuture(false));
+              update ->
+                  update.wasApplied()
+                      ? write("late revocation of e" + expectedEpoch, late).thenApply(any -> update)
+                      : completedFuture(update));
     }
 
     @Override
-    public CompletionStage<Boolean> recordChange(
+    public CompletionStage<RowUpdate> recordChange(
         String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
-      return request(
+      return update(
           "record deletion to " + deletedTo + " and " + properties + " if e" + expectedEpoch,
-          true,
-          true,
           new RecordDeletion(deletedTo, properties, expectedEpoch));
     }
 
     @Override
-    public CompletionStage<Boolean> recordCheck(
+    public CompletionStage<RowUpdate> recordCheck(
         String persistenceId, UUID transaction, long expectedEpoch) {
-      return request(
+      return update(
           "record check by " + shortened(transaction) + " if e" + expectedEpoch,
-          true,
-          true,
           new RecordCheck(transaction, expectedEpoch));
     }
 

@@ -55,6 +55,7 @@ final class World {
   private int partReads;
   private int failures;
   private boolean mayHedge;
+  private boolean mayResend;
   private boolean hasForgotten;
 
   /** The batches that were issued, as far as they have more than one event. */
@@ -79,6 +80,7 @@ final class World {
     this.partReads = bounds.partReads();
     this.failures = bounds.failures();
     this.mayHedge = bounds.hedge();
+    this.mayResend = bounds.resend();
   }
 
   /**
@@ -254,6 +256,15 @@ final class World {
                 request.succeedBeforeItsDuplicate();
               }));
     }
+    if (mayResend && request.mayBeResent()) {
+      choices.add(
+          new Choice(
+              () -> who + request.label + ": sent again",
+              () -> {
+                mayResend = false;
+                request.resend();
+              }));
+    }
     if (request.mayBeLost()) {
       addFailure(choices, () -> who + request.label + ": no answer", request::lose);
     }
@@ -422,6 +433,9 @@ final class World {
       throw new Violation(
           "deleted were events to " + acknowledgedDeletion + ", but there is " + row);
     }
+    if (row != null && row.properties() != null && refused.contains(row.properties())) {
+      throw new Violation("a change said not to be stored is in " + row);
+    }
     List<ModelEvents.Row> left = storage.upTo(acknowledgedDeletion);
     // With that bug, it is what the feed delivers that counts.
     if (!left.isEmpty() && fault != Fault.NO_DEPENDENCY_ON_DELETED) {
@@ -533,7 +547,8 @@ final class World {
         .append(acknowledgedDeletion)
         .append(snapshots)
         .append(shown)
-        .append(mayHedge ? "h" : "");
+        .append(mayHedge ? "h" : "")
+        .append(mayResend ? "r" : "");
     state.append(hasForgotten ? "forgotten" : "").append(failures).append(awaitsEvents());
     transactions.describe(state);
     if (closer != null) {

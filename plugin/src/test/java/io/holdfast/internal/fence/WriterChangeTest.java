@@ -44,7 +44,7 @@ class WriterChangeTest {
       case "readTail" -> completedFuture(Tail.NONE);
       case "readSizes" -> completedFuture(SizeBound.NONE);
       case "removeCopies" -> completedFuture(null);
-      case "recordChange" -> completedFuture(true);
+      case "recordChange" -> completedFuture(RowUpdate.once(true));
       case "deleteEvents" ->
           deletes
               ? completedFuture(null)

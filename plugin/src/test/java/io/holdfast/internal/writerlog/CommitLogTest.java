@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.DeferredActions;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -219,6 +220,21 @@ class CommitLogTest {
     assertThat(storage.sent).hasSize(1);
     pauses.remove().complete(null);
     assertThat(storage.sent).hasSize(2);
+  }
+
+  @Test
+  void anEarlyEntryIsSentBeforeTheRowsOfItsBatchLeave() {
+    CompletableFuture<Integer> logRowsAtFlush = new CompletableFuture<>();
+
+    log.issue(
+        entry("a"),
+        position -> {
+          DeferredActions.defer(() -> logRowsAtFlush.complete(storage.sent.size()));
+          return log.appendEarly(
+              entry("a"), null, new CompletableFuture<Void>(), () -> completedFuture(null));
+        });
+
+    assertThat(logRowsAtFlush).isCompletedWithValue(1);
   }
 
   @Test

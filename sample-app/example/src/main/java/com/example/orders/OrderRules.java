@@ -5,6 +5,7 @@ import com.example.orders.OrderCommand.Place;
 import com.example.orders.OrderCommand.Ship;
 import com.example.orders.OrderEvent.OrderPlaced;
 import com.example.orders.OrderEvent.OrderShipped;
+import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.spring.Aggregate;
@@ -55,7 +56,7 @@ final class OrderRules implements Decider<OrderCommand, Order, OrderEvent> {
 
   private static void check(boolean holds, String otherwise) {
     if (!holds) {
-      throw new OrderRefusedException(otherwise);
+      throw new CommandRefusedException(otherwise);
     }
   }
 

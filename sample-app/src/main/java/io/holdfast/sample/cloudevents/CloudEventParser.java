@@ -51,6 +51,7 @@ final class CloudEventParser {
           "subject",
           DATA,
           CloudEventWriter.TAGS,
+          CloudEventWriter.QUOTED,
           CloudEventWriter.METADATA);
 
   private final CloudEventReader.Options options;
@@ -66,7 +67,11 @@ final class CloudEventParser {
 
   /** An event, its stream, and the attributes that identify it there. */
   record Parsed(String streamId, String source, String id, NewEvent<JsonNode> event) {
-    /** The event for a stream in which an event of another source has taken its id. */
+    String eventId() {
+      return ExportedIds.eventId(id);
+    }
+
+    /** The event for a stream in which another event has taken its id. */
     NewEvent<JsonNode> withDerivedId() {
       return event
           .withId(UUID.nameUUIDFromBytes((source + " " + id).getBytes(UTF_8)).toString())
@@ -83,6 +88,7 @@ final class CloudEventParser {
               + Attributes.shown(problem.get("detail").asText()),
           problem.path("streamId").textValue());
     }
+    unquote(json);
     JsonNode subject = json.path("subject");
     boolean hasSubject = !subject.isMissingNode() && !"".equals(subject.textValue());
     String streamId = hasSubject ? subject.textValue() : options.defaultStream();
@@ -107,9 +113,15 @@ final class CloudEventParser {
     JsonNode data = json.has(DATA) ? json.get(DATA) : json.get(BASE64);
     JsonNode payload = data == null ? NullNode.getInstance() : data;
     String id = json.get("id").textValue();
+    String eventId = ExportedIds.eventId(id);
+    EventMetadata metadata = metadata(json, payload);
     NewEvent<JsonNode> event =
         new NewEvent<>(
-            id, json.get("type").textValue(), payload, metadata(json, payload), tags(json));
+            eventId,
+            json.get("type").textValue(),
+            payload,
+            eventId.equals(id) ? metadata : metadata.with(CloudEventWriter.ID, id),
+            tags(json));
     options.limits().check(streamId, event, textBytes);
     return new Parsed(streamId, json.get(SOURCE).textValue(), id, event);
   }
@@ -158,6 +170,21 @@ final class CloudEventParser {
       return Json.isUnicode(json) ? json : NullNode.getInstance();
     } catch (JsonProcessingException | NumberFormatException e) {
       return NullNode.getInstance();
+    }
+  }
+
+  /** Restores the attributes that have characters which CloudEvents forbid. */
+  private void unquote(ObjectNode json) throws BrokenLineException {
+    if (json.has(CloudEventWriter.QUOTED)) {
+      for (String name : json.get(CloudEventWriter.QUOTED).asText().split(" ", -1)) {
+        JsonNode text = embedded(json.path(name));
+        if (!text.isTextual()) {
+          throw new BrokenLineException(
+              "'%s' names '%s', which is no attribute with a JSON string; remove that name"
+                  .formatted(CloudEventWriter.QUOTED, Attributes.shown(name)));
+        }
+        json.set(name, text);
+      }
     }
   }
 
@@ -243,6 +270,6 @@ final class CloudEventParser {
     ObjectNode exported =
         Reimport.exported(payload, EventMetadata.empty().with(name, entry), Set.of(), 0);
     return exported.has(CloudEventWriter.METADATA)
-        && (!name.equals(SOURCE) || attribute.equals(exported.path(SOURCE).textValue()));
+        && (!name.equals(SOURCE) || ExportedIds.isOwnSource(attribute.toString()));
   }
 }

@@ -101,7 +101,8 @@ public final class CloudEventReader implements AutoCloseable {
       return new LogEntry.Broken(
           place, piece.bytes(), String.valueOf(e.getMessage()), e.streamId().orElse(null));
     }
-    SeenIds.Earlier earlier = ids.add(parsed.streamId(), parsed.source(), parsed.id(), place);
+    String identity = parsed.source() + " " + parsed.id();
+    SeenIds.Earlier earlier = ids.add(parsed.streamId(), identity, parsed.eventId(), place);
     if (earlier.duplicateOf() != null) {
       String reason =
           "a duplicate: %s has the same 'source' and 'id' in the same stream"

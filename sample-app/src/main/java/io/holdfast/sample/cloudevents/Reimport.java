@@ -30,9 +30,12 @@ public final class Reimport {
   private static final CloudEventWriter WRITER = new CloudEventWriter(Json.MAPPER);
   private static final JsonNode NO_DATA = TextNode.valueOf("");
 
-  /** Members that the store compares, or that the first release did not keep. */
+  /**
+   * Members that the store compares, that follow from others, or that the first release did not
+   * keep.
+   */
   private static final Set<String> IGNORED =
-      Set.of("id", Attributes.DATA, CloudEventWriter.DATA_BASE64);
+      Set.of("id", Attributes.DATA, CloudEventWriter.DATA_BASE64, CloudEventWriter.QUOTED);
 
   private static final Comparator<JsonNode> BY_VALUE =
       (one, other) ->
@@ -81,6 +84,8 @@ public final class Reimport {
   private static boolean isSame(String name, JsonNode one, JsonNode other) {
     if (one.isMissingNode() || other.isMissingNode()) {
       return false;
+    } else if (name.equals(Attributes.SOURCE) && ExportedIds.isOwnSource(one.asText())) {
+      return ExportedIds.isOwnSource(other.asText());
     } else if (name.equals(TIME)) {
       return Times.areSame(one.asText(), other.asText());
     } else if (name.equals(CloudEventWriter.METADATA)) {
@@ -105,7 +110,7 @@ public final class Reimport {
     NewEvent<JsonNode> former =
         new NewEvent<>(
             event.metadata().entries().get(CloudEventWriter.ID) instanceof String id
-                ? id
+                ? ExportedIds.eventId(id)
                 : event.id(),
             event.type(),
             unsigned(event.payload()),

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * from the heap to a temporary file. Not thread-safe.
  *
  * <p>The first event with an id in a stream has the hash of both as its key. Later ones have the
- * hash of stream, id and source. The other hash is the check, so a duplicate agrees in 128 bits.
+ * hash of stream, id and identity. The other hash is the check, so a duplicate agrees in 128 bits.
  */
 final class SeenIds implements Closeable {
   /** A key, its check and a place. The place is 0 in a free slot. */
@@ -53,13 +53,17 @@ final class SeenIds implements Closeable {
     }
   }
 
-  Earlier add(String streamId, String source, String id, Place place) throws IOException {
+  /**
+   * @param identity the attributes {@code source} and {@code id}
+   * @param id the id that the event would have in the store
+   */
+  Earlier add(String streamId, String identity, String id, Place place) throws IOException {
     if (size >= 3 << (bits - 2)) {
       grow();
     }
     String name = streamId.length() + " " + id.length() + " " + streamId + id;
     long key = hash(name);
-    long check = hash(name + " " + source);
+    long check = hash(name + " " + identity);
     int slot = find(key);
     boolean hasId = !isFree(slot);
     if (hasId && slots.get(slot + 1) != check) {

@@ -3,8 +3,10 @@ package io.holdfast.sample.http;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.sample.metrics.NodeMetrics;
+import io.holdfast.sample.orders.OrderExpiry;
 import io.holdfast.sample.orders.OrderView;
 import io.holdfast.sample.orders.Orders;
+import io.holdfast.workflows.WorkflowMetrics;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -65,11 +67,14 @@ public final class Api extends Responder {
     this.latest = new LatestEvents(feed);
     this.related = new RelatedEvents(store, feed);
     OrderView view = OrderView.start(system, store);
-    this.orders = new OrderRoutes(Orders.start(system), view, bodies);
-    this.subscriptions = new SubscriptionRoutes(system, List.of(view.subscription()), bodies);
+    OrderExpiry expiry = OrderExpiry.start(system);
+    this.orders = new OrderRoutes(Orders.start(system), view, expiry, bodies);
+    this.subscriptions =
+        new SubscriptionRoutes(system, List.of(view.subscription(), expiry.subscription()), bodies);
     EventStreams eventStreams = new EventStreams(settings);
     this.live = new LiveRoutes(store, eventStreams);
     this.metrics = NodeMetrics.start(system);
+    WorkflowMetrics.of(expiry.workflows()).bindTo(metrics.registry());
     this.cluster = new ClusterRoutes(system, directory, bodies, plot, eventStreams, settings);
   }
 

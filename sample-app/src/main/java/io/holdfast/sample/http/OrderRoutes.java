@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.RejectedException;
-import io.holdfast.eventstore.decider.Decided;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.sample.common.Stages;
 import io.holdfast.sample.orders.OrderCommand;
-import io.holdfast.sample.orders.OrderEvent;
+import io.holdfast.sample.orders.OrderExpiry;
 import io.holdfast.sample.orders.OrderJson;
 import io.holdfast.sample.orders.OrderRefusedException;
 import io.holdfast.sample.orders.OrderRow;
@@ -18,8 +18,10 @@ import io.holdfast.sample.orders.OrderState;
 import io.holdfast.sample.orders.OrderView;
 import io.holdfast.sample.orders.Orders;
 import io.holdfast.serialization.SerializationException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +38,8 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class OrderRoutes extends Responder {
   private static final int DEFAULT_LIMIT = 50;
   private static final int MAX_LIMIT = 500;
+  private static final String PAY_WITHIN = "payWithinSeconds";
+  private static final int MAX_PAY_WITHIN_SECONDS = 365 * 24 * 3_600;
   private static final Map<String, Class<? extends OrderCommand>> COMMANDS =
       Map.of(
           "place", OrderCommand.Place.class,
@@ -46,11 +50,13 @@ final class OrderRoutes extends Responder {
 
   private final Orders orders;
   private final OrderView view;
+  private final OrderExpiry expiry;
   private final Bodies bodies;
 
-  OrderRoutes(Orders orders, OrderView view, Bodies bodies) {
+  OrderRoutes(Orders orders, OrderView view, OrderExpiry expiry, Bodies bodies) {
     this.orders = orders;
     this.view = view;
+    this.expiry = expiry;
     this.bodies = bodies;
   }
 
@@ -65,6 +71,9 @@ final class OrderRoutes extends Responder {
                     pathEnd(() -> get(() -> answer(request -> order(id, request), "minVersion"))),
                     path(
                         "state", () -> get(() -> answer(request -> state(id, request), "version"))),
+                    path(
+                        "place",
+                        () -> post(() -> answer(request -> place(id, request), PAY_WITHIN))),
                     path(
                         PathMatchers.segment(),
                         command ->
@@ -136,12 +145,50 @@ final class OrderRoutes extends Responder {
     long version =
         new Parameters(request).number("version", 0, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
     return readable(id, orders.at(id, version))
-        .thenApply(
-            order ->
-                Answers.ifNew(
-                    request,
-                    order.version(),
-                    () -> Answers.ok(json(id, order.version(), order.state()))));
+        .thenCompose(
+            order -> {
+              ObjectNode json = json(id, order.version(), order.state());
+              return payBy(id, order.state())
+                  .thenApply(
+                      payBy -> {
+                        payBy.ifPresent(time -> json.put("payBy", time.toString()));
+                        return Answers.ifNew(request, order.version(), () -> Answers.ok(json));
+                      });
+            });
+  }
+
+  private CompletionStage<Optional<Instant>> payBy(String id, OrderState state) {
+    return state.status() == OrderState.Status.PLACED
+        ? expiry.payBy(id)
+        : CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  private CompletionStage<HttpResponse> place(String id, HttpRequest request) {
+    OptionalLong seconds = new Parameters(request).number(PAY_WITHIN, 1, MAX_PAY_WITHIN_SECONDS);
+    if (seconds.isEmpty()) {
+      return handle(id, "place", request);
+    }
+    checkId(id);
+    if (!OrderExpiry.takes(id)) {
+      throw Problem.badRequest(
+              "with %s, the id of an order has at most %s characters and no |; choose another one"
+                  .formatted(PAY_WITHIN, OrderExpiry.MAX_ID_LENGTH))
+          .with("value", id);
+    }
+    Preconditions.requireNone(request);
+    return bodies.withJson(
+        request,
+        body -> {
+          OrderCommand.Place place = (OrderCommand.Place) command("place", body);
+          return readable(id, orders.place(id, place, (int) seconds.getAsLong()))
+              .thenApply(
+                  placed -> {
+                    ObjectNode json = json(id, placed.stored().currentVersion(), placed.state());
+                    json.put("payBy", placed.payBy().toString());
+                    return decided(
+                        json, placed.stored().currentVersion(), placed.stored().events());
+                  });
+        });
   }
 
   private CompletionStage<HttpResponse> handle(String id, String command, HttpRequest request) {
@@ -151,7 +198,12 @@ final class OrderRoutes extends Responder {
         request,
         body ->
             readable(id, orders.handle(id, command(command, body)))
-                .thenApply(OrderRoutes::decided));
+                .thenApply(
+                    done ->
+                        decided(
+                            json(id, done.version(), done.state()),
+                            done.version(),
+                            done.events())));
   }
 
   private static OrderCommand command(String name, byte[] body) {
@@ -168,12 +220,11 @@ final class OrderRoutes extends Responder {
     }
   }
 
-  private static HttpResponse decided(Decided<OrderState, OrderEvent> decided) {
-    String id = decided.events().isEmpty() ? "" : decided.events().get(0).streamId();
-    ObjectNode json = json(id, decided.version(), decided.state());
-    ArrayNode events = json.putArray("events");
-    decided.events().forEach(event -> events.add(EventJson.write(event)));
-    return Answers.at(decided.version(), Answers.json(201, json));
+  private static HttpResponse decided(
+      ObjectNode order, long version, List<? extends StreamDomainEvent<?>> stored) {
+    ArrayNode events = order.putArray("events");
+    stored.forEach(event -> events.add(EventJson.write(event)));
+    return Answers.at(version, Answers.json(201, order));
   }
 
   private static ObjectNode json(String id, long version, OrderState state) {

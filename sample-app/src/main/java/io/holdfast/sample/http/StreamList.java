@@ -4,6 +4,7 @@ package io.holdfast.sample.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.query.HoldfastReadJournal;
+import io.holdfast.sample.orders.OrderExpiry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,9 +79,14 @@ final class StreamList extends Responder {
     }
   }
 
-  /** All streams whose ids begin with the prefix. */
+  /**
+   * All streams whose ids begin with the prefix. Those of {@link OrderExpiry} count only if the
+   * prefix names their type, because an import of them would cancel orders.
+   */
   Source<String, NotUsed> all(String prefix) {
-    return journal.currentPersistenceIds().filter(id -> id.startsWith(prefix));
+    return journal
+        .currentPersistenceIds()
+        .filter(id -> id.startsWith(prefix) && (OrderExpiry.owns(prefix) || !OrderExpiry.owns(id)));
   }
 
   private CompletionStage<HttpResponse> page(HttpRequest request) {

@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.typesafe.config.ConfigRenderOptions;
+import io.holdfast.cassandra.SessionSetup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ public final class DriverSession {
     CompletionStage<CqlSession> opening;
     try {
       opening =
-          CqlSession.builder()
+          SessionSetup.sessionBuilder()
               .withConfigLoader(DriverConfigLoader.fromString(settings))
               .buildAsync();
     } catch (RuntimeException e) {

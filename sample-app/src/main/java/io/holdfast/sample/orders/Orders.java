@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.orders;
 
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.serialization.JsonEventSerializer;
+import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -28,11 +32,13 @@ public final class Orders {
   private final EventStore store;
   private final Order rules = new Order();
   private final CommandService<OrderCommand, OrderState, OrderEvent> service;
+  private final CommandService<PaymentTerm, Boolean, PaymentTerm> terms;
 
   private Orders(ActorSystem<?> system, EventStore store) {
     this.system = system;
     this.store = store;
     this.service = CommandService.of(store, rules, OrderEvent.class);
+    this.terms = CommandService.of(store, new PaymentTerm.Once(), PaymentTerm.class);
   }
 
   public static Orders start(ActorSystem<?> system) {
@@ -41,6 +47,7 @@ public final class Orders {
             .strict()
             .mapper(OrderJson.MAPPER)
             .register(OrderEvent.class)
+            .register(PaymentTerm.class)
             .build();
     return new Orders(system, EventStore.builder(system).serializer(serializer).start());
   }
@@ -60,6 +67,34 @@ public final class Orders {
       String orderId, OrderCommand command) {
     return service.handle(orderId, command);
   }
+
+  /**
+   * Places an order that {@link OrderExpiry} cancels unless it is paid in time. The order and its
+   * term are stored in one transaction.
+   *
+   * @param orderId one that {@link OrderExpiry#takes}
+   * @return fails like {@link #handle}
+   */
+  public CompletionStage<Placed> place(
+      String orderId, OrderCommand.Place place, int payWithinSeconds) {
+    String termId = PaymentTerm.streamId(orderId);
+    return service
+        .command(orderId, place)
+        .and(terms.command(termId, new PaymentTerm(payWithinSeconds)))
+        .handle()
+        .thenApply(
+            both -> {
+              StreamDomainEvent<?> term =
+                  requireNonNull(both.streams().get(termId)).events().get(0);
+              return new Placed(
+                  requireNonNull(both.streams().get(orderId)),
+                  (OrderState) both.state().get(0),
+                  PaymentTerm.end(term).orElseThrow());
+            });
+  }
+
+  /** An order that was placed with a term. */
+  public record Placed(AppendBatchResult stored, OrderState state, Instant payBy) {}
 
   /**
    * The state of an order at an earlier version.

@@ -223,6 +223,8 @@ class CloudEventParserTest {
         "'dataschema':''",
         "'data_base64':5",
         "'data_base64':'!'",
+        "'holdfastquoted':'type'",
+        "'holdfastquoted':'none'",
         "'holdfastmetadata':'null'",
         "'holdfastmetadata':'x'"
       })

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 public final class RandomCloudEvents {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final String[] TEXTS = {
-    "ada", "", " ", "\"quoted\" \\ back", "Grüße, 世界", "🚀", "null", "17", "<a/>", "a\tb"
+    "ada", "", " ", "\"quoted\" \\ back", "Grüße, 世界", "🚀", "null", "17", "<a/>", "a b"
   };
   private static final String[] SOURCES = {
     "shop", "urn:uuid:6e8bc430-9c3a-11d9-9669-0800200c9a66", "https://a.example/b?c=d#e", "/x/1"

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiCluster {
   public static final String TOKEN = "a token for tests";
+  static final String EXPIRY = "/api/subscriptions/OrderExpiry.process";
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static @Nullable ApiCluster shared;
@@ -137,6 +138,25 @@ public final class ApiCluster {
       action.run();
     } finally {
       toCassandra.release();
+    }
+  }
+
+  /** Runs an action, and gives the orders that it places their deadlines only afterwards. */
+  public void whileNoOrderExpires(Runnable action) {
+    assertThat(post(0, EXPIRY + "/pause", "{}").status()).isEqualTo(200);
+    try {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          get(0, "/api/subscriptions")
+                              .json()
+                              .at("/subscriptions/1/instances")
+                              .findValuesAsText("state"))
+                      .containsOnly("PAUSED"));
+      action.run();
+    } finally {
+      assertThat(post(0, EXPIRY + "/resume", "{}").status()).isEqualTo(200);
     }
   }
 

@@ -591,8 +591,8 @@ class ApiTest {
       assertThat(api.get(0, "/api/streams?after=" + encoded).status()).isEqualTo(200);
       assertThat(api.send(api.request(1, stream).method("HEAD", BodyPublishers.noBody())).status())
           .isEqualTo(200);
-      assertThat(api.get(1, "/api/export?prefix=" + encoded).json().path("subject").asText())
-          .isEqualTo(stored);
+      String quoted = api.get(1, "/api/export?prefix=" + encoded).json().path("subject").asText();
+      assertThat(ApiJson.MAPPER.readValue(quoted, String.class)).isEqualTo(stored);
       try (BufferedReader live = live(1, stream + "/events", "")) {
         assertThat(nextStreamId(live)).isEqualTo(stored);
       }

@@ -8,6 +8,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.testkit.InMemoryEventStore;
+import io.holdfast.workflows.ProcessManager;
+import io.holdfast.workflows.WorkflowEvent;
+import io.holdfast.workflows.WorkflowMetrics;
+import io.holdfast.workflows.Workflows;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +52,11 @@ class DashboardAndAlertsTest {
   static void scrape() {
     NodeMetrics metrics = NodeMetrics.start(SYSTEM);
     Measurements.get(SYSTEM).subscription("holdfast", "orders");
+    Workflows workflows =
+        Workflows.builder(SYSTEM, InMemoryEventStore.create(WorkflowEvent.class))
+            .run(ProcessManager.named("Expiry"))
+            .start();
+    WorkflowMetrics.of(workflows).bindTo(metrics.registry());
     System.gc();
     await().until(() -> metrics.scrape().contains("jvm_gc_pause_seconds"));
     scraped = metrics.scrape().lines().filter(line -> !line.startsWith("#")).toList();

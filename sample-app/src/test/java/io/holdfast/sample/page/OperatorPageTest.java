@@ -159,7 +159,7 @@ class OperatorPageTest extends PageFixture {
   @Test
   void showsHowFarEachInstanceIsBehind() {
     show("/subscriptions");
-    String behind = "main .subscription figure:first-child ";
+    String behind = "main [aria-label=sample-orders] figure:first-child ";
     tab.until("document.querySelectorAll('" + behind + ".series').length === 4");
     assertThat(tab.text("main .subscription tbody td")).isEqualTo("0");
     assertThat(tab.text(behind + ".legend")).contains("instance 0").doesNotContain("instance 4");
@@ -188,7 +188,7 @@ class OperatorPageTest extends PageFixture {
 
   private static void untilAllInstancesAre(String state) {
     tab.until(
-        "[...document.querySelectorAll('main .subscription tbody .tag')].every(e => e.textContent === '%s')"
+        "[...document.querySelectorAll('main [aria-label=sample-orders] tbody .tag')].every(e => e.textContent === '%s')"
             .formatted(state));
   }
 

@@ -326,13 +326,17 @@ class PageTest extends PageFixture {
     show("/orders");
     tab.until("document.querySelector('main .empty, main table')");
     tab.press("n");
+    tab.fill("dialog [name=payWithinSeconds]", "3600");
     tab.clickButton("Place order");
     tab.untilText("main .head", "version 1");
+    tab.untilText("main .expiry [role=timer]", " min ");
+    picture("order-unpaid", 640);
 
     tab.clickButton("Ship");
     tab.untilText("main .note", "Refused: an order that is PLACED cannot be shipped");
     tab.clickButton("Pay");
     tab.untilText("main .head", "version 2");
+    assertThat(tab.count("main .expiry")).isZero();
     for (int version = 3; version <= 5; version++) {
       tab.click("main .items button.main");
       tab.untilText("main .head", "version " + version);
@@ -357,6 +361,23 @@ class PageTest extends PageFixture {
     tab.untilText("main table", "Ada Lovelace");
     tab.untilText("main .head", "sorted by id");
     assertThat(tab.text("main thead")).contains("Version", "Last recorded");
+  }
+
+  @Test
+  void showsAnUnpaidOrderCancelledWithoutAReload() {
+    show("/orders");
+    tab.until("document.querySelector('main .empty, main table')");
+    api.whileNoOrderExpires(
+        () -> {
+          tab.press("n");
+          tab.fill("dialog [name=payWithinSeconds]", "1");
+          tab.clickButton("Place order");
+          tab.untilText("main .expiry", "this order expires at");
+        });
+
+    tab.untilText("main .expiry", "not paid in time");
+    tab.untilText("main .head", "version 2");
+    picture("order-expired", 640);
   }
 
   @Test

@@ -5,30 +5,44 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The part of a page that a program writes, between two marks. */
+/** A part of a page that a program writes, between two marks. */
 public final class GeneratedPart {
-  private static final String BEGIN = "<!-- figures: begin -->\n";
-  private static final String END = "<!-- figures: end -->\n";
+  /** The main results. */
+  public static final GeneratedPart FIGURES = new GeneratedPart("figures");
 
-  private GeneratedPart() {}
+  /** The results of the busy stream. */
+  public static final GeneratedPart BUSY = new GeneratedPart("busy");
+
+  private final String beginMark;
+  private final String endMark;
+
+  private GeneratedPart(String name) {
+    beginMark = "<!-- " + name + ": begin -->\n";
+    endMark = "<!-- " + name + ": end -->\n";
+  }
+
+  /** Whether the page has the first mark of this part. */
+  public boolean isIn(Path page) throws IOException {
+    return Files.readString(page).contains(beginMark);
+  }
 
   /**
    * Replaces the generated part.
    *
    * @throws IllegalArgumentException if the page lacks a mark
    */
-  public static void replace(Path page, String text) throws IOException {
+  public void replace(Path page, String text) throws IOException {
     Files.writeString(page, replaced(Files.readString(page), text));
   }
 
-  static String replaced(String page, String text) {
-    int begin = page.indexOf(BEGIN);
-    int end = page.indexOf(END, Math.max(begin, 0));
+  String replaced(String page, String text) {
+    int begin = page.indexOf(beginMark);
+    int end = page.indexOf(endMark, Math.max(begin, 0));
     if (begin < 0 || end < 0) {
       throw new IllegalArgumentException(
           "the page needs a line '%s' and, after it, a line '%s'"
-              .formatted(BEGIN.strip(), END.strip()));
+              .formatted(beginMark.strip(), endMark.strip()));
     }
-    return page.substring(0, begin + BEGIN.length()) + text + page.substring(end);
+    return page.substring(0, begin + beginMark.length()) + text + page.substring(end);
   }
 }

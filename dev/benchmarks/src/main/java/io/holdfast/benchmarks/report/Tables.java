@@ -109,9 +109,11 @@ public final class Tables {
   }
 
   private static String ratio(List<Double> values, List<Double> base) {
-    return values.isEmpty() || values.size() != base.size()
-        ? ""
-        : String.format(Locale.ROOT, "%.2f", Statistics.ratio(values, base));
+    if (values.isEmpty() || values.size() != base.size()) {
+      return "";
+    }
+    double ratio = Statistics.ratio(values, base);
+    return Double.isFinite(ratio) ? String.format(Locale.ROOT, "%.2f", ratio) : "";
   }
 
   /** Rounds a value to its reliable digits. */

@@ -10,16 +10,16 @@ class GeneratedPartTest {
   @Test
   void replacesWhatIsBetweenTheMarks() {
     String page = "above\n<!-- figures: begin -->\nold\n<!-- figures: end -->\nbelow\n";
-    String replaced = GeneratedPart.replaced(page, "new\n");
+    String replaced = GeneratedPart.FIGURES.replaced(page, "new\n");
 
     assertThat(replaced)
         .isEqualTo("above\n<!-- figures: begin -->\nnew\n<!-- figures: end -->\nbelow\n");
-    assertThat(GeneratedPart.replaced(replaced, "old\n")).isEqualTo(page);
+    assertThat(GeneratedPart.FIGURES.replaced(replaced, "old\n")).isEqualTo(page);
   }
 
   @Test
   void refusesAPageWithoutMarks() {
-    assertThatThrownBy(() -> GeneratedPart.replaced("<!-- figures: begin -->\n", "new\n"))
+    assertThatThrownBy(() -> GeneratedPart.FIGURES.replaced("<!-- figures: begin -->\n", "new\n"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("<!-- figures: end -->");
   }

@@ -132,7 +132,12 @@ public final class AppMain {
   }
 
   private void startStore() {
-    EventStore started = EventStore.builder(system).clock(clock).idGenerator(ids).start();
+    EventStore started =
+        EventStore.builder(system)
+            .serializer(Sales.serializer())
+            .clock(clock)
+            .idGenerator(ids)
+            .start();
     store = started;
     operations =
         new StoreOperations(started, ids, DurableConsumers.start(system, started, deliveries));

@@ -6,6 +6,7 @@ import io.holdfast.eventstore.NewEvent;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -35,8 +36,10 @@ public final class DrawnIds implements IdGenerator {
     return result;
   }
 
+  /** The events of commands get random ids: the history knows them by their payloads. */
   @Override
   public String nextId() {
-    return next.get().remove();
+    String id = next.get().poll();
+    return id == null ? UUID.randomUUID().toString() : id;
   }
 }

@@ -43,6 +43,7 @@ final class StoreOperations {
   private final EventStore store;
   private final DrawnIds ids;
   private final DurableSubscription subscription;
+  private final Sales sales;
 
   /**
    * On one store.
@@ -53,6 +54,7 @@ final class StoreOperations {
     this.store = store;
     this.ids = ids;
     this.subscription = subscription;
+    this.sales = new Sales(store);
   }
 
   /** Never fails. */
@@ -103,6 +105,10 @@ final class StoreOperations {
       return Transfers.append(store, ids, all);
     } else if (operation instanceof Operation.GetBalance balance) {
       return Transfers.balance(store, balance.stream());
+    } else if (operation instanceof Operation.Command command) {
+      return sales.handle(command);
+    } else if (operation instanceof Operation.ReadLedger read) {
+      return sales.ledger(read.stream());
     } else if (operation instanceof Operation.AppendUnless append) {
       return append(
           append,

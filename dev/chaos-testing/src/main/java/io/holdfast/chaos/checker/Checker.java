@@ -35,8 +35,13 @@ public final class Checker {
         continue;
       }
       StreamModel model = new StreamModel(stream, history.faults());
-      check(model, history, catchUps);
-      appendsToSeveral.add(model);
+      if (stream.isStock()) {
+        new CommandCheck(model).check();
+      } else {
+        check(model, history);
+        appendsToSeveral.add(model);
+      }
+      checkConsumers(model, history, catchUps);
       violations.addAll(model.findings.all());
     }
     violations.addAll(appendsToSeveral.check());
@@ -45,7 +50,7 @@ public final class Checker {
     return Report.of(history, violations);
   }
 
-  private static void check(StreamModel model, RecordedHistory history, List<Op> catchUps) {
+  private static void check(StreamModel model, RecordedHistory history) {
     OrderCheck order = new OrderCheck(model);
     order.putTogether();
     List<Answer> answers = Answers.of(model);
@@ -57,6 +62,10 @@ public final class Checker {
     new ChangeCheck(model).check();
     new QueryCheck(model).check();
     ObservationCheck.checkErasures(history, model);
+  }
+
+  private static void checkConsumers(
+      StreamModel model, RecordedHistory history, List<Op> catchUps) {
     for (Consumer consumer : history.consumers()) {
       if (consumer.wants(model.history().id())) {
         new DeliveryCheck(model, consumer).check();

@@ -3,10 +3,14 @@ package io.holdfast.chaos.checker;
 
 import io.holdfast.chaos.history.Observation;
 import io.holdfast.chaos.history.Operation;
+import io.holdfast.chaos.history.Outcome;
+import io.holdfast.chaos.history.Result;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Counts how often a run has reached the situations that need time or luck. */
 public final class Coverage {
@@ -53,11 +57,33 @@ public final class Coverage {
             .filter(op -> op.operation() instanceof Operation.PutState && op.result() != null)
             .count());
     counts.put(
+        "commands refused",
+        history.operations().filter(op -> op.result() instanceof Result.SoldOut).count());
+    counts.put(
+        "commands accepted after unknown",
+        history.streams().stream().mapToLong(Coverage::acceptedAfterUnknown).sum());
+    counts.put(
         "rolling restarts finished", history.observed(Observation.RollingRestart.class).count());
     counts.put(
         "orderly stops",
         history.observed(Observation.Stop.class).filter(Observation.Stop::inTime).count());
     return counts;
+  }
+
+  /** The commands of which one call had an unknown outcome, and another one was accepted. */
+  private static long acceptedAfterUnknown(StreamHistory stream) {
+    Set<String> unknown = new HashSet<>();
+    Set<String> accepted = new HashSet<>();
+    for (Op op : stream.ops()) {
+      if (op.operation() instanceof Operation.Command command) {
+        if (op.outcome() instanceof Outcome.Unknown) {
+          unknown.add(command.id());
+        } else if (op.result() instanceof Result.Accepted) {
+          accepted.add(command.id());
+        }
+      }
+    }
+    return unknown.stream().filter(accepted::contains).count();
   }
 
   /** From how many different offsets it went on. */

@@ -88,6 +88,7 @@ public record Op(
   /** Whether it reads the stream after all else is over. */
   boolean isLastRead() {
     return (operation instanceof Operation.Read read && read.last())
+        || operation instanceof Operation.ReadLedger
         || (operation instanceof Operation.GetState get && get.last());
   }
 

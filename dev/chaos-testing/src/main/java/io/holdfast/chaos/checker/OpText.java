@@ -64,6 +64,16 @@ final class OpText {
       return "store '%s' as revision %s".formatted(put.value(), put.revision());
     } else if (operation instanceof Operation.GetState) {
       return "read state";
+    } else if (operation instanceof Operation.Command command) {
+      return "%s%s %s, %s × %s"
+          .formatted(
+              command.tries() ? "tryHandle" : "handle",
+              command.once() ? "Once" : "",
+              command.id(),
+              command.events(),
+              command.change());
+    } else if (operation instanceof Operation.ReadLedger) {
+      return "last read";
     }
     return "recover";
   }
@@ -117,6 +127,12 @@ final class OpText {
       return "stored";
     } else if (result instanceof Result.State state) {
       return "'%s' at revision %s".formatted(state.value(), state.revision());
+    } else if (result instanceof Result.Accepted accepted) {
+      return "accepted at version %s, with %s".formatted(accepted.version(), accepted.stock());
+    } else if (result instanceof Result.SoldOut refusal) {
+      return "refused with " + refusal.stock();
+    } else if (result instanceof Result.Ledger ledger) {
+      return ledger.entries().size() + " events";
     }
     Result.Recovered recovered = (Result.Recovered) result;
     return "recovered to %s%s: %s"

@@ -52,6 +52,7 @@ public final class StreamHistory {
             op ->
                 op.isLastRead()
                     && (op.result() instanceof Result.State
+                        || op.result() instanceof Result.Ledger
                         || (op.result() instanceof Result.Events page
                             && page.continueFrom() == 0)));
   }
@@ -63,6 +64,11 @@ public final class StreamHistory {
         .max(Comparator.comparingLong(Op::invokedAt))
         .filter(op -> op.result() == null)
         .isPresent();
+  }
+
+  /** Whether commands write the stream. */
+  boolean isStock() {
+    return ops.stream().anyMatch(op -> op.operation() instanceof Operation.OnStock);
   }
 
   /** Whether the id is that of a durable state. */

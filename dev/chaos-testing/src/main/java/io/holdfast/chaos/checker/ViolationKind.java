@@ -21,6 +21,8 @@ public enum ViolationKind {
   FUTURE_READ("An event was seen before its append was invoked."),
   REORDERED("An append stands after one that was invoked only when it had completed."),
   EXPECTATION_BROKEN("An append has succeeded, and the stream was not as it expected."),
+  WRONG_STATE("A command was decided on another state than the one before its events."),
+  REFUSED_WITHOUT_CAUSE("A command was refused, and no state during the call explains that."),
   UNEXPLAINED_CONFLICT("A conflict was told, and at no moment of the call there was one."),
   UNEXPLAINED_REFUSAL("An append was refused because the stream is closed, and it was not."),
   UNEXPLAINED_ANSWER("At no moment the stream was as the answer says."),

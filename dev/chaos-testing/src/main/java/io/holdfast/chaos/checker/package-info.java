@@ -21,8 +21,8 @@
  * delivery has shown was seen, and every linearizable answer to a later query has it. An operation
  * that was answered has no effect afterwards, unless its outcome is unknown.
  *
- * <p>Durable states have {@code StateCheck}, finite reads {@code RebuildCheck}, and the run's looks
- * at tables and processes {@code ObservationCheck}.
+ * <p>Durable states have {@code StateCheck}, commands {@code CommandCheck}, finite reads {@code
+ * RebuildCheck}, and the run's looks at tables and processes {@code ObservationCheck}.
  *
  * <p>It raises no false alarm, so where a history does not tell, it believes the store. Not checked
  * are:
@@ -36,6 +36,7 @@
  *   <li>how old an owner's answer is;
  *   <li>whether the moments of answers that say several things suit each other as well, where each
  *       has one for itself (see {@code MomentCheck});
+ *   <li>whether a rebuild or a wait for a consumer includes the commands acknowledged before it;
  *   <li>limits by age, which histories cannot record.
  * </ul>
  *

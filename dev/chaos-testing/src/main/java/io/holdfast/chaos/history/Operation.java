@@ -33,7 +33,9 @@ import java.util.List;
   @JsonSubTypes.Type(value = Operation.AwaitCaughtUp.class, name = "awaitCaughtUp"),
   @JsonSubTypes.Type(value = Operation.DeleteEvents.class, name = "deleteEvents"),
   @JsonSubTypes.Type(value = Operation.PutState.class, name = "putState"),
-  @JsonSubTypes.Type(value = Operation.GetState.class, name = "getState")
+  @JsonSubTypes.Type(value = Operation.GetState.class, name = "getState"),
+  @JsonSubTypes.Type(value = Operation.Command.class, name = "command"),
+  @JsonSubTypes.Type(value = Operation.ReadLedger.class, name = "readLedger")
 })
 public sealed interface Operation {
   /** The stream's id, or the persistent actor's; of several streams the first one's. */
@@ -62,6 +64,10 @@ public sealed interface Operation {
       return result instanceof Result.Stored;
     } else if (this instanceof GetState) {
       return result instanceof Result.State;
+    } else if (this instanceof Command) {
+      return result instanceof Result.Accepted || result instanceof Result.SoldOut;
+    } else if (this instanceof ReadLedger) {
+      return result instanceof Result.Ledger;
     }
     return result instanceof Result.Info;
   }
@@ -320,6 +326,36 @@ public sealed interface Operation {
    */
   record DeleteEvents(String stream, long to, long keptMillis) implements Operation {
     public DeleteEvents {
+      requireNonNull(stream, "stream");
+    }
+  }
+
+  /** An operation on the stream of a {@link Stock}. Only a {@link Query} uses that stream, too. */
+  sealed interface OnStock extends Operation {}
+
+  /**
+   * Lets a decider change a stock. Answered by {@link Result.Accepted} or {@link Result.SoldOut}.
+   *
+   * @param id unique in the history; only the calls of one command share it
+   * @param change how much each of its events adds to the stock
+   * @param once whether the service is told the id. Otherwise the command has only one call
+   * @param tries whether the service is asked for a refusal as a value, instead of an exception
+   */
+  record Command(String stream, String id, long change, int events, boolean once, boolean tries)
+      implements OnStock {
+    public Command {
+      requireNonNull(stream, "stream");
+      requireNonNull(id, "id");
+      if (events < 1) {
+        throw new IllegalArgumentException(
+            "command '%s' has %s events; it needs at least 1".formatted(id, events));
+      }
+    }
+  }
+
+  /** Reads all events of a stock, after all else is over. Answered by {@link Result.Ledger}. */
+  record ReadLedger(String stream) implements OnStock {
+    public ReadLedger {
       requireNonNull(stream, "stream");
     }
   }

@@ -18,7 +18,10 @@ import java.util.List;
   @JsonSubTypes.Type(value = Result.Balance.class, name = "balance"),
   @JsonSubTypes.Type(value = Result.Handled.class, name = "handled"),
   @JsonSubTypes.Type(value = Result.Stored.class, name = "stored"),
-  @JsonSubTypes.Type(value = Result.State.class, name = "state")
+  @JsonSubTypes.Type(value = Result.State.class, name = "state"),
+  @JsonSubTypes.Type(value = Result.Accepted.class, name = "accepted"),
+  @JsonSubTypes.Type(value = Result.SoldOut.class, name = "soldOut"),
+  @JsonSubTypes.Type(value = Result.Ledger.class, name = "ledger")
 })
 public sealed interface Result {
   /**
@@ -98,4 +101,26 @@ public sealed interface Result {
    * @param value empty if there is none
    */
   record State(long revision, String value) implements Result {}
+
+  /**
+   * The events of a command are stored, by this call or by another one with its id.
+   *
+   * @param version of the last of them
+   * @param stock the state after them; for a repeated command, possibly a later one
+   */
+  record Accepted(List<Stock.Entry> entries, long version, Stock stock) implements Result {
+    public Accepted {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /** The decider has refused a command on this state. */
+  record SoldOut(Stock stock) implements Result {}
+
+  /** All events of a stock. */
+  record Ledger(List<Stock.Entry> entries) implements Result {
+    public Ledger {
+      entries = List.copyOf(entries);
+    }
+  }
 }

@@ -1,21 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.chaos.page;
 
-import static java.util.stream.Collectors.joining;
-
-import io.holdfast.chaos.page.RunResult.FaultTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
-/** The total of all runs, and the waits of the latest ones, as parts of a page. */
+/** The total of all runs, and the planted bugs that they found, as parts of a page. */
 public final class ReliabilityPage {
   private final List<RunResult> runs;
   private final List<RunResult> planted;
@@ -27,30 +21,15 @@ public final class ReliabilityPage {
    * @param bugs all that can be planted
    */
   public ReliabilityPage(List<RunResult> results, List<String> bugs) {
-    List<RunResult> sorted = new ArrayList<>(results);
-    sorted.sort(Comparator.comparing(RunResult::startedAt));
-    this.runs = sorted.stream().filter(run -> !run.hasBug()).toList();
-    this.planted = sorted.stream().filter(RunResult::hasBug).toList();
+    this.runs = results.stream().filter(run -> !run.hasBug()).toList();
+    this.planted = results.stream().filter(RunResult::hasBug).toList();
     this.bugs = List.copyOf(bugs);
   }
 
-  /**
-   * Replaces the page's parts between their marks, and writes a drawing of the last run into {@code
-   * images}.
-   */
+  /** Replaces the page's parts between their marks. */
   public void write(Path page) throws IOException {
-    List<RunResult> current = current();
     String text = replace(Files.readString(page), "runs", total());
-    // A page of an earlier build has no place for them.
-    if (text.contains("<!-- waits: begin -->")) {
-      text = replace(text, "waits", waits(current));
-    }
     Files.writeString(page, replace(text, "planted bugs", plantedBugs()));
-    if (!current.isEmpty()) {
-      Path images = Files.createDirectories(page.resolveSibling("images"));
-      Files.writeString(
-          images.resolve("reliability-run.svg"), Plot.svg(current.get(current.size() - 1)));
-    }
   }
 
   private static String replace(String text, String name, String part) {
@@ -91,73 +70,6 @@ public final class ReliabilityPage {
             number(sum(runs, run -> run.acknowledgedPerSecond().stream().mapToLong(n -> n).sum())),
             some(sum(runs, run -> run.faultTimes().size()), "fault"),
             violations(runs));
-  }
-
-  /**
-   * The last day's runs that have measured waits with the usual settings. A day without a measured
-   * kill does not replace one with it: a run may have spent its time on scheduled steps.
-   */
-  private List<RunResult> current() {
-    List<RunResult> measured =
-        runs.stream()
-            .filter(run -> !new Waits(run.faultTimes()).isEmpty())
-            .filter(run -> run.settings().getOrDefault("overrides", "").isEmpty())
-            .filter(run -> !run.setting("faults").contains("STALE_OWNERS"))
-            .toList();
-    List<RunResult> withKills = measured.stream().filter(ReliabilityPage::measuresKill).toList();
-    List<RunResult> best = withKills.isEmpty() ? measured : withKills;
-    return measured.stream()
-        .filter(run -> day(run).equals(day(best.get(best.size() - 1))))
-        .toList();
-  }
-
-  private static boolean measuresKill(RunResult run) {
-    return run.faultTimes().stream()
-        .anyMatch(fault -> fault.kind().equals("kill") && fault.affected() != null);
-  }
-
-  private static String waits(List<RunResult> current) {
-    if (current.isEmpty()) {
-      return "No kept run has measured these waits.\n";
-    }
-    RunResult last = current.get(current.size() - 1);
-    return """
-        %s
-        These figures come from %s with %s and %s (commit %s, %s). Cassandra %s and Java %s ran on %s processors for all processes (%s). The last run:
-
-        ![Acknowledged appends a second, and what was broken](images/reliability-run.svg)
-        """
-        .formatted(
-            tables(current),
-            some(current.size(), "run"),
-            some(sum(current, run -> run.faultTimes().size()), "fault"),
-            violations(current),
-            current.stream().map(run -> run.setting("commit")).distinct().collect(joining(", ")),
-            day(last),
-            last.setting("cassandra"),
-            last.setting("java"),
-            last.setting("processors"),
-            last.setting("machine"));
-  }
-
-  /** One for each load, because a claim queues behind the requests of all clients. */
-  private static String tables(List<RunResult> runs) {
-    Map<String, List<FaultTime>> byClients = new TreeMap<>();
-    for (RunResult run : runs) {
-      byClients
-          .computeIfAbsent(run.setting("streamClients"), same -> new ArrayList<>())
-          .addAll(run.faultTimes());
-    }
-    return byClients.entrySet().stream()
-        .map(
-            load ->
-                "With `--clients %s`:\n\n%s"
-                    .formatted(load.getKey(), new Waits(load.getValue()).table()))
-        .collect(joining("\n"));
-  }
-
-  private static String day(RunResult run) {
-    return run.startedAt().substring(0, 10);
   }
 
   /** Names each bug that a run has missed, or that has no run. */

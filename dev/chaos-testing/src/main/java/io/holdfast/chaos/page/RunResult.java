@@ -190,8 +190,4 @@ public record RunResult(
   boolean hasBug() {
     return !bug().equals(NO_BUG);
   }
-
-  String setting(String name) {
-    return settings.getOrDefault(name, "unknown");
-  }
 }

@@ -35,6 +35,9 @@ public final class ChaosRun {
   /** Of so many, one waits for the subscription: that makes the subscription read ahead. */
   private static final int ONE_WAITS = 100;
 
+  /** Of so many, one sends bursts of commands. */
+  private static final int ONE_COMMANDS = 100;
+
   /** How many accounts a transfer uses. */
   private static final int MOST_ACCOUNTS = 3;
 
@@ -53,6 +56,7 @@ public final class ChaosRun {
   private final Streams streams;
   private final Streams accounts;
   private final Streams schools;
+  private final Stocks stocks = new Stocks();
   private final List<String> actors = new CopyOnWriteArrayList<>();
   private final Set<String> states = ConcurrentHashMap.newKeySet();
   private final List<Client> clients = new ArrayList<>();
@@ -149,6 +153,7 @@ public final class ChaosRun {
       used.addAll(schools.used());
       progress.say("waiting until the consumers have all events that queries show");
       List<String> all = new ArrayList<>(used);
+      all.addAll(stocks.used());
       all.addAll(actors);
       consumers.awaitShown(
           FinalQueries.run(all, workload, new Random(settings.seed()), progress), progress);
@@ -158,6 +163,7 @@ public final class ChaosRun {
               .run(
                   used,
                   accounts.used(),
+                  stocks.used(),
                   actors,
                   states,
                   new Workload(applications, history, tally, new Pace()));
@@ -244,6 +250,9 @@ public final class ChaosRun {
     // Each wait for a subscription that stands still would read all events that it lacks.
     if (number % ONE_WAITS == 3 && settings.lag().isZero()) {
       return new WaitingClient(name, workload, streams, random);
+    }
+    if (number % ONE_COMMANDS == 4) {
+      return new CommandClient(name, workload, stocks, random);
     }
     return switch (number % ONE_OF_EACH) {
       case 1 -> new TransferClient(name, workload, accounts, random);

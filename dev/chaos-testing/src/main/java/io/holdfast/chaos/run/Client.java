@@ -153,6 +153,7 @@ abstract class Client implements Runnable {
         || operation instanceof Operation.GetState
         || operation instanceof Operation.Query
         || operation instanceof Operation.GetBalance
+        || operation instanceof Operation.ReadLedger
         || operation instanceof Operation.AwaitHandled
         || operation instanceof Operation.AwaitCaughtUp;
   }

@@ -55,6 +55,8 @@ final class FinalReads {
         note(read.stream(), events);
       } else if (ok.result() instanceof Result.State state) {
         last.put(read.stream(), state.revision());
+      } else if (ok.result() instanceof Result.Ledger ledger) {
+        ledger.entries().forEach(one -> last.put(read.stream(), one.event().version()));
       }
     }
   }
@@ -72,17 +74,20 @@ final class FinalReads {
    * Reads all.
    *
    * @param accounts those of the streams that have a balance
+   * @param stocks further streams, which commands have written
    * @return the last version of each stream that has events, and the revision of each state
    */
   Map<String, Long> run(
       Iterable<String> streams,
       Iterable<String> accounts,
+      Iterable<String> stocks,
       List<String> actors,
       Iterable<String> states,
       Workload workload)
       throws InterruptedException {
     streams.forEach(stream -> reads.add(Operation.Read.last(stream, 1)));
     accounts.forEach(account -> reads.add(new Operation.GetBalance(account)));
+    stocks.forEach(stock -> reads.add(new Operation.ReadLedger(stock)));
     states.forEach(state -> reads.add(new Operation.GetState(state, true)));
     for (String actor : actors) {
       reads.add(new Operation.Recover(actor));

@@ -3,7 +3,6 @@ package io.holdfast.chaos.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.chaos.page.RunResult.Affected;
 import io.holdfast.chaos.page.RunResult.FaultTime;
 import io.holdfast.chaos.page.RunResult.Found;
 import java.io.IOException;
@@ -23,9 +22,6 @@ class ReliabilityPageTest {
       <!-- runs: begin -->
       replaced
       <!-- runs: end -->
-      <!-- waits: begin -->
-      replaced
-      <!-- waits: end -->
       <!-- planted bugs: begin -->
       replaced
       <!-- planted bugs: end -->
@@ -38,19 +34,7 @@ class ReliabilityPageTest {
     return new RunResult(
         seed,
         "2026-12-0%sT10:00:00Z".formatted(seed),
-        Map.of(
-            "planted",
-            bug,
-            "commit",
-            "abc123" + seed,
-            "replicas",
-            "3",
-            "lag",
-            "PT1M30S",
-            "streamClients",
-            "12",
-            "faults",
-            "LINKS"),
+        Map.of("planted", bug),
         600.4,
         Map.of("append", Map.of("ok", 1_200L, "unknown", 3L), "read", Map.of("ok", 800L)),
         Map.of("feed", 40L, "projection", 2L),
@@ -67,11 +51,6 @@ class ReliabilityPageTest {
     return Files.readString(page);
   }
 
-  private static FaultTime kill(long millis) {
-    Affected wait = new Affected(true, 3, millis, 100, true, List.of(), 0, List.of());
-    return new FaultTime("kill", "app-1", "", 2, 2, 40L, wait);
-  }
-
   @Test
   void addsAllRunsUp() throws IOException {
     FaultTime freeze = new FaultTime("freeze", "app-2", "", 2, 5, 40L, null);
@@ -83,26 +62,7 @@ class ReliabilityPageTest {
         .endsWith("after\n")
         .doesNotContain("replaced")
         .contains(
-            "In 2 runs, 4,000 operations were acknowledged, 24 of them appends, and 3 faults were injected. The checker found no violation.",
-            "No kept run has measured these waits.");
-  }
-
-  @Test
-  void showsOnlyTheWaitsOfTheLastDay() throws IOException {
-    String page =
-        write(
-            run(1, "NONE", List.of(kill(45_000))),
-            run(2, "NONE", List.of(kill(4_000), kill(9_000), kill(5_000))),
-            run(3, "NONE", List.of()));
-
-    assertThat(page)
-        .contains(
-            "With `--clients 12`:",
-            "| `kill` | no | 3 | 3 | 5.0 s | 9.0 s |",
-            "1 run with 3 faults and no violation (commit abc1232, 2026-12-02)");
-    assertThat(folder.resolve("images").resolve("reliability-run.svg"))
-        .content()
-        .contains("seed 2:", "<title>kill app-1</title>");
+            "In 2 runs, 4,000 operations were acknowledged, 24 of them appends, and 3 faults were injected. The checker found no violation.");
   }
 
   @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.eventstore;
 
+import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
 import java.util.List;
@@ -28,7 +29,7 @@ class Account implements Decider<Account.Post, Long, Account.Event> {
   @Override
   public List<Event> decide(Post post, Long balance) {
     if (balance + post.amount() < 0) {
-      throw new IllegalStateException("the balance is only " + balance);
+      throw new CommandRefusedException("the balance is only " + balance);
     }
     long amount = post.amount();
     return List.of(amount < 0 ? new Withdrawn(-amount) : new Deposited(amount));

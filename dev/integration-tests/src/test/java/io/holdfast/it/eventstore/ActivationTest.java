@@ -5,10 +5,8 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
-import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendResult;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
@@ -20,7 +18,6 @@ import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.QueryLog;
-import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
@@ -131,14 +128,14 @@ class ActivationTest {
   }
 
   @Test
-  void aStreamThatMustBeNewIsReadOnceAndOthersTwice() {
+  void aNewStreamIsReadBeforeAndAfterItsBirth() {
     try (TestCluster cluster =
         TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, QueryLog.SETTING)) {
       EventStore store = cluster.store(0);
       get(store.ready());
 
-      assertThat(ownerReads(store, "none", ExpectedVersion.noStream())).isOne();
-      assertThat(ownerReads(store, "zero", ExpectedVersion.exactly(0))).isOne();
+      assertThat(ownerReads(store, "none", ExpectedVersion.noStream())).isEqualTo(2);
+      assertThat(ownerReads(store, "zero", ExpectedVersion.exactly(0))).isEqualTo(2);
       assertThat(ownerReads(store, "any", ExpectedVersion.any())).isEqualTo(2);
 
       // A batch without events only checks the version.
@@ -153,47 +150,6 @@ class ActivationTest {
     QueryLog.QUERIES.clear();
     get(store.append(new AppendEventInput<>(stream, NewEvent.of("Noted", "x"), expected)));
     return count(ActivationTest::readsOwner);
-  }
-
-  /** Each of these births would stay in the row of its stream. */
-  @Test
-  void earlyBirthsPauseAfterAStreamThatMustBeNewExists() {
-    String keyspace = KEYSPACES.empty();
-    ExpectedVersion none = ExpectedVersion.noStream();
-    List<String> existing = List.of("a", "b", "c");
-    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, QueryLog.SETTING)) {
-      existing.forEach(stream -> ownerReads(cluster.store(0), stream, none));
-    }
-    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, QueryLog.SETTING)) {
-      EventStore store = cluster.store(0);
-      get(store.ready());
-      QueryLog.QUERIES.clear();
-
-      for (String stream : existing) {
-        assertThat(
-                get(store.tryAppend(new AppendEventInput<>(stream, NewEvent.of("B", "y"), none))))
-            .isInstanceOf(AppendOutcome.Conflict.class);
-        assertThat(get(store.readStream(stream)).events()).hasSize(1);
-      }
-      assertThat(count(query -> query.contains("SET births = "))).isOne();
-      // The claim has revoked that birth. The writer reads the row once more when it cleans up.
-      ownerReads(store, "other", ExpectedVersion.any());
-      await().until(() -> inboxOfOwner(keyspace, "other").isEmpty());
-
-      for (int stream = 0; stream < 100; stream++) {
-        assertThat(ownerReads(store, "new-" + stream, none)).isEqualTo(2);
-      }
-      assertThat(ownerReads(store, "later", none)).isOne();
-    }
-  }
-
-  private static List<Row> inboxOfOwner(String keyspace, String stream) {
-    return CASSANDRA
-        .session()
-        .execute(
-            "SELECT * FROM %s.revocations WHERE writer_id = ?".formatted(keyspace),
-            StoredOwner.of(CASSANDRA.session(), keyspace, stream).writer())
-        .all();
   }
 
   @Test
@@ -261,7 +217,7 @@ class ActivationTest {
         // Later, the writer knows the stream, and reads only its own inbox.
         assertThat(QueryLog.QUERIES)
             .filteredOn(ActivationTest::readsOwner)
-            .hasSize(version == 0 ? 1 : 0);
+            .hasSize(version == 0 ? 2 : 0);
         await().until(() -> liveStreams(cluster.node(0).system()) == 0);
       }
       assertThat(get(store.readStream("sleepy")).events()).hasSize(3);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.eventstore.decider.DecidedAll;
@@ -26,7 +27,6 @@ import io.holdfast.testkit.TestClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,21 +44,16 @@ class AggregatesExampleTest {
         DeciderSpecification.of(new Account()).given(new Deposited(100));
 
     account.when(new Post(-30)).thenEvents(new Withdrawn(30)).thenState(70L);
-    account.when(new Post(-101)).thenException(IllegalStateException.class);
+    account.when(new Post(-101)).thenException(CommandRefusedException.class);
   }
 
-  private record Balances(long from, long to) {}
-
-  private static CompletionStage<DecidedAll<Balances>> transfer(
-      CommandService<Post, Long, Account.Event> accounts, String from, String to, long amount) {
-    Account account = new Account();
-    return accounts.stream(from)
-        .and(accounts.stream(to), Balances::new)
-        .decide(
-            balances ->
-                Map.of(
-                    from, account.decide(new Post(-amount), balances.from()),
-                    to, account.decide(new Post(amount), balances.to())));
+  private static CompletionStage<DecidedAll<List<Object>>> transfer(
+      CommandService<Post, Long, Account.Event> accounts, String transferId, long amount) {
+    return accounts
+        .command("17", new Post(-amount))
+        .and(accounts.command("18", new Post(amount)))
+        .withId(transferId)
+        .handle();
   }
 
   @Test
@@ -68,15 +63,13 @@ class AggregatesExampleTest {
             .serializer(JsonEventSerializer.builder().register(Account.Event.class).build())
             .start();
     CommandService<Post, Long, Account.Event> accounts =
-        CommandService.of(store, new Account(), Account.Event.class);
-    get(accounts.handle("Account|17", new Post(100)));
+        CommandService.of(store.streams("Account", Account.Event.class), new Account());
+    get(accounts.handle("17", new Post(100)));
 
-    assertThat(get(transfer(accounts, "Account|17", "Account|18", 30)).state())
-        .isEqualTo(new Balances(70, 30));
-    assertThat(
-            failure(
-                transfer(accounts, "Account|18", "Account|17", 31), IllegalStateException.class))
-        .hasMessage("the balance is only 30");
+    assertThat(get(transfer(accounts, "first", 30)).state()).containsExactly(70L, 30L);
+    assertThat(get(transfer(accounts, "first", 30)).state()).containsExactly(70L, 30L);
+    assertThat(failure(transfer(accounts, "second", 71), CommandRefusedException.class))
+        .hasMessage("the balance is only 70");
 
     assertStream(store, "Account|17").hasPayloads(new Deposited(100), new Withdrawn(30));
     assertStream(store, "Account|18").hasPayloads(new Deposited(30));
@@ -108,7 +101,7 @@ class AggregatesExampleTest {
       StreamDomainEvent<Account.Event> cause = get(done).events().get(0);
       assertThat(get(done).state()).isEqualTo(70);
       assertThat(failure(accounts.handle("17", new Post(-71)), RuntimeException.class))
-          .isExactlyInstanceOf(IllegalStateException.class)
+          .isExactlyInstanceOf(CommandRefusedException.class)
           .hasMessage("the balance is only 70");
       assertThat(get(accounts.load("17"))).isEqualTo(new Decided<>(List.of(), 70L, 2));
       clock.advance(Duration.ofMinutes(5));

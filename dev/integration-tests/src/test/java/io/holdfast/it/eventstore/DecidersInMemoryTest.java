@@ -150,6 +150,17 @@ class DecidersInMemoryTest {
   }
 
   @Test
+  void formNoTransactionOverTwoStores() {
+    CommandService<Post, Long, Account.Event> elsewhere =
+        CommandService.of(
+            InMemoryEventStore.create(Account.Event.class), new Account(), Account.Event.class);
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> rival.command(ONE, new Post(1)).and(elsewhere.command(OTHER, new Post(1))))
+        .withMessageContainingAll(OTHER, "the same store");
+  }
+
+  @Test
   void forgetEventsThatDropOutBetweenTwoAttempts() {
     post(ONE, 10);
     post(ONE, 20);

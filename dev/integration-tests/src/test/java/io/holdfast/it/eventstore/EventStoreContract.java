@@ -61,7 +61,8 @@ abstract class EventStoreContract
         FeedContract,
         UpcastingContract,
         LifecycleContract,
-        DecidersContract {
+        DecidersContract,
+        CommandIdsContract {
   private final TestClock clock = TestClock.at(NOW);
   private String streamId = "";
 

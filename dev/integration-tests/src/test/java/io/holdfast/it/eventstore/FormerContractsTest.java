@@ -23,7 +23,8 @@ class FormerContractsTest {
   private static final String CONTRACTS =
       ".*\\.(\\w+(Guide|Example)|(EventStore|PersistentActor)TakeOver|(Cluster|InMemory)EventStore|(InMemory)?Erasure"
           + "|(InMemory|Durable)Subscription|MutableStates|FormerApi|H2ReadModel)Test";
-  private static final String JOURNAL_AND_QUERIES = ".*\\.it\\.(journal|query)\\.\\w+Test";
+  private static final String JOURNAL = ".*\\.it\\.journal\\.\\w+Test";
+  private static final String QUERIES = ".*\\.it\\.query\\.\\w+Test";
   private static final Release VERSION_10 = new Release("a7b76198");
 
   /** {@code FeedOffset.since} takes whole milliseconds, and a write may take less than one. */
@@ -37,20 +38,35 @@ class FormerContractsTest {
           await().until(() -> System.currentTimeMillis() > stored);
           """);
 
-  private static ReleasedSuite suite(Release release) {
+  /** Tests let one request time out to see a failure, and race with its retry otherwise. */
+  private static final Race RETRIED_TIMEOUT =
+      new Race(
+          "io/holdfast/it/fixtures/CqlGate.java",
+          "    holdfast {\n",
+          "    holdfast {\n      cassandra.retry-timeout = off\n");
+
+  /** The test counts batches, and the copies of several log rows may share one. */
+  private static final Race BATCHED_COPIES =
+      new Race(
+          "io/holdfast/it/journal/GroupedWritesTest.java",
+          "QueryLog.SETTING + \"\\n\" + settings",
+          "QueryLog.SETTING + \"\\nholdfast.feed.copies = off\\n\" + settings");
+
+  private static ReleasedSuite suite(Release release, String... classes) {
     return new ReleasedSuite(
         release,
         "integration-tests",
-        List.of(CONTRACTS, JOURNAL_AND_QUERIES),
+        List.of(classes),
         List.of(FIXTURE),
-        List.of(SAME_MILLISECOND));
+        List.of(SAME_MILLISECOND, RETRIED_TIMEOUT, BATCHED_COPIES));
   }
 
   /** {@code H2ReadModelTest} runs the whole {@code ReadModelContract}. */
   @Test
   @Tag("released")
   void theFastOnesOfTheLatestReleaseDifferOnlyAsListed() throws Exception {
-    assertThat(suite(Release.latest()).surprisesWithSlowTestsOf(".*H2ReadModelTest")).isEmpty();
+    ReleasedSuite suite = suite(Release.latest(), CONTRACTS, JOURNAL + "|" + QUERIES);
+    assertThat(suite.surprisesWithSlowTestsOf(".*H2ReadModelTest")).isEmpty();
   }
 
   /** Many slow journal and query tests expect the tables of their release's schema version. */
@@ -59,6 +75,8 @@ class FormerContractsTest {
   @MethodSource("io.holdfast.test.ReleasedSuite#releases")
   void differOnlyAsListed(Release release) throws Exception {
     boolean hasVersion10 = Release.RECENT.indexOf(release) >= Release.RECENT.indexOf(VERSION_10);
-    assertThat(suite(release).surprisesWithSlowTestsOf(hasVersion10 ? ".*" : CONTRACTS)).isEmpty();
+    // Early releases make a keyspace for each test. One Cassandra has no heap for them all.
+    ReleasedSuite suite = suite(release, CONTRACTS, JOURNAL, QUERIES);
+    assertThat(suite.surprisesWithSlowTestsOf(hasVersion10 ? ".*" : CONTRACTS)).isEmpty();
   }
 }

@@ -110,7 +110,8 @@ interface RepeatedAppendsContract extends StoreUnderTest {
         assertThat(conflict(outcome))
             .hasMessageContaining("'e1'")
             .hasMessageContaining("version 1")
-            .hasMessageContaining("another type or payload");
+            .hasMessageContaining("another type or payload")
+            .hasMessageNotContaining("at any version");
       }
     }
     assertThat(ids()).containsExactly("e1");

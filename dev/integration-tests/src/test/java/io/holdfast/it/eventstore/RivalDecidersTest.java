@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.eventstore.decider.Decider;
@@ -158,7 +159,7 @@ class RivalDecidersTest {
     if (failure == null) {
       assertThat(decided.events()).hasSize(1);
       return new Outcome(commandId, amount(decided.events().get(0)));
-    } else if (failure instanceof IllegalStateException) {
+    } else if (failure instanceof CommandRefusedException) {
       return new Outcome(commandId, 0);
     }
     throw new CompletionException(failure);
@@ -177,7 +178,7 @@ class RivalDecidersTest {
         .decide(
             total -> {
               if (total < amount) {
-                throw new IllegalStateException("the total is only " + total);
+                throw new CommandRefusedException("the total is only " + total);
               }
               return Map.of(account, List.of(new Account.Withdrawn(amount)));
             })
@@ -186,7 +187,7 @@ class RivalDecidersTest {
               if (failure == null) {
                 return draw(service, accounts, random, drawn + amount);
               }
-              return failure instanceof IllegalStateException
+              return failure instanceof CommandRefusedException
                   ? CompletableFuture.completedFuture(drawn)
                   : CompletableFuture.<Long>failedFuture(failure);
             })

@@ -155,7 +155,7 @@ class SpringBootGuideTest {
     configure(
         Files.readString(EXAMPLE.resolve("main/resources/application.properties")),
         Files.readString(EXAMPLE.resolve("test/resources/config/application.properties")));
-    assertThat(run("OrderRulesTest", "EndingSliceTest", "EndingTest")).isEqualTo(6);
+    assertThat(run("OrderRulesTest", "EndingSliceTest", "EndingTest")).isEqualTo(8);
   }
 
   private void configure(String main, String test) throws IOException {

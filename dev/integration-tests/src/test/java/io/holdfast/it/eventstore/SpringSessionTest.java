@@ -5,6 +5,7 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DefaultProtocolVersion;
 import io.holdfast.cassandra.SessionSetup;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
@@ -109,10 +110,16 @@ class SpringSessionTest {
   }
 
   @Test
-  void isThatOfSpringBoot() {
+  void isThatOfSpringBoot(CapturedOutput output) {
     application
         .withPropertyValues("spring.cassandra.contact-points=" + CONTACT_POINT)
-        .run(this::verifyThatOfSpringBoot);
+        .run(
+            context -> {
+              verifyThatOfSpringBoot(context);
+              assertThat(context.getBean(CqlSession.class).getContext().getProtocolVersion())
+                  .isEqualTo(DefaultProtocolVersion.V5);
+            });
+    assertThat(output).doesNotContain("The application's session");
   }
 
   @Configuration(proxyBeanMethods = false)

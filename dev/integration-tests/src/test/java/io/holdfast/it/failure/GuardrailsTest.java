@@ -15,8 +15,10 @@ import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
@@ -189,7 +191,9 @@ class GuardrailsTest {
     }
     for (int batch = 0; batch < 30; batch++) {
       List<NewEvent<String>> hundred =
-          IntStream.range(0, 100).mapToObj(number -> NewEvent.of("Noted", "text")).toList();
+          IntStream.range(0, 100)
+              .mapToObj(number -> NewEvent.of("Noted", "text").withTags("n" + number))
+              .toList();
       get(store.appendBatch(AppendBatchInput.of("Long|1", hundred)));
     }
     get(store.truncateStream("Long|1", MANY + 1));
@@ -198,6 +202,10 @@ class GuardrailsTest {
   private static void read(TestCluster.Node node) {
     EventStore store = node.store();
     assertThat(get(store.readStream("Long|1")).events()).isNotEmpty();
+    for (String tag : List.of("n1", "n2")) { // The second read names its rows.
+      ReadStreamOptions tagged = ReadStreamOptions.all().matching(EventQuery.tags(tag));
+      assertThat(get(store.readStream("Long|1", tagged)).events()).hasSize(19);
+    }
     assertThat(get(store.getStreamVersions(STREAMS.subList(0, 100)))).hasSize(100);
     for (FeedOffset from : List.of(FeedOffset.beginning(), FeedOffset.streamsFirst())) {
       List<String> read =

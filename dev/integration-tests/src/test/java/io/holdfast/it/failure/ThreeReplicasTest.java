@@ -28,6 +28,7 @@ import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.SingleTries;
+import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.StateWriter;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
@@ -186,12 +187,11 @@ class ThreeReplicasTest {
     b = cassandra.node(1);
     c = cassandra.node(2);
     owner = startThrough(a);
-    // If two coordinators create the tables at once, Cassandra may need a minute to agree on them.
-    await()
-        .atMost(Patience.WHOLE_JOB)
-        .ignoreExceptions()
-        .untilAsserted(() -> get(owner.cluster.store(0).ready()));
+    // Each application knows another coordinator, so both of these create the tables.
     other = startThrough(b);
+    CompletionStage<Void> ready = owner.cluster.store(0).ready();
+    Stages.get(other.cluster.store(0).ready());
+    Stages.get(ready);
   }
 
   @AfterAll

@@ -4,6 +4,9 @@ package io.holdfast.it.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
@@ -22,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.LoggerFactory;
 
 /** Actor systems that use a session of the application. */
 @Tag("slow")
@@ -91,6 +95,45 @@ class SharedSessionTest {
       assertThat(journal.recoveryFailure("a")).hasMessageContaining("schema.create is off");
       assertThat(session.isSchemaMetadataEnabled()).isTrue();
     }
+  }
+
+  @Test
+  void namesTheRemedyForEachFaultOfTheDriver() {
+    assertThat(warnings(""))
+        .singleElement()
+        .asString()
+        .contains("SessionSetup.sessionBuilder()", "advanced.protocol.version = V4");
+    assertThat(
+            warnings(
+                """
+                datastax-java-driver.advanced {
+                  protocol.version = V4
+                  throttler.class = ConcurrencyLimitingRequestThrottler
+                  throttler { max-concurrent-requests = 100, max-queue-size = 10000 }
+                }
+                """))
+        .singleElement()
+        .asString()
+        .contains("Remove datastax-java-driver.advanced.throttler.class");
+  }
+
+  /** The warnings about a session with these settings, which Holdfast must not refuse. */
+  private List<String> warnings(String settings) {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.holdfast.internal.cassandra");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try (CqlSession session = session(settings);
+        JournalSystem journal =
+            JournalSystem.start(CASSANDRA, keyspace, NOWHERE, new SessionSetup(session))) {
+      assertThat(journal.replay("a").events()).isEmpty();
+    } finally {
+      logger.detachAppender(log);
+    }
+    return List.copyOf(log.list).stream()
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(line -> line.startsWith("The application's session"))
+        .toList();
   }
 
   /** The usual mistake when an application stops. */

@@ -1,16 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.readmodel;
 
+import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.holdfast.internal.subscription.SubscriptionRegistry;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.it.readmodel.Booking.Booked;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 class H2ReadModelTest extends InMemoryStoreContract {
@@ -36,6 +47,68 @@ class H2ReadModelTest extends InMemoryStoreContract {
             .isEqualTo(Patience.LIMIT.toMillis());
       }
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void waitsForResumeAfterItsTablesWereGone(@TempDir Path folder) {
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    catchUp(model);
+    log.execute("SCRIPT TO '%s'".formatted(folder.resolve("script")));
+    append("a", new Booked(2));
+    catchUp(model);
+
+    log.execute("DROP ALL OBJECTS");
+    awaitError(model, "no offset");
+    log.execute("RUNSCRIPT FROM '%s'".formatted(folder.resolve("script")));
+    awaitError(model, "anew", "resume()");
+    assertThat(calls).hasValue(2);
+    get(model.subscription().resume());
+    assertComplete(model);
+  }
+
+  /** A backoff would last longer than the test waits. */
+  @Test
+  @Tag("slow")
+  void retriesASerializationFailureWithoutABackoff() {
+    replaceNode("holdfast.subscription { min-backoff = 1 h, max-backoff = 1 h }");
+    then =
+        (connection, event) -> {
+          if (calls.get() <= 3) {
+            throw new SQLException("could not serialize access", "40001");
+          }
+        };
+    append("a", new Booked(1));
+    assertComplete(start());
+  }
+
+  /** The database is down until the instance has stopped for the handover. */
+  @Test
+  @Tag("slow")
+  void rescalesBeforeItHasCreatedItsTables() {
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    DataSource late =
+        new DelegatingDataSource(pool) {
+          @Override
+          public Connection getConnection() throws SQLException {
+            if (isDown.get()) {
+              throw new SQLException("the server is starting", "08001");
+            }
+            return super.getConnection();
+          }
+        };
+    builder = JdbcReadModel.builder(late, name);
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    SubscriptionStore rows = SubscriptionRegistry.get(system(), store()).store();
+    await().until(() -> get(rows.progress(name, 0)).isPresent());
+    CompletionStage<Void> rescaled = model.subscription().rescale(2);
+    await().until(() -> get(rows.progress(name, 0)).orElseThrow().state().equals("STOPPED"));
+
+    isDown.set(false);
+    get(rescaled);
+    assertComplete(model);
   }
 
   @Override

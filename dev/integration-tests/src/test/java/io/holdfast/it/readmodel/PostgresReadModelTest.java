@@ -6,10 +6,12 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.TestCluster;
@@ -19,6 +21,8 @@ import io.holdfast.it.readmodel.ReadModelsGuideTest.CustomerRegistered;
 import io.holdfast.it.readmodel.ReadModelsGuideTest.Invoices;
 import io.holdfast.it.readmodel.ReadModelsGuideTest.OrderPaid;
 import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.test.Patience;
+import io.holdfast.test.PgBouncer;
 import io.holdfast.test.Postgres;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
@@ -27,9 +31,13 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,7 +47,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The contract on PostgreSQL, with the events and the subscription in Cassandra. */
 @Tag("slow")
@@ -146,7 +156,10 @@ class PostgresReadModelTest extends ReadModelContract {
   @ValueSource(strings = {"guests", "rooms"})
   void waitsForTheEndOfAScriptOfPgDump(String stalling) throws SQLException {
     createStallingTable(stalling, 1);
-    assertWaitsFor(postgres::restoreScript, 1, "Unless a restore is still filling them");
+    JdbcReadModel model =
+        waitingFor(postgres::restoreScript, 1, "Unless a restore is still filling them");
+    get(model.subscription().resume());
+    assertRestored(model);
   }
 
   /**
@@ -178,6 +191,10 @@ class PostgresReadModelTest extends ReadModelContract {
   }
 
   private void assertWaitsFor(Runnable restore, int jobs, String error) throws SQLException {
+    assertRestored(waitingFor(restore, jobs, error));
+  }
+
+  private JdbcReadModel waitingFor(Runnable restore, int jobs, String error) throws SQLException {
     log.execute("CREATE TABLE totals AS SELECT 0 AS total");
     then =
         (connection, event) -> EffectLog.execute(connection, "UPDATE totals SET total = total + 1");
@@ -199,9 +216,165 @@ class PostgresReadModelTest extends ReadModelContract {
       assertThat(calls).hasValue(150);
     }
     get(restored);
+    return model;
+  }
+
+  private void assertRestored(JdbcReadModel model) {
     assertComplete(model);
     assertThat(log.count("effects")).isEqualTo(150);
     assertThat(log.count("totals WHERE total = 150")).isEqualTo(1);
+  }
+
+  /**
+   * The script stalls at an index, after Holdfast's keys and before that of the users. The first
+   * resume is from before the restore. The second is stored as the command-line tool does it.
+   */
+  @Test
+  void waitsForResumeWhileAScriptBuildsTheKeysOfTheApplication() throws SQLException {
+    log.execute(
+        """
+        CREATE FUNCTION gated(nr INT) RETURNS INT IMMUTABLE AS 'SELECT nr FROM pg_advisory_xact_lock(7)' LANGUAGE SQL;
+        CREATE TABLE rooms AS SELECT 1 AS nr;
+        CREATE INDEX large ON rooms (gated(nr));
+        CREATE TABLE users (id BIGINT);
+        CREATE UNIQUE INDEX one_row_each ON users (id)""");
+    then =
+        (connection, event) ->
+            Invoices.run(
+                connection,
+                "INSERT INTO users VALUES (?) ON CONFLICT DO NOTHING",
+                event.version() % 20);
+    appendBookings(100);
+    JdbcReadModel model = start();
+    catchUp(model);
+    postgres.dump(name);
+    appendBookings(50);
+    get(model.subscription().resume());
+    catchUp(model);
+
+    CompletionStage<Void> restored;
+    try (Connection gate = DriverManager.getConnection(postgres.url())) {
+      EffectLog.execute(gate, "SELECT pg_advisory_lock(7)");
+      restored = begin(postgres::restoreScript);
+      await().until(() -> log.count("pg_locks WHERE locktype = 'advisory' AND NOT granted") == 1);
+      await()
+          .until(
+              () ->
+                  log.count("users") > 20 || status(model).error().orElse("").contains("resume()"));
+      assertThat(log.count("users")).isEqualTo(20);
+    }
+    get(restored);
+    awaitError(model, "anew", "resume()");
+    assertThat(calls).hasValue(150);
+
+    get(SubscriptionRegistry.get(system(), store()).store().setPaused(name, false));
+    assertComplete(model);
+    assertThat(log.count("users")).isEqualTo(20);
+  }
+
+  /** It has two sessions, and gives each transaction the one that has been idle for longer. */
+  private PgBouncer startPgBouncer() throws IOException {
+    log.execute(
+        "CREATE DATABASE %1$s; ALTER DATABASE %1$s SET default_transaction_isolation = serializable"
+            .formatted(name));
+    return new PgBouncer(
+        postgres,
+        Page.ofDocs("read-models.md").blocks("properties").get(0).code()
+            + "\ndefault_pool_size = 2\nserver_round_robin = 1");
+  }
+
+  /** The results of a query in both sessions of PgBouncer. */
+  private static List<String> inBothSessions(DataSource database, String query)
+      throws SQLException {
+    try (Connection first = database.getConnection();
+        Connection second = database.getConnection()) {
+      first.setAutoCommit(false);
+      second.setAutoCommit(false);
+      return List.of(valueOf(first, query), valueOf(second, query));
+    }
+  }
+
+  private static String valueOf(Connection connection, String query) {
+    return String.valueOf(
+        new JdbcTemplate(new SingleConnectionDataSource(connection, true))
+            .queryForObject(query, String.class));
+  }
+
+  @Test
+  @EnabledIf("io.holdfast.test.PgBouncer#canTest")
+  void leavesNothingOnTheSessionsBehindPgBouncer() throws Exception {
+    String level = "SHOW transaction_isolation";
+    try (PgBouncer bouncer = startPgBouncer();
+        HikariDataSource bounced = EffectLog.pool(bouncer.url(name) + "&prepareThreshold=0")) {
+      bounced.setConnectionTimeout(Patience.LIMIT.toMillis());
+      log = new EffectLog(bounced).create();
+      assertThat(inBothSessions(bounced, level)).containsOnly("serializable");
+      Set<String> ofHandler = ConcurrentHashMap.newKeySet();
+      then = (connection, event) -> ofHandler.add(valueOf(connection, level));
+      builder = JdbcReadModel.builder(bounced, name);
+      appendBookings(3);
+      JdbcReadModel model = start();
+      assertComplete(model);
+
+      CompletableFuture<String> ofRebuild = new CompletableFuture<>();
+      get(
+          model.rebuild(
+              connection -> {
+                ofRebuild.complete(valueOf(connection, level));
+                EffectLog.clear(connection);
+              }));
+      assertComplete(model);
+
+      assertThat(get(ofRebuild)).isEqualTo("read committed");
+      assertThat(ofHandler).containsOnly("serializable");
+      assertThat(inBothSessions(bounced, level)).containsOnly("serializable");
+      assertThat(inBothSessions(bounced, "SHOW lock_timeout")).containsOnly("0");
+      assertThat(
+              inBothSessions(
+                  bounced,
+                  "SELECT COUNT(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()"))
+          .containsOnly("0");
+    }
+  }
+
+  /** Behind PgBouncer, a session lacks the statements that the driver has prepared in another. */
+  @Test
+  void aLostPreparedStatementParksNothingAndNamesTheSetting() {
+    then = (connection, event) -> EffectLog.execute(connection, "EXECUTE prepared_elsewhere");
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    await().until(() -> calls.get() > 2 || !get(model.subscription().parked()).isEmpty());
+    assertThat(get(model.subscription().parked())).isEmpty();
+    awaitError(model, "prepared_elsewhere", "prepareThreshold=0");
+  }
+
+  /**
+   * Each guest gives a seat up, and takes that of the other. So both orders of the streams fail.
+   */
+  @Test
+  void theRemedyForUniqueValuesGetsThroughARebuildFromTheStreams() {
+    log.execute(
+        "CREATE TABLE users (id TEXT PRIMARY KEY, email TEXT, CONSTRAINT users_email_key UNIQUE (email))");
+    then =
+        (connection, event) ->
+            Invoices.run(
+                connection,
+                "INSERT INTO users VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET email = excluded.email",
+                event.streamId(),
+                "address" + ((Booked) event.payload()).seat());
+    append("a", new Booked(1), new Booked(3));
+    append("b", new Booked(2), new Booked(1));
+    append("a", new Booked(2));
+    builder.onFailure(FailurePolicy.retryForever()).from(FeedOffset.now());
+    JdbcReadModel model = start();
+
+    get(model.rebuild(FeedOffset.streamsFirst(), EffectLog::clear));
+    assertThat(awaitError(model, "duplicate key"))
+        .contains("no common order", "without UNIQUE", "docs/read-models.md, \"Unique values\"");
+    log.execute(Page.ofDocs("read-models.md").blocks("sql").get(2).code());
+    assertComplete(model);
+    assertThat(log.count("users WHERE email = 'address2' AND id LIKE '%|a'")).isEqualTo(1);
+    assertThat(log.count("users WHERE email = 'address1' AND id LIKE '%|b'")).isEqualTo(1);
   }
 
   /** The restore has dropped Holdfast's tables, and stalls before it drops the last other one. */

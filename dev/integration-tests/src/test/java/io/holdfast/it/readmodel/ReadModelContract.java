@@ -48,6 +48,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
@@ -58,6 +59,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -88,7 +91,7 @@ abstract class ReadModelContract {
   HikariDataSource pool;
   private CutCommits commits;
   EffectLog log;
-  private TypedStreams<Booking> bookings;
+  TypedStreams<Booking> bookings;
   JdbcReadModelBuilder builder;
 
   /** Runs after each effect. */
@@ -240,7 +243,10 @@ abstract class ReadModelContract {
     assertComplete(model);
     assertThat(log.count("effects")).isEqualTo(121);
     assertThat(log.count("holdfast_batches")).isLessThanOrEqualTo(100);
-    assertThat(log.count("holdfast_streams")).isEqualTo(5);
+    assertThat(
+            log.count(
+                "holdfast_streams WHERE stream_key NOT LIKE '#%holdfast%' AND stream_key <> '#server'"))
+        .isEqualTo(5);
   }
 
   @Test
@@ -369,7 +375,7 @@ abstract class ReadModelContract {
     assertComplete(model);
   }
 
-  private void awaitRetries(JdbcReadModel model) {
+  void awaitRetries(JdbcReadModel model) {
     int before = calls.get();
     await().until(() -> calls.get() > before + 4 && status(model).state() == State.RETRYING);
     assertThat(get(model.subscription().parked())).isEmpty();
@@ -608,16 +614,21 @@ abstract class ReadModelContract {
   void survivesARestoreAndRefusesARebuildInTheMiddleOfARescale() {
     JdbcReadModel model = backUpTwoInstancesAndAppend();
     catchUp(model);
-    log.execute(
-        "ALTER TABLE holdfast_offsets ADD CONSTRAINT halt CHECK (feed_offset NOT LIKE '4/%')");
+    alterOffsets(model, "ADD CONSTRAINT halt CHECK (feed_offset NOT LIKE '4/%')");
     CompletionStage<Void> rescaled = model.subscription().rescale(4);
     await().until(() -> log.count("holdfast_offsets WHERE feed_offset LIKE '0/%'") == 2);
     assertThat(failure(model.rebuild(EffectLog::clear), RejectedException.class))
         .hasMessageContaining("number of instances");
     restore();
-    log.execute("ALTER TABLE holdfast_offsets DROP CONSTRAINT halt");
+    alterOffsets(model, "DROP CONSTRAINT halt");
     get(rescaled);
     assertComplete(model);
+  }
+
+  /** MariaDB and MySQL create a table anew to alter it. */
+  private void alterOffsets(JdbcReadModel model, String change) {
+    log.execute("ALTER TABLE holdfast_offsets " + change);
+    get(model.subscription().resume());
   }
 
   @Test
@@ -904,6 +915,144 @@ abstract class ReadModelContract {
     builder.onFailure(FailurePolicy.retryForever());
     failAtOneEvent(connection -> EffectLog.execute(connection, "INSERT INTO orders VALUES (1)"));
     awaitError(start(), "|bad'", "no common order", "docs/read-models.md, \"Foreign keys\"");
+  }
+
+  @Test
+  @Tag("slow")
+  void aDuplicateKeyPointsToTheManual() {
+    log.execute("CREATE TABLE seats (nr INT UNIQUE); INSERT INTO seats VALUES (1)");
+    assertParks(
+        connection -> EffectLog.execute(connection, "INSERT INTO seats VALUES (1)"),
+        "docs/read-models.md, \"Unique values\"");
+  }
+
+  @Test
+  @Tag("slow")
+  void namesAMissingTableAndAdvisesNoRebuildWhileItHasOffsets() {
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    catchUp(model);
+    log.execute("ALTER TABLE holdfast_parked RENAME TO away");
+    append("a", new Booked(2));
+
+    assertThat(awaitError(model, "offset cannot be read"))
+        .containsIgnoringCase("holdfast_parked")
+        .doesNotContain("rebuild");
+    await().until(() -> status(model).attempts() > 1); // No batch is in flight any more.
+    log.execute("ALTER TABLE away RENAME TO holdfast_parked");
+    get(model.subscription().resume());
+    assertComplete(model);
+  }
+
+  /** A handler for several tenants does that. The pool does not undo it. */
+  @Test
+  @Tag("slow")
+  void findsItsTablesAfterTheHandlerHasLeftTheSchema() throws SQLException {
+    String home;
+    try (Connection connection = pool.getConnection()) {
+      home = hasSchemas(connection) ? connection.getSchema() : connection.getCatalog();
+    }
+    try (HikariDataSource own = secondPool()) {
+      JdbcReadModel model =
+          JdbcReadModel.of(
+                  own,
+                  name,
+                  bookings,
+                  (connection, event) -> {
+                    enter(connection, home);
+                    EffectLog.add(connection, event);
+                    enter(connection, "INFORMATION_SCHEMA");
+                  })
+              .start(system());
+      for (int seat = 1; seat <= 2; seat++) {
+        append("a", new Booked(seat));
+        assertComplete(model);
+        get(
+            model.rebuild(
+                connection -> EffectLog.execute(connection, "DELETE FROM " + home + ".effects")));
+        assertComplete(model);
+      }
+    }
+  }
+
+  private static boolean hasSchemas(Connection connection) throws SQLException {
+    return connection.getMetaData().supportsSchemasInTableDefinitions();
+  }
+
+  private static void enter(Connection connection, String schema) throws SQLException {
+    if (hasSchemas(connection)) {
+      connection.setSchema(schema);
+    } else {
+      connection.setCatalog(schema);
+    }
+  }
+
+  HikariDataSource secondPool() {
+    HikariDataSource second = EffectLog.pool(pool.getJdbcUrl());
+    second.setConnectionTimeout(Patience.LIMIT.toMillis());
+    return second;
+  }
+
+  /** After the first event, the five transactions for each event overlap. */
+  @Test
+  @Tag("slow")
+  void serializableReadModelsDoNotConflictOnHoldfastsTables() {
+    int rounds = 4;
+    List<CountDownLatch> overlaps =
+        IntStream.rangeClosed(0, rounds).mapToObj(round -> new CountDownLatch(5)).toList();
+    Set<Integer> levels = ConcurrentHashMap.newKeySet();
+    List<JdbcReadModel> models = new ArrayList<>();
+    append("a", new Booked(0));
+    try (HikariDataSource strict = secondPool()) {
+      strict.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+      for (int nr = 0; nr < 5; nr++) {
+        String table = name + "_" + nr;
+        log.execute("CREATE TABLE " + table + " (seat INT)");
+        JdbcHandler<StreamDomainEvent<Booking>> handler =
+            (connection, event) -> {
+              int round = ((Booked) event.payload()).seat();
+              EffectLog.execute(connection, "INSERT INTO %s VALUES (%s)".formatted(table, round));
+              levels.add(connection.getTransactionIsolation());
+              if (round > 0) {
+                calls.incrementAndGet();
+                overlaps.get(round).countDown();
+                await().until(() -> overlaps.get(round).getCount() == 0);
+              }
+            };
+        models.add(JdbcReadModel.of(strict, table, bookings, handler).start(system()));
+        catchUp(models.get(nr));
+      }
+      for (int round = 1; round <= rounds; round++) {
+        AppendBatchResult last = append("a", new Booked(round));
+        models.forEach(model -> get(model.subscription().awaitHandled(last, Patience.LIMIT)));
+      }
+    }
+    assertThat(calls).hasValue(5 * rounds);
+    assertThat(levels).containsExactly(Connection.TRANSACTION_SERIALIZABLE);
+    assertThat(log.count(name + "_4")).isEqualTo(rounds + 1);
+  }
+
+  /** Such transactions have their own way to tell whether the remembered versions still hold. */
+  @Test
+  @Tag("slow")
+  void aSerializableReadModelAppliesEachEventOnceThroughReplaysAndRestores() {
+    try (HikariDataSource strict = secondPool()) {
+      strict.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+      builder = JdbcReadModel.builder(strict, name).onFailure(FailurePolicy.parkStream());
+      builder.batchSize(1);
+      JdbcReadModel model = backUpAParkedStream();
+      get(model.subscription().replayParked());
+      append("b", Collections.nCopies(110, new Booked(1)).toArray(Booking[]::new));
+      assertComplete(model);
+      assertThat(log.count("holdfast_batches")).isLessThanOrEqualTo(100);
+
+      restore();
+      append("a", new Booked(3));
+      awaitNoneParked(model);
+      assertComplete(model);
+      log.execute("UPDATE holdfast_offsets SET feed_offset = '1/'"); // The feed repeats all events.
+      assertComplete(model);
+    }
   }
 
   /** Shows that the read model changes nothing before the statements in its status have run. */

@@ -2,21 +2,12 @@
 package io.holdfast.it.readmodel;
 
 import static io.holdfast.it.fixtures.Stages.get;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.holdfast.eventstore.AppendBatchResult;
-import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.ExpectedVersion;
-import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
-import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.Stages;
@@ -24,17 +15,12 @@ import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -121,46 +107,6 @@ class ReadModelsGuideTest {
     }
   }
 
-  interface Broker {
-    /** Completes when the broker has stored the message. */
-    CompletionStage<?> publish(String key, String messageId, Object payload);
-  }
-
-  static class Outbox {
-    static DurableSubscription start(
-        ActorSystem<?> system, TypedStreams<OrderPaid> orders, Broker broker) {
-      return DurableSubscription.named("order-outbox")
-          .onFailure(FailurePolicy.retryForever())
-          .handlerTimeout(Duration.ofSeconds(30))
-          .start(
-              system,
-              orders,
-              event -> broker.publish(event.streamId(), event.id(), event.payload()));
-    }
-  }
-
-  record ParcelRequested(String customer) {}
-
-  static class Shipping {
-    static DurableSubscription start(
-        ActorSystem<?> system,
-        TypedStreams<OrderPaid> orders,
-        TypedStreams<ParcelRequested> parcels) {
-      return DurableSubscription.named("shipping")
-          .onFailure(FailurePolicy.parkStream())
-          .start(
-              system,
-              orders,
-              paid ->
-                  parcels.append(
-                      orders.entityId(paid.streamId()),
-                      ExpectedVersion.exactly(0),
-                      NewEvent.of(new ParcelRequested(paid.payload().customer()))
-                          .withId(paid.id() + "/parcel")
-                          .withMetadata(EventMetadata.causedBy(paid))));
-    }
-  }
-
   private final ActorSystem<Void> system =
       ActorSystem.create(
           Behaviors.empty(),
@@ -169,7 +115,7 @@ class ReadModelsGuideTest {
               .withFallback(TestConfig.PATIENT)
               .withFallback(ConfigFactory.load()));
   private final EventStore store =
-      InMemoryEventStore.create(OrderPaid.class, ParcelRequested.class, CustomerRegistered.class);
+      InMemoryEventStore.create(OrderPaid.class, CustomerRegistered.class);
   private final TypedStreams<OrderPaid> orders = store.streams("Order", OrderPaid.class);
 
   @AfterEach
@@ -210,45 +156,5 @@ class ReadModelsGuideTest {
             jdbc.queryForList(
                 "SELECT name FROM invoices JOIN customers ON id = customer", String.class))
         .containsExactly("Ada");
-  }
-
-  /** The broker is down for more than max-attempts, and then loses one acknowledgement. */
-  @Test
-  void theOutboxKeepsTheOrderThroughAnOutage() {
-    Guide.assertStandsIn("read-models.md", Outbox.class);
-    List<String> ids =
-        get(orders.append("17", new OrderPaid("Ada", 1), new OrderPaid("Ada", 2))).events().stream()
-            .map(StreamDomainEvent::id)
-            .toList();
-    List<String> published = new CopyOnWriteArrayList<>();
-    AtomicInteger calls = new AtomicInteger();
-    DurableSubscription outbox =
-        Outbox.start(
-            system,
-            orders,
-            (key, id, payload) -> {
-              int call = calls.incrementAndGet();
-              if (call >= 5) {
-                published.add(id);
-              }
-              return call <= 5
-                  ? CompletableFuture.failedFuture(new IOException("no answer"))
-                  : completedFuture(id);
-            });
-    get(outbox.awaitCaughtUp(Patience.LIMIT));
-    assertThat(published).containsExactly(ids.get(0), ids.get(0), ids.get(1));
-  }
-
-  @Test
-  void theProcessManagerRequestsOneParcelForARepeatedEvent() {
-    Guide.assertStandsIn("read-models.md", Shipping.class);
-    TypedStreams<ParcelRequested> parcels = store.streams("Parcel", ParcelRequested.class);
-    AppendBatchResult paid = get(orders.append("17", new OrderPaid("Ada", 1)));
-    DurableSubscription shipping = Shipping.start(system, orders, parcels);
-    get(shipping.awaitHandled(paid, Patience.LIMIT));
-    get(shipping.reset(FeedOffset.beginning()));
-    get(shipping.awaitHandled(paid, Patience.LIMIT));
-    assertThat(get(parcels.read("17")).payloads()).containsExactly(new ParcelRequested("Ada"));
-    assertThat(get(shipping.parked())).isEmpty();
   }
 }

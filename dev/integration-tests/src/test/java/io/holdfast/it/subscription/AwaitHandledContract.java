@@ -191,6 +191,35 @@ interface AwaitHandledContract {
         .withMessageContaining("at least 1");
   }
 
+  @Test
+  default void refusesTheIdOfAnEntityAlthoughTheFilterExcludesIt() {
+    String type = unique();
+    String entity = unique();
+    DurableSubscription subscription =
+        startSubscription(
+            DurableSubscription.named(type).filter(FeedFilter.all().entityType(type)),
+            event -> done());
+    append(type + "|" + entity, "Wanted");
+    assertThat(notHandled(subscription.awaitHandled(entity, 1, Patience.LIMIT), Reason.NOT_STORED))
+        .hasMessageContainingAll("'" + entity + "'", "'" + type + "|" + entity + "'", "entity");
+  }
+
+  @Test
+  default void checksTheVersionOfAnExcludedStreamEvenIfItsEventsAreDeleted() {
+    String stream = unique();
+    DurableSubscription subscription = startSubscription(of(unique()), event -> done());
+    get(subscription.pause());
+    append(stream, "Wanted", "Wanted");
+    get(subscription.awaitHandled(stream, 2, Patience.LIMIT));
+    get(eventStore().truncateStream(stream, 2));
+    get(subscription.awaitHandled(stream, 1, Patience.LIMIT));
+    get(eventStore().deleteStream(stream));
+    get(subscription.awaitHandled(stream, 2, Patience.LIMIT));
+    assertThat(notHandled(subscription.awaitHandled(stream, 3, Patience.LIMIT), Reason.NOT_STORED))
+        .hasMessageContainingAll("event 3", "at version 2")
+        .hasMessageNotContaining("entity");
+  }
+
   // All events
 
   @Test

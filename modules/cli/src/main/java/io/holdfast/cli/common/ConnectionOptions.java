@@ -4,7 +4,7 @@ package io.holdfast.cli.common;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.settings.Section;
 import java.nio.file.Files;
 import java.nio.file.Path;

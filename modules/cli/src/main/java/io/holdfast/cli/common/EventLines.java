@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;
@@ -18,15 +17,13 @@ import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.SerializedPayload;
-import org.apache.pekko.util.ByteString;
 
 /**
  * Writes stored events as CloudEvents. A payload that only the application can read, such as an
  * encrypted one, is written as its bytes.
  */
 public final class EventLines {
-  /** The type of an actor's event whose serializer gave it none. CloudEvents need one. */
-  private static final String UNTYPED = "untyped";
+  private static final String CONTENT_TYPE = "datacontenttype";
 
   private final CloudEventWriter writer = new CloudEventWriter(Json.MAPPER);
   private final EventSerializer json = CompressingEventSerializer.of(JsonEventSerializer.create());
@@ -60,29 +57,25 @@ public final class EventLines {
     EventMetadata metadata = MetadataJson.read(data.metadata());
     SerializedPayload stored = data.payload();
     Object payload = json.deserialize(data.type(), stored).get(0).payload();
-    ObjectNode line = write(row, data.id(), data.type(), payload, metadata);
     // The content type of a compressed payload is a parameter.
     String contentType =
         stored.isJson() ? stored.contentType() : stored.parameter("content").orElseThrow();
     if (!contentType.equals(SerializedPayload.JSON)) {
-      line.put("datacontenttype", contentType);
+      metadata = metadata.with(CONTENT_TYPE, contentType);
     }
-    return line;
+    return write(row, data.id(), data.type(), payload, metadata);
   }
 
   private ObjectNode write(EventRow row, EventData data) {
     try {
       return asJson(row, data);
     } catch (SerializationException e) {
-      return withBytes(
-          write(
-              row,
-              data.id(),
-              data.type(),
-              NullNode.getInstance(),
-              MetadataJson.read(data.metadata())),
-          data.payload().contentType(),
-          data.payload().bytes());
+      return write(
+          row,
+          data.id(),
+          data.type(),
+          data.payload().bytes().toArrayUnsafe(),
+          MetadataJson.read(data.metadata()).with(CONTENT_TYPE, data.payload().contentType()));
     }
   }
 
@@ -92,15 +85,12 @@ public final class EventLines {
     if (!event.manifest().isEmpty()) {
       serializer = serializer.with("serializermanifest", event.manifest());
     }
-    return withBytes(
-        write(
-            row,
-            row.persistenceId() + "-" + row.sequenceNr(),
-            row.type().isEmpty() ? UNTYPED : row.type(),
-            NullNode.getInstance(),
-            serializer),
-        "application/octet-stream",
-        event.bytes());
+    return write(
+        row,
+        row.persistenceId() + "-" + row.sequenceNr(),
+        row.type(),
+        event.bytes().toArrayUnsafe(),
+        serializer.with(CONTENT_TYPE, "application/octet-stream"));
   }
 
   private ObjectNode write(
@@ -115,12 +105,5 @@ public final class EventLines {
             payload,
             metadata,
             row.tags()));
-  }
-
-  private static ObjectNode withBytes(ObjectNode line, String contentType, ByteString bytes) {
-    line.remove("data");
-    line.put("datacontenttype", contentType);
-    line.put("data_base64", bytes.toArrayUnsafe());
-    return line;
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 
 /** A command that connects to a keyspace. */
 public abstract class KeyspaceCommand extends HoldfastCommand {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.cassandra.log.WriterRow;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.table.TableScan;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import io.holdfast.cli.keyspace.ExclusiveUse;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.log.WriterRow;
-import io.holdfast.internal.cassandra.tool.ExclusiveUse;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;

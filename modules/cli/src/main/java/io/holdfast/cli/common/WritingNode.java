@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.fence.WriterListener;

@@ -7,7 +7,7 @@ import io.holdfast.cli.common.GracefulEnd;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.ScanOptions;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -33,9 +33,9 @@ final class Adoptions implements WriterListener {
     }
   }
 
-  RecoveredStream recover(WritingNode node, String id, boolean isNew) {
+  RecoveredStream recover(WritingNode node, String id) {
     Writer<EventRow> writer = node.writer();
-    RecoveredStream stream = Answers.get(isNew ? writer.recoverNew(id) : writer.recover(id));
+    RecoveredStream stream = Answers.get(writer.recover(id));
     Adopted adopted = unrecorded.get(id);
     if (adopted != null) {
       AdoptionPlace place = new AdoptionPlace(writer.id(), adopted.position());
@@ -49,7 +49,7 @@ final class Adoptions implements WriterListener {
 
   /** Completes the streams at which a request has failed. */
   void finish(WritingNode node) {
-    node.writer().doubts().forEach(doubt -> recover(node, doubt.persistenceId(), false));
-    unrecorded.keySet().forEach(id -> recover(node, id, false));
+    node.writer().doubts().forEach(doubt -> recover(node, doubt.persistenceId()));
+    unrecorded.keySet().forEach(id -> recover(node, id));
   }
 }

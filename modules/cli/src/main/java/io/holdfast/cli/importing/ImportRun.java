@@ -175,7 +175,7 @@ final class ImportRun {
     Copy copy = target == null ? Copy.withoutStream(new TreeMap<>()) : target.read(listed, isRetry);
     if (choices.mode() == Mode.IMPORT && !copy.isLogged()) {
       // Also for an id with findings: its batch must not reach the feed after the printed offset.
-      requireNonNull(target).own(listed.id(), false);
+      requireNonNull(target).own(listed.id());
       copy = target.read(listed, isRetry);
     }
     if (copy.holder() == Holder.IMPORT && Original.hasNoEvents(tables, listed)) {

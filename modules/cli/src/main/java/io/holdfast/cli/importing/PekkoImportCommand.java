@@ -12,7 +12,7 @@ import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.importing.Choices.Duplicates;
 import io.holdfast.cli.importing.Choices.Gaps;
 import io.holdfast.cli.importing.Choices.Mode;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.settings.Section;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.typesafe.config.Config;
 import io.holdfast.cli.common.ConnectionOptions;
 import io.holdfast.cli.common.Pace;
-import io.holdfast.internal.cassandra.tool.ToolSession;
+import io.holdfast.cli.keyspace.ToolSession;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

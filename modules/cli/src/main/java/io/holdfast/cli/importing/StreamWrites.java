@@ -29,7 +29,6 @@ final class StreamWrites {
   private final WritingNode node;
   private final Writer<EventRow> writer;
   private final String id;
-  private final boolean isNew;
   private final long deleteTo;
   private final List<EventRow> waiting = new ArrayList<>();
   private long waitingBytes;
@@ -46,7 +45,6 @@ final class StreamWrites {
     this.node = target.node();
     this.writer = node.writer();
     this.id = id;
-    this.isNew = found.holder() == Copy.Holder.NOBODY;
     this.deleteTo = deleteTo;
     this.highest = found.highest();
     this.deletedTo = found.deletedTo();
@@ -71,7 +69,7 @@ final class StreamWrites {
     if (owned) {
       return;
     }
-    RecoveredStream stream = target.own(id, isNew);
+    RecoveredStream stream = target.own(id);
     if (stream.highestSequenceNr() != highest || stream.deletedTo() != deletedTo) {
       throw new StorageException("somebody else writes to it in Holdfast", Effect.NONE);
     }

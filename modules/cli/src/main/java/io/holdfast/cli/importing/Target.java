@@ -11,6 +11,7 @@ import io.holdfast.cli.copy.EventReads;
 import io.holdfast.cli.importing.Choices.Mode;
 import io.holdfast.cli.importing.Copy.Holder;
 import io.holdfast.cli.importing.IdListing.Fact;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
@@ -20,7 +21,6 @@ import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.cassandra.table.TokenRange;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.internal.fence.Owner;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.SettledStream;
@@ -116,8 +116,8 @@ final class Target implements AutoCloseable {
   }
 
   /** Takes a stream over, which also logs its last batch. */
-  RecoveredStream own(String id, boolean isNew) {
-    return adoptions.recover(node, id, isNew);
+  RecoveredStream own(String id) {
+    return adoptions.recover(node, id);
   }
 
   private boolean hasFinishedOwner(StreamOwnership row) {

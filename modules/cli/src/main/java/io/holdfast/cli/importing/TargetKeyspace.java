@@ -2,7 +2,7 @@
 package io.holdfast.cli.importing;
 
 import io.holdfast.cli.common.ConnectionOptions;
-import io.holdfast.internal.cassandra.tool.ToolSession;
+import io.holdfast.cli.keyspace.ToolSession;
 import java.util.Map;
 import java.util.Set;
 

@@ -3,11 +3,11 @@ package io.holdfast.cli.repair;
 
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.WritingNode;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.internal.cassandra.Tables;
 import io.holdfast.internal.cassandra.table.TokenRange;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

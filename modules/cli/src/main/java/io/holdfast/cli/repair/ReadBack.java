@@ -2,10 +2,10 @@
 package io.holdfast.cli.repair;
 
 import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.internal.cassandra.events.Partitions;
-import io.holdfast.internal.cassandra.tool.StoredEvent;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.List;
 

@@ -5,14 +5,14 @@ import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.StoppedNodes;
+import io.holdfast.cli.keyspace.EarlierBuilds;
+import io.holdfast.cli.keyspace.ExclusiveUse;
+import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.cli.keyspace.SchemaDiff;
+import io.holdfast.cli.keyspace.SchemaDiff.Difference;
+import io.holdfast.cli.keyspace.SchemaDiff.Kind;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
-import io.holdfast.internal.cassandra.tool.EarlierBuilds;
-import io.holdfast.internal.cassandra.tool.ExclusiveUse;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
-import io.holdfast.internal.cassandra.tool.SchemaDiff;
-import io.holdfast.internal.cassandra.tool.SchemaDiff.Difference;
-import io.holdfast.internal.cassandra.tool.SchemaDiff.Kind;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -59,31 +59,39 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
     List<Difference> missing = statements(found, Kind.MISSING);
     List<Difference> raise =
         missing.isEmpty() || areNodesStopped ? statements(found, Kind.WARNING) : List.of();
-    if (isPossible && !(missing.isEmpty() && raise.isEmpty())) {
-      if (areNodesStopped) {
+    List<Difference> tunings = found.stream().filter(Difference::tunes).toList();
+    boolean isStepDue = !(missing.isEmpty() && raise.isEmpty());
+    if (isPossible && (isStepDue || !tunings.isEmpty())) {
+      if (areNodesStopped && isStepDue) {
         StoppedNodes.requireNone(
             ExclusiveUse.findRecordedNodes(connection().config(), connection().store()),
             "; or leave out --stopped");
       }
       found.forEach(this::tell);
-      confirm(!missing.isEmpty(), !raise.isEmpty());
+      confirm(!missing.isEmpty(), !tunings.isEmpty(), !raise.isEmpty());
       if (!missing.isEmpty()) {
         SchemaDiff.remove(connection().config(), connection().store(), missing);
       }
       if (!raise.isEmpty() && (haveEarlierBuildsEnded || findsNoEarlierBuild())) {
         raiseVersion(raise);
       }
+      if (!tunings.isEmpty()) {
+        SchemaDiff.remove(connection().config(), connection().store(), tunings);
+      }
     }
     int code = super.call();
     return code == ExitCode.FINE && (requiresLatest || areNodesStopped) ? requireLatest() : code;
   }
 
-  private void confirm(boolean adds, boolean raises) {
+  private void confirm(boolean adds, boolean tunes, boolean raises) {
     StringJoiner changes = new StringJoiner(" ");
     if (adds) {
       changes.add(
           "What is missing is added. Any condition in parentheses above must hold. Settings come"
               + " from --config, or else are the defaults.");
+    }
+    if (tunes) {
+      changes.add("The options of tables are changed as shown.");
     }
     if (raises) {
       changes.add(
@@ -142,7 +150,9 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
   }
 
   private static List<Difference> statements(List<Difference> found, Kind kind) {
-    return found.stream().filter(one -> one.kind() == kind && one.statement() != null).toList();
+    return found.stream()
+        .filter(one -> one.kind() == kind && one.statement() != null && !one.tunes())
+        .toList();
   }
 
   private void tell(Difference difference) {

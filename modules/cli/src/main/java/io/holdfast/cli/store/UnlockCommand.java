@@ -4,7 +4,7 @@ package io.holdfast.cli.store;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.HoldfastCommand;
-import io.holdfast.internal.cassandra.tool.ExclusiveUse;
+import io.holdfast.cli.keyspace.ExclusiveUse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -2,10 +2,10 @@
 package io.holdfast.cli.stream;
 
 import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.events.Partitions;
-import io.holdfast.internal.cassandra.tool.StoredEvent;
 import java.util.ArrayList;
 import java.util.List;
 

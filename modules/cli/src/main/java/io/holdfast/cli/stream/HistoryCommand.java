@@ -7,7 +7,7 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Owner;
 import io.holdfast.cli.common.Table;
-import io.holdfast.internal.cassandra.tool.StoredEvent;
+import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.ArrayList;

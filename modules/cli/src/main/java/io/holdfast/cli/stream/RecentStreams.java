@@ -3,8 +3,8 @@ package io.holdfast.cli.stream;
 
 import io.holdfast.cli.common.LogEnds;
 import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.cli.stream.Ranking.Ranked;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;

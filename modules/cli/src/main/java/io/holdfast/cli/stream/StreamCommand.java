@@ -4,7 +4,7 @@ package io.holdfast.cli.stream;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Reads;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.Optional;
 import picocli.CommandLine.Parameters;

@@ -6,7 +6,6 @@ import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Printable;
-import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Mixin;
@@ -22,7 +21,7 @@ abstract class ChangeCommand extends SubscriptionCommand {
   @Mixin private Confirmation confirmation = new Confirmation();
 
   @Override
-  final int run(LocalNode node, SubscriptionRow subscription) {
+  final int run(LocalNode node) {
     confirmation.require(question(), this::tell);
     Answers.get(change(node.subscriptions()));
     print(

@@ -7,14 +7,14 @@ import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.Table;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.subscription.store.Retirement;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -29,7 +29,15 @@ final class ListCommand extends KeyspaceCommand {
 
   @Override
   protected int run(KeyspaceReader keyspace) {
-    Set<String> names = new Reads(keyspace).get(KeyspaceReader::readSubscriptions).keySet();
+    List<String> names = new ArrayList<>();
+    new Reads(keyspace)
+        .get(KeyspaceReader::readSubscriptions)
+        .forEach(
+            (name, row) ->
+                Retirement.in(row.build())
+                    .ifPresentOrElse(
+                        mark -> tell("Subscription '%s': %s.".formatted(name, mark.explanation())),
+                        () -> names.add(name)));
     List<InstanceReport> instances = new ArrayList<>();
     if (!names.isEmpty()) {
       try (LocalNode node = LocalNode.start(keyspace)) {

@@ -6,7 +6,6 @@ import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
 import io.holdfast.internal.subscription.Discards;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
@@ -45,7 +44,7 @@ final class ParkedDropCommand extends SubscriptionCommand {
   @Mixin private Confirmation confirmation = new Confirmation();
 
   @Override
-  int run(LocalNode node, SubscriptionRow subscription) {
+  int run(LocalNode node) {
     if (all == (stream != null) || (all && version != null)) {
       throw new IllegalArgumentException(
           "Say what to drop: --all, or --stream ID, perhaps with --event VERSION.");

@@ -4,7 +4,6 @@ package io.holdfast.cli.subscription;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Table;
-import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -15,7 +14,7 @@ final class ParkedListCommand extends SubscriptionCommand {
   private static final int SHOWN_ERROR = 100;
 
   @Override
-  int run(LocalNode node, SubscriptionRow subscription) {
+  int run(LocalNode node) {
     List<ParkedReport> events =
         ParkedReport.read(node.subscriptions(), name()).stream()
             .map(event -> ParkedReport.of(name(), event))

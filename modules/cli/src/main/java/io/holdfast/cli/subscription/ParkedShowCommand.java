@@ -8,7 +8,6 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Table;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,7 +30,7 @@ final class ParkedShowCommand extends SubscriptionCommand {
   private long version;
 
   @Override
-  int run(LocalNode node, SubscriptionRow subscription) {
+  int run(LocalNode node) {
     Optional<ParkedEvent> found =
         ParkedReport.read(node.subscriptions(), name()).stream()
             .filter(event -> event.streamId().equals(stream) && event.version() == version)

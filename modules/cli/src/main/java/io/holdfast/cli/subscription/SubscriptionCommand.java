@@ -4,8 +4,10 @@ package io.holdfast.cli.subscription;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.internal.subscription.store.Retirement;
+import java.util.Optional;
 import java.util.SortedMap;
 import picocli.CommandLine.Parameters;
 
@@ -23,15 +25,28 @@ abstract class SubscriptionCommand extends KeyspaceCommand {
     SortedMap<String, SubscriptionRow> all =
         new Reads(keyspace).get(KeyspaceReader::readSubscriptions);
     SubscriptionRow subscription = all.get(name);
-    if (subscription == null) {
+    if (subscription == null && needsRow()) {
       return absent(
           "There is no subscription '%s' in keyspace '%s'. There are: %s"
               .formatted(name, keyspace.keyspace(), all.keySet()));
     }
+    Optional<Retirement> mark = Retirement.in(subscription == null ? null : subscription.build());
+    if (mark.isPresent() && needsService()) {
+      return absent("Subscription '%s': %s.".formatted(name, mark.get().explanation()));
+    }
     try (LocalNode node = LocalNode.start(keyspace)) {
-      return run(node, subscription);
+      return run(node);
     }
   }
 
-  abstract int run(LocalNode node, SubscriptionRow subscription);
+  boolean needsRow() {
+    return true;
+  }
+
+  /** Whether the subscription must be neither renamed nor half deleted. */
+  boolean needsService() {
+    return true;
+  }
+
+  abstract int run(LocalNode node);
 }

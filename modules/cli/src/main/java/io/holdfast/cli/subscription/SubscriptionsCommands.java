@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "subscriptions",
     description =
-        "Lists durable subscriptions, pauses and rescales them, and lets them begin anew.",
+        "Lists durable subscriptions, and pauses, resets, rescales, renames or deletes them.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -17,6 +17,8 @@ import picocli.CommandLine.Command;
       InterruptCommand.class,
       AcceptRollbackCommand.class,
       ResetCommand.class,
-      RescaleCommand.class
+      RescaleCommand.class,
+      RenameCommand.class,
+      DeleteCommand.class
     })
 public final class SubscriptionsCommands {}

@@ -3,9 +3,9 @@ package io.holdfast.cli.verify;
 
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.KeyspaceReader.StoredChunks;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.cassandra.table.TokenRange;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader.StoredChunks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

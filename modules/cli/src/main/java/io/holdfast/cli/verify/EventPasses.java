@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.cli.verify.Knowledge.Batch;
 import io.holdfast.cli.verify.StreamCheck.Place;
 import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.table.TableScan;
-import io.holdfast.internal.cassandra.tool.StoredEvent;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.verify;
 
-import io.holdfast.internal.cassandra.tool.StoredEvent;
+import io.holdfast.cli.keyspace.StoredEvent;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;

@@ -2,7 +2,7 @@
 package io.holdfast.cli.verify;
 
 import io.holdfast.cli.common.Reads;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.MergedLogs;
 import io.holdfast.internal.writerlog.MergedLogs.Taken;

@@ -3,8 +3,8 @@ package io.holdfast.cli.verify;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.internal.cassandra.events.Partitions;
-import io.holdfast.internal.cassandra.tool.StoredEvent;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

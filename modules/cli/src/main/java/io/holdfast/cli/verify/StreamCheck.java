@@ -2,8 +2,8 @@
 package io.holdfast.cli.verify;
 
 import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.internal.cassandra.events.Partitions;
-import io.holdfast.internal.cassandra.tool.StoredEvent;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.ArrayList;
 import java.util.Collection;

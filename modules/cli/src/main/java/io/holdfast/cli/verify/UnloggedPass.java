@@ -3,8 +3,8 @@ package io.holdfast.cli.verify;
 
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.cli.verify.Knowledge.Batch;
-import io.holdfast.internal.cassandra.tool.StoredEvent;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.holdfast.cli.common.LogEnds;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Reads;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;

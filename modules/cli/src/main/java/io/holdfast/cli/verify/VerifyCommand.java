@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.cassandra.session.CommitLogSyncModes;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -4,7 +4,7 @@ package io.holdfast.cli.verify;
 import io.holdfast.cli.common.AtLeastOne;
 import io.holdfast.cli.common.GracefulEnd;
 import io.holdfast.cli.common.ScanOptions;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -4,7 +4,7 @@ package io.holdfast.cli.verify;
 import io.holdfast.cli.common.LogEnds;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.fence.WriterSettings;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;

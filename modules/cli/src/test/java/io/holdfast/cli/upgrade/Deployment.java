@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.Tool;
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.test.FreePort;
 import io.holdfast.test.Release;
 import java.io.File;

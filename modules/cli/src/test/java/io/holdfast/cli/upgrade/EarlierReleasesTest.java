@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.Tool;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.test.Release;
 import java.nio.file.Path;
 import java.util.List;

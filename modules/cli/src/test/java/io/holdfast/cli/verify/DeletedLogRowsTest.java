@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
 import io.holdfast.internal.writerlog.LogDeletion;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.testkit.CassandraExtension;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.cli.Application;
 import io.holdfast.cli.Tool;
-import io.holdfast.internal.cassandra.tool.KeyspaceReader;
+import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Duration;
 import java.util.List;

@@ -24,6 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.data.jpa.JpaRepositoriesAutoConfiguration;
@@ -63,6 +65,23 @@ class JpaReadModelTest {
                   throw new OptimisticLockingFailureException("another instance was first");
                 }
                 receipts.save(new Receipt(event.payload().customer(), event.payload().cents()));
+              });
+    }
+  }
+
+  /** A negative amount changes a voucher whose row is gone. */
+  static class WithGeneratedIds {
+    @Bean
+    JdbcReadModel voucherList(DataSource database, EventStore store, Vouchers vouchers) {
+      return JdbcReadModel.builder(database, "vouchers")
+          .onFailure(FailurePolicy.parkStream())
+          .build(
+              store.streams("Order", OrderPaid.class),
+              (connection, event) -> {
+                Voucher voucher = new Voucher();
+                voucher.cents = event.payload().cents();
+                voucher.id = voucher.cents < 0 ? Long.valueOf(4_711) : null;
+                vouchers.save(voucher);
               });
     }
   }
@@ -161,6 +180,27 @@ class JpaReadModelTest {
   private List<Long> receiptsWhenCaughtUp(ApplicationContext context) throws Exception {
     get(context.getBean(JdbcReadModel.class).subscription().awaitCaughtUp(Patience.LIMIT));
     return jdbc.queryForList("SELECT cents FROM receipt", Long.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void parksAnEventWhoseEntityHasLostItsRow(int instances) {
+    application
+        .withUserConfiguration(WithGeneratedIds.class)
+        .run(
+            context -> {
+              JdbcReadModel model = context.getBean(JdbcReadModel.class);
+              get(model.subscription().rescale(instances));
+              get(orders.append("1", new OrderPaid("Ada", -1)));
+              get(orders.append("2", new OrderPaid("Bo", 2)));
+              get(model.subscription().awaitCaughtUp(Patience.LIMIT));
+
+              assertThat(get(model.subscription().parked()))
+                  .singleElement()
+                  .satisfies(parked -> assertThat(parked.error()).contains("Voucher", "4711"));
+              assertThat(jdbc.queryForList("SELECT cents FROM voucher", Long.class))
+                  .containsExactly(2L);
+            });
   }
 
   @Test

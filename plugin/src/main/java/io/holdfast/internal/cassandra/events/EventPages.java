@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
+import static java.util.Collections.max;
+import static java.util.Collections.min;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -9,6 +11,7 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.session.Request;
+import io.holdfast.internal.QueryItem;
 import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.cassandra.events.RangeCursor.Gap;
 import io.holdfast.internal.cassandra.session.PageCursor;
@@ -18,6 +21,7 @@ import io.holdfast.internal.cassandra.table.PageSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * A range of one stream's rows, page by page, across its partitions. If a sequence number of the
  * range has no row and no deletion explains this, the read fails: nothing is skipped. Rows that
  * arrive and do not fit their page are dropped, and read again for the next one. Not thread-safe.
+ *
+ * <p>With a query, only the candidates of the {@link TagIndex} are read, part by part. A part is a
+ * list of scattered rows, or a run of rows among which many are candidates.
  */
 public final class EventPages implements PageCursor<EventRow> {
   /**
@@ -39,6 +46,7 @@ public final class EventPages implements PageCursor<EventRow> {
    * @param maxPageRows the most rows in a page, from 1
    * @param reverse whether the highest comes first
    * @param filter selects the rows that will be used. The others are read, but not held
+   * @param query each row that the filter selects matches one of its items; {@code null} for none
    * @param sizes what is known of the stream's rows
    */
   public record Range(
@@ -48,15 +56,16 @@ public final class EventPages implements PageCursor<EventRow> {
       int maxPageRows,
       boolean reverse,
       Predicate<EventRow> filter,
+      @Nullable List<QueryItem> query,
       SizeBound sizes) {
     /** All rows of the range. */
     public Range(long from, long to, long limit, int maxPageRows, boolean reverse) {
-      this(from, to, limit, maxPageRows, reverse, row -> true, SizeBound.NONE);
+      this(from, to, limit, maxPageRows, reverse, row -> true, null, SizeBound.NONE);
     }
 
     /** This range, with a limit for its rows. */
     public Range with(SizeBound known) {
-      return new Range(from, to, limit, maxPageRows, reverse, filter, known);
+      return new Range(from, to, limit, maxPageRows, reverse, filter, query, known);
     }
   }
 
@@ -71,12 +80,20 @@ public final class EventPages implements PageCursor<EventRow> {
     }
   }
 
+  /** Shorter ranges are read whole, and take no room in the index. */
+  private static final int MIN_INDEXED = 100;
+
+  private static final int MAX_LISTED = 200;
+  private static final int MAX_RUN = 5_000;
+
   private final EventsTable.Reading table;
   private final PreparedStatement select;
+  private final PreparedStatement selectListed;
   private final String persistenceId;
   private final Range range;
   private final Supplier<CompletionStage<Long>> deletedTo;
-  private final RangeCursor cursor;
+  private final @Nullable List<QueryItem> query;
+  private RangeCursor cursor;
 
   /** The number of rows that may still be delivered. */
   private long remaining;
@@ -90,17 +107,22 @@ public final class EventPages implements PageCursor<EventRow> {
   EventPages(
       EventsTable.Reading table,
       PreparedStatement select,
+      PreparedStatement selectListed,
       String persistenceId,
       Range range,
       Supplier<CompletionStage<Long>> deletedTo) {
     this.table = table;
     this.select = select;
+    this.selectListed = selectListed;
     this.persistenceId = persistenceId;
     this.range = range;
     this.deletedTo = deletedTo;
-    this.cursor = new RangeCursor(range, table.partitions());
+    this.cursor = new RangeCursor(range, table.partitions(), null);
     this.remaining = range.limit();
-    this.following = range.to() < range.from() ? null : openPartition();
+    this.query = range.to() - range.from() < MIN_INDEXED ? null : range.query();
+    if (range.from() <= range.to()) {
+      this.following = query == null ? openPartition() : openPart(query, cursor.expected());
+    }
   }
 
   /** The read of a stream, as the end of "the request to …". */
@@ -166,7 +188,8 @@ public final class EventPages implements PageCursor<EventRow> {
 
   private CompletionStage<Page> take(AsyncResultSet answer, long room) {
     long partition = cursor.partitionNr();
-    long first = cursor.expected();
+    long last = 0;
+    List<EventRow> seen = new ArrayList<>();
     List<EventRow> rows = new ArrayList<>(answer.remaining());
     List<Gap> gaps = new ArrayList<>();
     long bytes = 0;
@@ -184,7 +207,10 @@ public final class EventPages implements PageCursor<EventRow> {
         break;
       }
       cursor.pass(sequenceNr).ifPresent(gaps::add);
-      Optional<EventRow> event = EventRows.read(persistenceId, row).filter(range.filter());
+      last = sequenceNr;
+      Optional<EventRow> stored = EventRows.read(persistenceId, row);
+      stored.filter(any -> query != null).ifPresent(seen::add);
+      Optional<EventRow> event = stored.filter(range.filter());
       event.ifPresent(rows::add);
       bytes += event.isPresent() ? size : 0;
     }
@@ -201,15 +227,20 @@ public final class EventPages implements PageCursor<EventRow> {
                 : hasMorePages(answer) ? Requests.following(answer) : openPartition();
     if (following == null && remaining > 0) {
       cursor.gapAtEnd().ifPresent(gaps::add);
+      long next = range.reverse() ? cursor.range().from() - 1 : cursor.range().to() + 1;
+      if (query != null && range.from() <= next && next <= range.to()) {
+        following = openPart(query, next);
+      }
     }
     CompletionStage<Void> checked = gaps.isEmpty() ? completedFuture(null) : explain(gaps);
-    if (cursor.expected() > first) {
+    if (last > 0 && !range.reverse()) {
+      long to = last;
       checked =
           checked.thenCompose(
-              done ->
-                  table
-                      .duplicates()
-                      .check(persistenceId, partition, range.from(), cursor.expected() - 1));
+              done -> table.duplicates().check(persistenceId, partition, range.from(), to));
+    }
+    if (!seen.isEmpty()) { // After the checks, because a row that is stored twice may be wrong.
+      checked = checked.thenRun(() -> table.index().add(persistenceId, seen));
     }
     Page page = new Page(rows, bytes);
     return checked.thenApply(done -> page);
@@ -238,16 +269,46 @@ public final class EventPages implements PageCursor<EventRow> {
     return page.hasMorePages() && !cursor.isAtEnd();
   }
 
+  /** Moves on to the next candidates. A full list must span more rows than a page has. */
+  private @Nullable BoundStatement openPart(List<QueryItem> items, long start) {
+    int maxListed = Math.min(MAX_LISTED, table.requests().inLimits().rows());
+    long spread = 2L + range.maxPageRows() / maxListed;
+    long end = range.reverse() ? range.from() : range.to();
+    var candidates = table.index().candidates(persistenceId, items, start, end).iterator();
+    List<Long> part = new ArrayList<>();
+    boolean isRun = true;
+    while (candidates.hasNext() && part.size() < MAX_RUN) {
+      long next = candidates.nextLong();
+      boolean isNear = part.isEmpty() || Math.abs(next - part.get(0)) <= spread * part.size();
+      if (!isNear && part.size() >= maxListed) {
+        break;
+      }
+      isRun = isNear;
+      part.add(next);
+    }
+    if (part.isEmpty()) {
+      return null;
+    }
+    Range span = new Range(min(part), max(part), 1, 1, range.reverse());
+    cursor = new RangeCursor(span, table.partitions(), isRun ? null : new TreeSet<>(part));
+    return openPartition();
+  }
+
   private @Nullable BoundStatement openPartition() {
-    return cursor.nextPartition()
-        ? select.bind(persistenceId, cursor.partitionNr(), range.from(), range.to())
-        : null;
+    return cursor.nextPartition() ? bind(cursor.range().from(), cursor.range().to()) : null;
   }
 
   /** Continues in the same partition, at the row where a page was cut. */
   private BoundStatement reopenPartition() {
     return range.reverse()
-        ? select.bind(persistenceId, cursor.partitionNr(), range.from(), cursor.expected())
-        : select.bind(persistenceId, cursor.partitionNr(), cursor.expected(), range.to());
+        ? bind(cursor.range().from(), cursor.expected())
+        : bind(cursor.expected(), cursor.range().to());
+  }
+
+  private BoundStatement bind(long from, long to) {
+    List<Long> listed = cursor.listed();
+    return listed == null
+        ? select.bind(persistenceId, cursor.partitionNr(), from, to)
+        : selectListed.bind(persistenceId, cursor.partitionNr(), listed);
   }
 }

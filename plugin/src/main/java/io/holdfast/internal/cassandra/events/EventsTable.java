@@ -109,6 +109,10 @@ public final class EventsTable {
       DEFINITION.statement(SELECT_ROWS + " AND seq_nr >= ? AND seq_nr <= ?");
   private static final TableStatement SELECT_BACKWARDS =
       DEFINITION.statement(SELECT_ROWS + " AND seq_nr >= ? AND seq_nr <= ? ORDER BY seq_nr DESC");
+  private static final TableStatement SELECT_LISTED =
+      DEFINITION.statement(SELECT_ROWS + " AND seq_nr IN ?");
+  private static final TableStatement SELECT_LISTED_BACKWARDS =
+      DEFINITION.statement(SELECT_ROWS + " AND seq_nr IN ? ORDER BY seq_nr DESC");
   public static final TableStatement SELECT_OUTLINES =
       DEFINITION.statement(
           "SELECT "
@@ -190,7 +194,8 @@ public final class EventsTable {
       ReadBudget budget,
       LargestLately lately,
       long largestRow,
-      DuplicateRows duplicates) {
+      DuplicateRows duplicates,
+      TagIndex index) {
     /** Reads rows that are used immediately, when there is room for this number of bytes. */
     CompletionStage<List<Row>> read(String operation, long bytes, BoundStatement statement) {
       return budget.with(
@@ -231,7 +236,8 @@ public final class EventsTable {
             budget,
             new LargestLately(),
             settings.largestEventBytes(),
-            new DuplicateRows(requests, statements, partitions, settings.keyspace()));
+            new DuplicateRows(requests, statements, partitions, settings.keyspace()),
+            new TagIndex(budget.maxBytes() / 4));
     this.batches = new BatchReads(reading, statements, settings.maxBatchBytes());
     this.outlines = new EventOutlines(reading, statements.get(SELECT_OUTLINES));
     this.rows =
@@ -379,7 +385,9 @@ public final class EventsTable {
   public EventPages read(
       String persistenceId, EventPages.Range range, Supplier<CompletionStage<Long>> deletedTo) {
     TableStatement select = range.reverse() ? SELECT_BACKWARDS : SELECT;
-    return new EventPages(reading, statements.get(select), persistenceId, range, deletedTo);
+    TableStatement listed = range.reverse() ? SELECT_LISTED_BACKWARDS : SELECT_LISTED;
+    return new EventPages(
+        reading, statements.get(select), statements.get(listed), persistenceId, range, deletedTo);
   }
 
   private CompletionStage<AsyncResultSet> send(

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far a range of a stream's rows has been read, in either direction, across the partitions that
@@ -12,6 +16,10 @@ final class RangeCursor {
   record Gap(long first, long last) {}
 
   private final EventPages.Range range;
+  private final Partitions partitions;
+
+  /** The only sequence numbers to read, in the order of reading; {@code null} for all. */
+  private final @Nullable NavigableSet<Long> only;
 
   /** 1 if the range is read forwards, -1 if backwards. */
   private final int step;
@@ -25,15 +33,31 @@ final class RangeCursor {
   /** The sequence number of the next row, if none is missing. */
   private long expected;
 
-  RangeCursor(EventPages.Range range, Partitions partitions) {
+  RangeCursor(EventPages.Range range, Partitions partitions, @Nullable NavigableSet<Long> only) {
     long lowest = partitions.lowestOf(range.from());
     long highest = partitions.highestOf(range.to());
     this.range = range;
+    this.partitions = partitions;
+    this.only = only != null && range.reverse() ? only.descendingSet() : only;
     this.step = range.reverse() ? -1 : 1;
     this.end = range.reverse() ? range.from() : range.to();
     this.expected = range.reverse() ? range.to() : range.from();
     this.lastPartition = range.reverse() ? lowest : highest;
     this.partitionNr = (range.reverse() ? highest : lowest) - step;
+  }
+
+  EventPages.Range range() {
+    return range;
+  }
+
+  /** The sequence numbers to request from the partition; {@code null} for the whole range. */
+  @Nullable List<Long> listed() {
+    return only == null
+        ? null
+        : only.tailSet(expected).stream()
+            .filter(n -> partitions.lowestOf(n) <= partitionNr)
+            .filter(n -> partitionNr <= partitions.highestOf(n))
+            .toList();
   }
 
   /** The partition that is being read. */
@@ -43,11 +67,13 @@ final class RangeCursor {
 
   /** Moves on to the next partition. Returns false if there is none. */
   boolean nextPartition() {
-    if ((lastPartition - partitionNr) * step <= 0) {
-      return false;
+    while ((lastPartition - partitionNr) * step > 0) {
+      partitionNr += step;
+      if (!List.of().equals(listed())) {
+        return true;
+      }
     }
-    partitionNr += step;
-    return true;
+    return false;
   }
 
   /** The sequence number of the next row, if none is missing. */
@@ -63,7 +89,8 @@ final class RangeCursor {
   /** Moves on behind a row. Returns the gap before it. */
   Optional<Gap> pass(long sequenceNr) {
     Optional<Gap> gap = gapBefore(sequenceNr);
-    expected = sequenceNr + step;
+    Long next = only == null ? Long.valueOf(sequenceNr + step) : only.higher(sequenceNr);
+    expected = Objects.requireNonNullElse(next, end + step);
     return gap;
   }
 
@@ -73,15 +100,18 @@ final class RangeCursor {
   }
 
   private Optional<Gap> gapBefore(long sequenceNr) {
-    long last = sequenceNr - step;
-    return (last - expected) * step < 0
-        ? Optional.empty()
-        : Optional.of(new Gap(Math.min(expected, last), Math.max(expected, last)));
+    Long last = only == null ? Long.valueOf(sequenceNr - step) : only.lower(sequenceNr);
+    if (last == null || (last - expected) * step < 0) {
+      return Optional.empty();
+    }
+    // The rows between listed ones may be there, so only the highest is named.
+    long highest = Math.max(expected, last);
+    return Optional.of(new Gap(only == null ? Math.min(expected, last) : highest, highest));
   }
 
   /** How many sequence numbers are left to read. */
   long left() {
-    return (end - expected) * step + 1;
+    return only == null ? (end - expected) * step + 1 : only.tailSet(expected).size();
   }
 
   boolean isAtEnd() {

@@ -3,7 +3,6 @@ package io.holdfast.internal.cassandra.events;
 
 import static java.util.Objects.requireNonNull;
 
-import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
@@ -19,6 +18,7 @@ import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.Bid;
+import io.holdfast.internal.fence.RowUpdate;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.Collections;
 import java.util.HashMap;
@@ -240,26 +240,20 @@ public final class StreamsTable {
         () -> "begin the claim of stream '%s'".formatted(persistenceId));
   }
 
-  public CompletionStage<Boolean> take(
+  public CompletionStage<RowUpdate> take(
       String persistenceId, StreamOwnership next, StreamOwnership previous) {
-    return previous.claimedEpoch() != 0
-        ? takeClaimed(persistenceId, next, previous)
-        : send(
-                "create",
-                CREATE,
-                persistenceId,
-                next.owner(),
-                next.epoch(),
-                next.head(),
-                next.deletedTo(),
-                next.properties(),
-                persistenceId)
-            .thenApply(AsyncResultSet::wasApplied);
-  }
-
-  private CompletionStage<Boolean> takeClaimed(
-      String persistenceId, StreamOwnership next, StreamOwnership previous) {
-    return send(
+    return previous.claimedEpoch() == 0
+        ? update(
+            "create",
+            CREATE,
+            persistenceId,
+            next.owner(),
+            next.epoch(),
+            next.head(),
+            next.deletedTo(),
+            next.properties(),
+            persistenceId)
+        : update(
             "claim",
             TAKE,
             persistenceId,
@@ -272,33 +266,30 @@ public final class StreamsTable {
             previous.claimedEpoch(),
             previous.deletedTo(),
             previous.properties(),
-            previous.checkedBy())
-        .thenApply(AsyncResultSet::wasApplied);
+            previous.checkedBy());
   }
 
-  public CompletionStage<Boolean> recordChange(
+  public CompletionStage<RowUpdate> recordChange(
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
-    return send(
-            "record a change of",
-            RECORD_CHANGE,
-            persistenceId,
-            deletedTo,
-            properties,
-            persistenceId,
-            expectedEpoch)
-        .thenApply(AsyncResultSet::wasApplied);
+    return update(
+        "record a change of",
+        RECORD_CHANGE,
+        persistenceId,
+        deletedTo,
+        properties,
+        persistenceId,
+        expectedEpoch);
   }
 
-  public CompletionStage<Boolean> recordCheck(
+  public CompletionStage<RowUpdate> recordCheck(
       String persistenceId, UUID transaction, long expectedEpoch) {
-    return send(
-            "record a check of",
-            RECORD_CHECK,
-            persistenceId,
-            transaction,
-            persistenceId,
-            expectedEpoch)
-        .thenApply(AsyncResultSet::wasApplied);
+    return update(
+        "record a check of",
+        RECORD_CHECK,
+        persistenceId,
+        transaction,
+        persistenceId,
+        expectedEpoch);
   }
 
   /**
@@ -363,12 +354,16 @@ public final class StreamsTable {
                 row.getLong(LISTED_TOKEN)));
   }
 
-  private CompletionStage<AsyncResultSet> send(
+  private CompletionStage<RowUpdate> update(
       String operation,
       TableStatement statement,
       String persistenceId,
       @Nullable Object... values) {
-    return requests.send(
-        statements.get(statement).bind(values), "%s stream '%s'", operation, persistenceId);
+    return requests
+        .sendUntilCertain(
+            statements.get(statement).bind(values),
+            () -> "%s stream '%s'".formatted(operation, persistenceId))
+        .thenApply(
+            answer -> new RowUpdate(answer.result().wasApplied(), answer.mayFollowOwnAttempt()));
   }
 }

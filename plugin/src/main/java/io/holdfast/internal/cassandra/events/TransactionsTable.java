@@ -4,7 +4,6 @@ package io.holdfast.internal.cassandra.events;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
@@ -61,8 +60,14 @@ public final class TransactionsTable {
                     found.isPresent() ? completedFuture(found.get()) : insert(transaction, wanted));
   }
 
+  /** The first decision counts, whichever attempt has stored it. */
   private CompletionStage<Decision> insert(UUID transaction, Decision wanted) {
-    return send("decide", INSERT, transaction, wanted == Decision.COMMIT, Instant.now())
+    boolean commits = wanted == Decision.COMMIT;
+    return requests
+        .sendUntilCertain(
+            statements.get(INSERT).bind(transaction, commits, Instant.now()),
+            () -> (commits ? "commit" : "abort") + " transaction " + transaction)
+        .thenApply(Requests.Answer::result)
         .thenApply(
             result ->
                 result.wasApplied()
@@ -71,20 +76,15 @@ public final class TransactionsTable {
   }
 
   public CompletionStage<Optional<Decision>> read(UUID transaction) {
-    return send("read the decision about", SELECT, transaction)
+    return requests
+        .send(
+            statements.get(SELECT).bind(transaction),
+            "read the decision about transaction %s",
+            transaction)
         .thenApply(result -> Optional.ofNullable(result.one()).map(TransactionsTable::decision));
   }
 
   private static Decision decision(Row row) {
     return row.getBoolean("committed") ? Decision.COMMIT : Decision.ABORT;
-  }
-
-  private CompletionStage<AsyncResultSet> send(
-      String operation, TableStatement statement, UUID transaction, Object... others) {
-    Object[] values = new Object[others.length + 1];
-    values[0] = transaction;
-    System.arraycopy(others, 0, values, 1, others.length);
-    return requests.send(
-        statements.get(statement).bind(values), "%s transaction %s", operation, transaction);
   }
 }

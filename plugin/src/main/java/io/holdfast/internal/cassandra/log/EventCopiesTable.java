@@ -4,12 +4,8 @@ package io.holdfast.internal.cassandra.log;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.datastax.oss.driver.api.core.cql.BatchStatement;
-import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
-import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
@@ -205,23 +201,13 @@ public final class EventCopiesTable {
                     .setLong(4, write.partition.bucket())
                     .setLong(5, position)
                     .build()));
-    return requests.send(updates.size() == 1 ? updates.get(0) : together(updates), () -> operation);
+    return requests.write(updates, false, () -> operation);
   }
 
   private static Map<Long, ByteBuffer> cells(List<BatchCopy> copies, ToLongFunction<LogEntry> key) {
     Map<Long, ByteBuffer> cells = new HashMap<>();
     copies.forEach(copy -> cells.put(key.applyAsLong(copy.entry()), copy.bytes()));
     return cells;
-  }
-
-  private Statement<?> together(List<BoundStatement> updates) {
-    BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);
-    updates.forEach(batch::addStatement);
-    return batch
-        .setExecutionProfileName(settings.driverProfile())
-        .setConsistencyLevel(settings.consistency().level)
-        .setIdempotence(true)
-        .build();
   }
 
   /** The copies at those of the places that have any. */

@@ -5,6 +5,7 @@ import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.session.Replication.Change;
 import io.holdfast.internal.cassandra.session.ServerSettings;
+import io.holdfast.internal.cassandra.table.TableDefinition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,12 +40,20 @@ public final class SchemaCheck {
   static final Set<String> DELETED_FROM =
       Set.of("events", "event_copies", "streams", "snapshots", "stream_snapshots", "parked_events");
 
+  /** Like {@link #DELETED_FROM}, but releases have started with any setting, so it only warns. */
+  static final Set<String> SELDOM_DELETED_FROM = Set.of("subscriptions", "subscription_instances");
+
+  /** The flaw of the tables in {@link #tunings}. */
+  public static final String UNTUNED =
+      "Cassandra's default speculative_retry, so reads may wait for seconds when a replica dies";
+
   private static final Pattern ACCORD =
       Pattern.compile("(?m)^ *AND (transactional_mode|transactional_migration_from) = '([a-z_]+)'");
 
   private final CassandraSettings settings;
   private final List<String> refusals = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private final Map<String, String> tunings = new LinkedHashMap<>();
 
   public SchemaCheck(CassandraSettings settings) {
     this.settings = settings;
@@ -56,6 +65,21 @@ public final class SchemaCheck {
 
   public List<String> warnings() {
     return warnings;
+  }
+
+  /** The statements that make tables of earlier builds like new ones, by the table's name. */
+  public Map<String, String> tunings() {
+    return tunings;
+  }
+
+  /** Any value but Cassandra's default was chosen by somebody, and stays. */
+  void speculativeRetry(String table, String value) {
+    if (value.equals("99p")) {
+      tunings.put(
+          table,
+          "ALTER TABLE %s.%s WITH %s"
+              .formatted(settings.keyspace(), table, TableDefinition.SPECULATIVE_RETRY));
+    }
   }
 
   /** Checks one of Holdfast's tables, which any version may have created. */
@@ -74,15 +98,18 @@ public final class SchemaCheck {
                   table.defaultTimeToLive(),
                   alter(table, "default_time_to_live = 0")));
     }
-    if (DELETED_FROM.contains(table.name()) && table.gcGraceSeconds() < LEAST_GC_GRACE_SECONDS) {
-      refusals.add(
-          ("table %s has gc_grace_seconds = %s, below %s: a row that arrives late, or on a replica"
-                  + " that was down, would come back after its deletion is forgotten. Run: %s")
-              .formatted(
-                  table.name(),
-                  table.gcGraceSeconds(),
-                  LEAST_GC_GRACE_SECONDS,
-                  alter(table, "gc_grace_seconds = 864000")));
+    boolean isSeldom = SELDOM_DELETED_FROM.contains(table.name());
+    if ((isSeldom || DELETED_FROM.contains(table.name()))
+        && table.gcGraceSeconds() < LEAST_GC_GRACE_SECONDS) {
+      (isSeldom ? warnings : refusals)
+          .add(
+              ("table %s has gc_grace_seconds = %s, below %s: a row that arrives late, or on a replica"
+                      + " that was down, would come back after its deletion is forgotten. Run: %s")
+                  .formatted(
+                      table.name(),
+                      table.gcGraceSeconds(),
+                      LEAST_GC_GRACE_SECONDS,
+                      alter(table, "gc_grace_seconds = 864000")));
     }
   }
 

@@ -21,6 +21,7 @@ import io.holdfast.internal.cassandra.session.ServerSettings;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import io.holdfast.internal.lock.LockState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -139,12 +140,18 @@ public final class SchemaSetup {
   private CompletionStage<Void> complete(Keyspace keyspace, Optional<String> datacenter) {
     return existing()
         // If another node has just created these tables, some Cassandra nodes do not know them yet.
-        .thenCompose(existing -> session.checkSchemaAgreementAsync().thenApply(agreed -> existing))
+        .thenCompose(existing -> awaitTables(existing.keySet()).thenApply(agreed -> existing))
         .thenCompose(
             existing ->
                 storedIn(existing, datacenter)
                     .thenCompose(
                         found -> complete(keyspace, existing.keySet(), found, datacenter)));
+  }
+
+  private CompletionStage<Void> awaitTables(Set<String> names) {
+    Set<String> ours = new HashSet<>(schema.createTables().keySet());
+    ours.retainAll(names);
+    return requests.awaitTables(ours);
   }
 
   private CompletionStage<Void> complete(
@@ -171,7 +178,7 @@ public final class SchemaSetup {
         .thenCompose(known -> known.exists() ? completedFuture(known) : newKeyspace(datacenter))
         .thenApply(made -> Addition.missing(settings, existing, found, made.unrecorded()))
         .thenCompose(all -> requests.runAll(all.stream().map(Addition::statement).toList()))
-        .thenCompose(done -> session.checkSchemaAgreementAsync())
+        .thenCompose(done -> requests.awaitTables(schema.createTables().keySet()))
         .thenCompose(agreed -> checkNewTables())
         .exceptionallyCompose(
             failure -> {
@@ -238,7 +245,7 @@ public final class SchemaSetup {
   private CompletionStage<Keyspace> newKeyspace(Optional<String> datacenter) {
     SchemaCheck check = new SchemaCheck(settings);
     return createKeyspace(datacenter)
-        .thenCompose(done -> session.checkSchemaAgreementAsync())
+        .thenCompose(done -> requests.awaitTables(Set.of(settings.keyspace())))
         .thenCompose(agreed -> checkKeyspace(check, datacenter))
         .thenApply(
             keyspace -> {
@@ -376,20 +383,22 @@ public final class SchemaSetup {
     Set<String> ours = schema.createTables().keySet();
     return requests
         .rows(
-            "SELECT table_name, id, read_repair, default_time_to_live, gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = '%s'"
+            "SELECT table_name, id, read_repair, default_time_to_live, gc_grace_seconds, speculative_retry FROM system_schema.tables WHERE keyspace_name = '%s'"
                 .formatted(settings.keyspace()))
         .thenCompose(
             rows -> {
-              rows.stream()
-                  .map(
-                      row ->
-                          new SchemaCheck.Table(
-                              String.valueOf(row.getString("table_name")),
-                              String.valueOf(row.getString("read_repair")),
-                              row.getInt("default_time_to_live"),
-                              row.getInt("gc_grace_seconds")))
-                  .filter(table -> ours.contains(table.name()))
-                  .forEach(check::table);
+              for (Row row : rows) {
+                String name = String.valueOf(row.getString("table_name"));
+                if (ours.contains(name)) {
+                  check.table(
+                      new SchemaCheck.Table(
+                          name,
+                          String.valueOf(row.getString("read_repair")),
+                          row.getInt("default_time_to_live"),
+                          row.getInt("gc_grace_seconds")));
+                  check.speculativeRetry(name, String.valueOf(row.getString("speculative_retry")));
+                }
+              }
               return RestoreCheck.run(requests, rows, check);
             })
         .thenCompose(done -> checkLimits(check));
@@ -412,6 +421,11 @@ public final class SchemaSetup {
             });
   }
 
+  /** The thing that {@link #run} waits for now, for messages. */
+  public Optional<String> awaited() {
+    return requests.awaited();
+  }
+
   /** The limits that {@link #run} has found. */
   public InLimits inLimits() {
     return inLimits;
@@ -419,6 +433,13 @@ public final class SchemaSetup {
 
   private void report(SchemaCheck check) {
     check.warnings().forEach(LOG::warn);
+    if (!check.tunings().isEmpty()) {
+      LOG.info(
+          "In keyspace {}, tables {} have {}. To change that, run `holdfast schema migrate`",
+          settings.keyspace(),
+          check.tunings().keySet(),
+          SchemaCheck.UNTUNED);
+    }
     if (!check.refusals().isEmpty()) {
       throw new IllegalStateException(
           "keyspace '%s' is not as Holdfast needs it: %s"

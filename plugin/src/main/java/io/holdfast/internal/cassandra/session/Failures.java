@@ -10,6 +10,7 @@ import com.datastax.oss.driver.api.core.connection.BusyConnectionException;
 import com.datastax.oss.driver.api.core.connection.ClosedConnectionException;
 import com.datastax.oss.driver.api.core.connection.ConnectionInitException;
 import com.datastax.oss.driver.api.core.cql.ExecutionInfo;
+import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.servererrors.ReadFailureException;
 import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
@@ -21,6 +22,7 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.metrics.Problem;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -33,8 +35,9 @@ import java.util.concurrent.TimeoutException;
  * is not known to be harmless is uncertain.
  */
 public final class Failures {
-  /** The reason code in the binary protocol. */
+  // Reason codes in the binary protocol.
   private static final int READ_TOO_MANY_TOMBSTONES = 1;
+  private static final int READ_SIZE = 4;
 
   /** Cassandra's message when it refuses a write because a disk is almost full. */
   private static final String DISK_USAGE = "disk usage exceeds";
@@ -95,7 +98,9 @@ public final class Failures {
   }
 
   private static boolean neverApplied(Throwable cause, Sent sent) {
-    if (cause instanceof RequestThrottlingException || isOfClosedSession(cause)) {
+    if (cause instanceof RequestThrottlingException
+        || isOfClosedSession(cause)
+        || StorageException.hasNoEffect(cause)) {
       return true; // before any attempt
     }
     if (sent.speculative()) {
@@ -119,6 +124,34 @@ public final class Failures {
     return cause instanceof DriverException failed && failed.getExecutionInfo() != null
         ? failed.getExecutionInfo().getErrors().stream().map(Map.Entry::getValue).toList()
         : List.of();
+  }
+
+  /** The error of each coordinator that the driver has tried. */
+  static List<Map.Entry<Node, Throwable>> byNode(Throwable cause) {
+    List<Map.Entry<Node, Throwable>> errors = new ArrayList<>();
+    if (cause instanceof AllNodesFailedException all) {
+      all.getAllErrors().forEach((node, own) -> own.forEach(e -> errors.add(Map.entry(node, e))));
+    } else if (cause instanceof DriverException failed && failed.getExecutionInfo() != null) {
+      errors.addAll(failed.getExecutionInfo().getErrors());
+      Optional.ofNullable(failed.getExecutionInfo().getCoordinator())
+          .ifPresent(node -> errors.add(Map.entry(node, cause)));
+    }
+    return errors;
+  }
+
+  /** Whether a replica says that the read is above one of its limits. */
+  static boolean exceedsLimit(ReadFailureException read) {
+    return read.getReasonMap().containsValue(READ_TOO_MANY_TOMBSTONES)
+        || read.getReasonMap().containsValue(READ_SIZE);
+  }
+
+  /**
+   * Whether a read may succeed if it asks for less.
+   *
+   * @param failure after {@linkplain #translate translation}
+   */
+  public static boolean mayBeTooLarge(Throwable failure) {
+    return RetryRule.Failure.of(Stages.unwrap(failure).getCause()) == RetryRule.Failure.TOO_LARGE;
   }
 
   /**

@@ -29,14 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupedReads {
   private static final TypeCodec<List<String>> IDS = TypeCodecs.listOf(TypeCodecs.TEXT);
 
-  private static final class Read {
-    final String persistenceId;
-    final CompletableFuture<Optional<Row>> row = new CompletableFuture<>();
-
-    Read(String persistenceId) {
-      this.persistenceId = persistenceId;
-    }
-  }
+  private record Read(String persistenceId, CompletableFuture<Optional<Row>> row) {}
 
   private final Requests requests;
   private final PreparedStatement select;
@@ -55,7 +48,7 @@ public final class GroupedReads {
 
   /** Reads one row. The read begins after this call. */
   public CompletionStage<Optional<Row>> read(String persistenceId) {
-    Read read = new Read(persistenceId);
+    Read read = new Read(persistenceId, new CompletableFuture<>());
     Set<Node> replicas = requests.replicas(routingKey(persistenceId));
     if (replicas.isEmpty()) {
       send(List.of(read), () -> {});

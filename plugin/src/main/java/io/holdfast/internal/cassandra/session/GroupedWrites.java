@@ -1,26 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.session;
 
-import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
-import com.datastax.oss.driver.api.core.cql.BatchStatement;
-import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
-import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
-import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import io.holdfast.internal.DeferredActions;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,26 +33,8 @@ public final class GroupedWrites {
   private static final int CELL_BYTES = 20;
 
   /** The rows of one stream, all in one partition. */
-  private static final class Write {
-    final Supplier<String> operation;
-    final List<BoundStatement> rows;
-    final int bytes;
-    final CompletableFuture<Void> answer = new CompletableFuture<>();
-
-    Write(List<BoundStatement> rows, Supplier<String> operation) {
-      this.rows = rows;
-      this.operation = operation;
-      int sum = 0;
-      for (BoundStatement row : rows) {
-        sum += sizeInBytes(row);
-      }
-      this.bytes = sum;
-    }
-
-    void answer(@Nullable Throwable failure) {
-      Stages.complete(answer, null, failure);
-    }
-  }
+  private record Write(
+      List<BoundStatement> rows, Supplier<String> operation, CompletableFuture<Void> answer) {}
 
   private final Requests requests;
   private final CassandraSettings settings;
@@ -84,7 +58,7 @@ public final class GroupedWrites {
    * @param operation the write, as the end of "the request to …"
    */
   public CompletionStage<Void> write(List<BoundStatement> rows, Supplier<String> operation) {
-    Write write = new Write(rows, operation);
+    Write write = new Write(rows, operation, new CompletableFuture<>());
     if (requests.waitsForDisk()) {
       pace.began(write.answer);
     }
@@ -92,7 +66,11 @@ public final class GroupedWrites {
     if (replicas.isEmpty()) {
       sendAlone(write);
     } else {
-      groups.add(replicas, write, write.bytes);
+      int bytes = 0;
+      for (BoundStatement row : rows) {
+        bytes += sizeInBytes(row);
+      }
+      groups.add(replicas, write, bytes);
     }
     return write.answer;
   }
@@ -112,11 +90,8 @@ public final class GroupedWrites {
     }
     List<BoundStatement> rows = new ArrayList<>();
     writes.forEach(write -> rows.addAll(write.rows));
-    sendTogether(
-            rows,
-            batch ->
-                requests.sendToPartitions(
-                    batch, () -> "write to %s streams".formatted(writes.size())))
+    requests
+        .write(rows, true, () -> "write to %s streams".formatted(writes.size()))
         .whenComplete(
             (stored, failure) -> {
               ended.accept(stored, failure);
@@ -132,50 +107,15 @@ public final class GroupedWrites {
     if (failure != null && StorageException.hasNoEffect(failure)) {
       sendAlone(write);
     } else {
-      write.answer(failure);
+      Stages.complete(write.answer, null, failure);
     }
   }
 
   private CompletionStage<Void> sendAlone(Write write) {
-    CompletionStage<AsyncResultSet> sent =
-        write.rows.size() == 1
-            ? requests.send(write.rows.get(0), write.operation)
-            : sendTogether(write.rows, batch -> requests.send(batch, write.operation));
-    sent.whenComplete((stored, failure) -> write.answer(failure));
+    requests
+        .write(write.rows, false, write.operation)
+        .whenComplete((stored, failure) -> Stages.complete(write.answer, null, failure));
     return write.answer;
-  }
-
-  /**
-   * Sends rows in one batch. Every write gets an answer, even if the driver refuses to create the
-   * batch.
-   */
-  private CompletionStage<AsyncResultSet> sendTogether(
-      List<BoundStatement> rows, Function<Statement<?>, CompletionStage<AsyncResultSet>> send) {
-    Statement<?> batch;
-    try {
-      batch = together(rows);
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(
-          new StorageException(
-              String.format(
-                  Locale.ROOT,
-                  "%,d rows do not go into one request: %s",
-                  rows.size(),
-                  e.getMessage()),
-              Effect.NONE,
-              e));
-    }
-    return send.apply(batch);
-  }
-
-  private Statement<?> together(List<BoundStatement> rows) {
-    BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);
-    rows.forEach(batch::addStatement);
-    return batch
-        .setExecutionProfileName(settings.driverProfile())
-        .setConsistencyLevel(settings.consistency().level)
-        .setIdempotence(true)
-        .build();
   }
 
   /**

@@ -6,11 +6,17 @@ import com.datastax.oss.driver.api.core.config.DriverExecutionProfile;
 import com.datastax.oss.driver.api.core.config.DriverOption;
 import com.datastax.oss.driver.api.core.context.DriverContext;
 import com.datastax.oss.driver.api.core.session.throttling.Throttled;
+import com.datastax.oss.driver.internal.core.adminrequest.AdminRequestHandler;
 import com.datastax.oss.driver.internal.core.session.throttling.ConcurrencyLimitingRequestThrottler;
 
 /**
  * Lets the requests of a session take {@link Turns}. Public because the driver creates it by name.
  * Thread-safe.
+ *
+ * <p>A request that holds a turn must never wait for one that needs a turn. So the requests that
+ * the driver makes by itself take none. Above all, it prepares a statement again if Cassandra has
+ * forgotten it, as after {@code ALTER TABLE}. This PREPARE takes the place of the waiting request
+ * on the connection.
  *
  * <p>The driver's own throttler takes no lock since version 4.19. If a request begins to wait there
  * at the moment when the last one in flight ends, nobody starts it. All later requests then wait
@@ -35,33 +41,31 @@ public final class RequestQueue extends ConcurrencyLimitingRequestThrottler {
 
   @Override
   public void register(Throttled request) {
-    turns.register(request);
+    if (request instanceof AdminRequestHandler) {
+      request.onThrottleReady(false);
+    } else {
+      turns.register(request);
+    }
   }
 
   @Override
   public void signalSuccess(Throttled request) {
-    turns.end();
+    turns.end(request);
   }
 
   @Override
   public void signalError(Throttled request, Throwable error) {
-    turns.end();
+    turns.end(request);
   }
 
   @Override
   public void signalTimeout(Throttled request) {
-    givenUp(request);
+    turns.end(request);
   }
 
   @Override
   public void signalCancel(Throttled request) {
-    givenUp(request);
-  }
-
-  private void givenUp(Throttled request) {
-    if (!turns.withdraw(request)) {
-      turns.end();
-    }
+    turns.end(request);
   }
 
   @Override

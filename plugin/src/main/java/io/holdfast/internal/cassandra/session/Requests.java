@@ -1,19 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.session;
 
+import static io.holdfast.internal.cassandra.session.RetryRule.DIVISIBLE;
+import static io.holdfast.internal.cassandra.session.RetryRule.REPEATABLE;
+import static io.holdfast.internal.cassandra.session.RetryRule.SINGLE;
+
 import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import com.datastax.oss.driver.api.core.ProtocolVersion;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BatchStatement;
+import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.TokenMap;
-import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
 import com.datastax.oss.driver.internal.core.specex.NoSpeculativeExecutionPolicy;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -29,7 +35,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,11 +46,18 @@ public final class Requests {
   /** The factor by which the number of rows is reduced after a page was too large. */
   private static final int SMALLER = 8;
 
+  /**
+   * The answer to a conditional write.
+   *
+   * @param mayFollowOwnAttempt whether another attempt of the same write may have been applied, or
+   *     may still be. If so, "not applied" alone tells nothing
+   */
+  public record Answer(AsyncResultSet result, boolean mayFollowOwnAttempt) {}
+
   private final CqlSession session;
-  private final BiFunction<Statement<?>, Sent, CompletionStage<AsyncResultSet>> sender;
+  private final CassandraSettings settings;
+  private final Attempts attempts;
   private final CqlIdentifier keyspace;
-  private final Runnable keyspaceCheck;
-  private final Supplier<CompletionStage<Void>> admission;
   private final BooleanSupplier waitsForDisk;
   private final InLimits inLimits;
 
@@ -55,7 +67,7 @@ public final class Requests {
    */
   private final boolean speculates;
 
-  /** The timeout of a request. A read that has taken this long is not retried. */
+  /** The timeout of a request. A read that has taken this long is not divided. */
   private final Duration timeout;
 
   private final BiConsumer<Problem, String> problems;
@@ -97,9 +109,8 @@ public final class Requests {
       BiConsumer<Problem, String> problems,
       Runnable onHedge) {
     this.session = session;
+    this.settings = settings;
     this.inLimits = inLimits;
-    this.keyspaceCheck = keyspaceCheck;
-    this.admission = admission;
     this.waitsForDisk = waitsForDisk;
     this.problems = problems;
     this.keyspace = CqlIdentifier.fromInternal(settings.keyspace());
@@ -114,12 +125,29 @@ public final class Requests {
             .getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
     Function<Statement<?>, CompletionStage<AsyncResultSet>> direct =
         isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
-    this.sender =
-        settings.hedgeDelay().isPresent()
-            ? new Hedging(
-                    session, direct, settings.driverProfile(), settings.hedgeDelay().get(), onHedge)
-                ::send
-            : (statement, sent) -> direct.apply(statement);
+    Attempts.Driver driver =
+        new Attempts.Driver() {
+          @Override
+          public CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
+            keyspaceCheck.run();
+            return admission.get().thenCompose(admitted -> direct.apply(statement));
+          }
+
+          @Override
+          public List<Node> plan(Statement<?> statement) {
+            return List.copyOf(
+                session
+                    .getContext()
+                    .getLoadBalancingPolicy(settings.driverProfile())
+                    .newQueryPlan(statement, session));
+          }
+
+          @Override
+          public boolean hasSeveralNodes() {
+            return session.getMetadata().getNodes().size() > 1;
+          }
+        };
+    this.attempts = new Attempts(driver, settings, Clocks.system(), onHedge);
   }
 
   /** The limits that each query with a list of keys must keep. */
@@ -156,26 +184,59 @@ public final class Requests {
   }
 
   public CompletionStage<AsyncResultSet> send(Statement<?> statement, Supplier<String> operation) {
-    Sent sent = sent(statement, false);
-    CompletionStage<AsyncResultSet> answer = translated(statement, operation, sent);
-    return sent.conditional() ? answer.thenApply(result -> certain(result, operation)) : answer;
+    return send(statement, isConditional(statement) ? SINGLE : REPEATABLE, false, operation)
+        .thenApply(answer -> certain(answer, operation));
   }
 
   /**
-   * Sends a statement that touches several partitions. Cassandra writes them one after the other,
-   * so an error about too few replicas for one of them says nothing about the others.
+   * Sends a conditional write, also again and to several coordinators. The caller must recognize
+   * the write's own effect in the answer, and a copy that arrives late must do no harm.
    */
-  CompletionStage<AsyncResultSet> sendToPartitions(
+  public CompletionStage<Answer> sendUntilCertain(
       Statement<?> statement, Supplier<String> operation) {
-    return translated(statement, operation, sent(statement, true));
+    return send(statement, REPEATABLE, false, operation);
   }
 
   /**
-   * Describes how a statement is sent. Conditional statements are those that are not idempotent.
+   * Sends a query whose caller asks for less if it {@linkplain Failures#mayBeTooLarge may be too
+   * large}.
    */
-  private Sent sent(Statement<?> statement, boolean partitions) {
-    boolean conditional = Boolean.FALSE.equals(statement.isIdempotent());
-    return new Sent(partitions, conditional, speculates && !conditional);
+  public CompletionStage<AsyncResultSet> sendDivisible(
+      Statement<?> query, Supplier<String> operation) {
+    return send(query, DIVISIBLE, false, operation).thenApply(Answer::result);
+  }
+
+  /**
+   * Sends plain writes in one request. Fails with effect {@code NONE} if the driver refuses that.
+   *
+   * @param partitions whether they may touch several partitions. Cassandra writes those one after
+   *     the other, so an error about too few replicas for one of them says nothing about the others
+   */
+  public CompletionStage<?> write(
+      List<BoundStatement> rows, boolean partitions, Supplier<String> operation) {
+    Statement<?> request;
+    try {
+      request =
+          rows.size() == 1
+              ? rows.get(0)
+              : BatchStatement.builder(BatchType.UNLOGGED)
+                  .addStatements(List.copyOf(rows))
+                  .setExecutionProfileName(settings.driverProfile())
+                  .setConsistencyLevel(settings.consistency().level)
+                  .setIdempotence(true)
+                  .build();
+    } catch (RuntimeException e) {
+      String message =
+          String.format(
+              Locale.ROOT, "%,d rows do not go into one request: %s", rows.size(), e.getMessage());
+      return CompletableFuture.failedFuture(new StorageException(message, Effect.NONE, e));
+    }
+    return send(request, REPEATABLE, partitions, operation);
+  }
+
+  /** Conditional statements are those that are not idempotent. */
+  private static boolean isConditional(Statement<?> statement) {
+    return Boolean.FALSE.equals(statement.isIdempotent());
   }
 
   /**
@@ -183,34 +244,65 @@ public final class Requests {
    * sends the write again, to another node. If the first attempt was agreed on nevertheless, the
    * second attempt finds that its condition does not hold.
    */
-  private static AsyncResultSet certain(AsyncResultSet result, Supplier<String> operation) {
-    if (!result.wasApplied() && Failures.mayBeOfEarlierAttempt(result.getExecutionInfo())) {
+  private static AsyncResultSet certain(Answer answer, Supplier<String> operation) {
+    if (answer.mayFollowOwnAttempt() && !answer.result().wasApplied()) {
       throw new StorageException(
           "Cassandra did not apply the request to %s, which an earlier attempt of it may have done: %s"
-              .formatted(operation.get(), result.getExecutionInfo().getErrors()),
+              .formatted(operation.get(), answer.result().getExecutionInfo().getErrors()),
           Effect.UNKNOWN);
     }
-    return result;
+    return answer.result();
+  }
+
+  private CompletionStage<Answer> send(
+      Statement<?> statement, RetryRule rule, boolean partitions, Supplier<String> operation) {
+    boolean conditional = isConditional(statement);
+    Sent sent = new Sent(partitions, conditional, speculates && !conditional);
+    return execute(statement, sent, rule)
+        .exceptionally(
+            failure -> {
+              Throwable cause = Stages.unwrap(failure);
+              StorageException translated = Failures.translate(operation.get(), cause, sent);
+              // A request with a shorter timeout than usual has not waited long enough to know.
+              if (!(cause instanceof DriverTimeoutException) || statement.getTimeout() == null) {
+                Failures.problem(cause)
+                    .ifPresent(problem -> problems.accept(problem, translated.getMessage()));
+              }
+              throw translated;
+            });
   }
 
   /**
    * Turns exceptions of the driver into failures. After such an exception, nobody knows whether the
    * request was sent. Passes over empty pages, which the protocol allows at any place.
    */
-  private CompletionStage<AsyncResultSet> execute(Statement<?> statement, Sent sent) {
+  private CompletionStage<Answer> execute(Statement<?> statement, Sent sent, RetryRule rule) {
     try {
-      keyspaceCheck.run();
-      return admission
-          .get()
-          .thenCompose(admitted -> sender.apply(statement, sent))
+      // All attempts of a write must have one write time. A session may leave it to Cassandra.
+      boolean lacksTime =
+          !sent.conditional()
+              && !isQuery(statement)
+              && statement.getQueryTimestamp() == Statement.NO_DEFAULT_TIMESTAMP;
+      long time = lacksTime ? session.getContext().getTimestampGenerator().next() : 0;
+      boolean isSingle = time == Statement.NO_DEFAULT_TIMESTAMP || statement.getTimeout() != null;
+      return attempts
+          .send(
+              lacksTime ? statement.setQueryTimestamp(time) : statement,
+              sent,
+              isSingle ? SINGLE : rule)
           .thenCompose(
-              page ->
-                  page.remaining() == 0 && page.hasMorePages()
-                      ? execute(after(statement, page), sent)
-                      : CompletableFuture.completedFuture(page));
+              answer ->
+                  answer.result().remaining() == 0 && answer.result().hasMorePages()
+                      ? execute(after(statement, answer.result()), sent, rule)
+                      : CompletableFuture.completedFuture(answer));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  private static boolean isQuery(Statement<?> statement) {
+    return statement instanceof BoundStatement bound
+        && bound.getPreparedStatement().getResultSetDefinitions().size() > 0;
   }
 
   /** The rows of all pages. */
@@ -263,35 +355,16 @@ public final class Requests {
   private CompletionStage<AsyncResultSet> readPage(
       BoundStatement statement, Supplier<String> operation, long beganNanos) {
     int rows = statement.getPageSize();
-    return send(statement, operation)
+    if (rows <= 1) {
+      return send(statement, operation);
+    }
+    return sendDivisible(statement, operation)
         .exceptionallyCompose(
             failure ->
-                rows > 1
-                        && mayBeTooLargeToRepair(Stages.unwrap(failure))
+                Failures.mayBeTooLarge(failure)
                         && System.nanoTime() - beganNanos < timeout.toNanos()
                     ? readPage(
                         statement.setPageSize(Math.max(1, rows / SMALLER)), operation, beganNanos)
                     : CompletableFuture.failedFuture(Stages.unwrap(failure)));
-  }
-
-  /** If a repair is too large, Cassandra reports that a replica has not answered in time. */
-  private static boolean mayBeTooLargeToRepair(Throwable failure) {
-    return failure.getCause() instanceof ReadTimeoutException timeout && timeout.wasDataPresent();
-  }
-
-  private CompletionStage<AsyncResultSet> translated(
-      Statement<?> statement, Supplier<String> operation, Sent sent) {
-    return execute(statement, sent)
-        .exceptionally(
-            failure -> {
-              Throwable cause = Stages.unwrap(failure);
-              StorageException translated = Failures.translate(operation.get(), cause, sent);
-              // A request with a shorter timeout than usual has not waited long enough to know.
-              if (!(cause instanceof DriverTimeoutException) || statement.getTimeout() == null) {
-                Failures.problem(cause)
-                    .ifPresent(problem -> problems.accept(problem, translated.getMessage()));
-              }
-              throw translated;
-            });
   }
 }

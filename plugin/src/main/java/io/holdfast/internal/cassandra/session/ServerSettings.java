@@ -39,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 public record ServerSettings(
     String address, boolean coordinates, Map<String, String> values, Optional<String> failure) {
   private static final String SELECT = "SELECT name, value FROM system_views.settings";
+  private static final String VALUE = "value";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
   private static final int ONE_PAGE = -1;
@@ -49,22 +50,29 @@ public record ServerSettings(
    */
   public static CompletionStage<List<ServerSettings>> readAll(
       CqlSession session, CassandraSettings settings) {
-    return read(session, settings, SELECT, TIMEOUT)
+    return read(session, settings, SELECT, VALUE, TIMEOUT)
         .thenCompose(
             servers ->
                 servers.stream().anyMatch(ServerSettings::isKnown)
                     ? completedFuture(servers)
-                    : read(session, settings, SELECT, LONG_TIMEOUT));
+                    : read(session, settings, SELECT, VALUE, LONG_TIMEOUT));
   }
 
   /** Reads one setting. Never fails. */
   static CompletionStage<List<ServerSettings>> readOne(
       CqlSession session, CassandraSettings settings, String name) {
-    return read(session, settings, "%s WHERE name = '%s'".formatted(SELECT, name), TIMEOUT);
+    return read(session, settings, "%s WHERE name = '%s'".formatted(SELECT, name), VALUE, TIMEOUT);
+  }
+
+  /** Reads the statements that would create the keyspace and its tables, by name. Never fails. */
+  static CompletionStage<List<ServerSettings>> describeKeyspace(
+      CqlSession session, CassandraSettings settings) {
+    String cql = "DESCRIBE KEYSPACE %s WITH INTERNALS".formatted(settings.keyspace());
+    return read(session, settings, cql, "create_statement", TIMEOUT);
   }
 
   private static CompletionStage<List<ServerSettings>> read(
-      CqlSession session, CassandraSettings settings, String cql, Duration timeout) {
+      CqlSession session, CassandraSettings settings, String cql, String column, Duration timeout) {
     // For each page, Cassandra would make all of its several hundred rows.
     SimpleStatement select =
         SimpleStatement.newInstance(cql)
@@ -74,14 +82,14 @@ public record ServerSettings(
     List<CompletableFuture<ServerSettings>> answers =
         QuorumNodes.of(session, settings).stream()
             .sorted(Comparator.comparing(ServerSettings::addressOf))
-            .map(node -> ask(session, node, select, timeout))
+            .map(node -> ask(session, node, select, column, timeout))
             .toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
   }
 
   private static CompletableFuture<ServerSettings> ask(
-      CqlSession session, Node node, SimpleStatement select, Duration timeout) {
+      CqlSession session, Node node, SimpleStatement select, String column, Duration timeout) {
     String address = addressOf(node);
     boolean coordinates = QuorumNodes.coordinates(node);
     CompletableFuture<Map<String, String>> values =
@@ -89,8 +97,8 @@ public record ServerSettings(
             .thenCompose(
                 asked ->
                     coordinates
-                        ? askConnected(session, select.setNode(asked))
-                        : askIgnored(session, asked, select.getQuery(), timeout));
+                        ? askConnected(session, select.setNode(asked), column)
+                        : askIgnored(session, asked, select.getQuery(), column, timeout));
     return Stages.limited(timeout, values, SharedThreads.workers())
         .thenApply(found -> new ServerSettings(address, coordinates, found, Optional.empty()))
         .exceptionally(
@@ -103,7 +111,7 @@ public record ServerSettings(
   }
 
   private static CompletionStage<Map<String, String>> askConnected(
-      CqlSession session, SimpleStatement select) {
+      CqlSession session, SimpleStatement select, String column) {
     return session
         .executeAsync(select)
         .thenCompose(page -> SetupRequests.rows(new ArrayList<>(), page))
@@ -111,14 +119,15 @@ public record ServerSettings(
             rows -> {
               Map<String, String> values = new HashMap<>();
               for (Row row : rows) {
-                values.put(String.valueOf(row.getString(0)), String.valueOf(row.getString(1)));
+                values.put(
+                    String.valueOf(row.getString("name")), String.valueOf(row.getString(column)));
               }
               return values;
             });
   }
 
   private static CompletionStage<Map<String, String>> askIgnored(
-      CqlSession session, Node node, String cql, Duration timeout) {
+      CqlSession session, Node node, String cql, String column, Duration timeout) {
     return ((InternalDriverContext) session.getContext())
         .getChannelFactory()
         .connect(node, DriverChannelOptions.DEFAULT)
@@ -135,7 +144,7 @@ public record ServerSettings(
               Map<String, String> values = new HashMap<>();
               for (AdminRow row : rows) {
                 values.put(
-                    String.valueOf(row.getString("name")), String.valueOf(row.getString("value")));
+                    String.valueOf(row.getString("name")), String.valueOf(row.getString(column)));
               }
               return values;
             });

@@ -16,21 +16,33 @@ import com.datastax.oss.driver.api.core.servererrors.InvalidConfigurationInQuery
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.api.core.servererrors.SyntaxError;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
+import com.datastax.oss.driver.api.core.servererrors.WriteTimeoutException;
+import com.datastax.oss.driver.api.core.servererrors.WriteType;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the statements that are needed at start, at the same consistency as all others. */
 public final class SetupRequests {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_WRITES = 20;
+  private static final Duration AGREEMENT_INTERVAL = Duration.ofMillis(200);
+
+  /** Below the default timeouts of calls, so that callers learn the cause. */
+  private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(20);
 
   private final CqlSession session;
   private final CassandraSettings settings;
+  private volatile @Nullable String awaited;
 
   public SetupRequests(CqlSession session, CassandraSettings settings) {
     this.session = session;
@@ -45,41 +57,86 @@ public final class SetupRequests {
   /**
    * Like {@link #execute}, for statements that change the schema. Nodes that start at the same time
    * send them to the same Cassandra node, which runs one after the other. If two Cassandra nodes
-   * created a table at the same time, the table would have another id on each of them, and could
-   * not be used.
+   * create a table at the same time, it has another id on each of them until they have exchanged
+   * their schemas. Rows that are written under the losing id are lost; see {@link #awaitTables}.
    */
   private CompletionStage<AsyncResultSet> changeSchema(String cql) {
     return execute(cql, schemaNode());
   }
 
-  /** Runs changes of the schema and conditional writes, one after the other. */
+  /**
+   * Runs changes of the schema and conditional writes, one after the other. A write waits until the
+   * replicas know the tables.
+   */
   public CompletionStage<Void> runAll(List<String> statements) {
     CompletionStage<?> done = completedFuture(null);
+    boolean areTablesKnown = false;
     for (String cql : statements) {
-      done =
-          done.thenCompose(
-              before ->
-                  cql.startsWith("CREATE") || cql.startsWith("ALTER") || cql.startsWith("DROP")
-                      ? changeSchema(cql)
-                      // Another node may just have created the table.
-                      : session
-                          .checkSchemaAgreementAsync()
-                          .thenCompose(agreed -> writeIf(cql, MAX_WRITES)));
+      boolean isWrite = Stream.of("CREATE", "ALTER", "DROP").noneMatch(cql::startsWith);
+      if (isWrite && !areTablesKnown) {
+        done = done.thenCompose(before -> awaitTables(Set.of()));
+      }
+      areTablesKnown = isWrite;
+      done = done.thenCompose(before -> isWrite ? writeIf(cql, MAX_WRITES) : changeSchema(cql));
     }
     return done.thenApply(last -> null);
   }
 
   /**
-   * If another node writes the row at the same moment, Cassandra may not know the outcome. Then
-   * this runs the statement again.
+   * Completes when the replicas and coordinators {@linkplain KnownTables have the same tables}.
+   * Fails with a {@link StorageException} if that takes too long.
+   *
+   * @param expected tables that must be among them
+   */
+  public CompletionStage<Void> awaitTables(Set<String> expected) {
+    return awaitTables(expected, System.nanoTime());
+  }
+
+  private CompletionStage<Void> awaitTables(Set<String> expected, long beganNanos) {
+    return ServerSettings.describeKeyspace(session, settings)
+        .thenCompose(
+            answers -> {
+              Optional<String> difference = KnownTables.difference(answers, expected);
+              if (difference.isEmpty()) {
+                return completedFuture(null);
+              }
+              awaited =
+                  "all Cassandra nodes to agree on keyspace '%s' (%s)"
+                      .formatted(settings.keyspace(), difference.get());
+              if (System.nanoTime() - beganNanos > AGREEMENT_TIMEOUT.toNanos()) {
+                throw new StorageException(
+                    "Holdfast has waited %s s for %s. If this lasts, restart the nodes for which `nodetool describecluster` shows another schema version"
+                        .formatted(AGREEMENT_TIMEOUT.toSeconds(), awaited),
+                    Effect.NONE);
+              }
+              return Stages.after(AGREEMENT_INTERVAL)
+                  .thenCompose(later -> awaitTables(expected, beganNanos));
+            })
+        .whenComplete((done, failure) -> awaited = null);
+  }
+
+  /** The thing that is waited for now, for messages. */
+  public Optional<String> awaited() {
+    return Optional.ofNullable(awaited);
+  }
+
+  /**
+   * If other nodes write the row at the same moment, Cassandra may time out or not know the
+   * outcome. Then this runs the statement again.
    */
   private CompletionStage<AsyncResultSet> writeIf(String cql, int attempts) {
     return execute(cql)
         .exceptionallyCompose(
             failure ->
-                attempts > 1 && Stages.unwrap(failure) instanceof CASWriteUnknownException
+                attempts > 1 && isContended(Stages.unwrap(failure))
                     ? writeIf(cql, attempts - 1)
                     : failedFuture(failure));
+  }
+
+  private static boolean isContended(Throwable failure) {
+    return failure instanceof CASWriteUnknownException
+        || (failure instanceof WriteTimeoutException timeout
+            && timeout.getWriteType().equals(WriteType.CAS));
   }
 
   private CompletionStage<AsyncResultSet> execute(String cql, @Nullable Node node) {
@@ -114,13 +171,16 @@ public final class SetupRequests {
   }
 
   private CompletionStage<AsyncResultSet> send(String cql, @Nullable Node node) {
-    return session.executeAsync(
-        SimpleStatement.newInstance(cql)
-            .setNode(node)
-            .setExecutionProfileName(settings.driverProfile())
-            .setConsistencyLevel(settings.consistency().level)
-            .setSerialConsistencyLevel(settings.consistency().serial)
-            .setTimeout(TIMEOUT));
+    awaited = "the answer to '%s'".formatted(cql.split(" \\(?\n|\n", 2)[0]);
+    return session
+        .executeAsync(
+            SimpleStatement.newInstance(cql)
+                .setNode(node)
+                .setExecutionProfileName(settings.driverProfile())
+                .setConsistencyLevel(settings.consistency().level)
+                .setSerialConsistencyLevel(settings.consistency().serial)
+                .setTimeout(TIMEOUT))
+        .whenComplete((answer, failure) -> awaited = null);
   }
 
   private static Throwable explained(String cql, Throwable failure) {

@@ -2,16 +2,21 @@
 package io.holdfast.internal.cassandra.session;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DefaultProtocolVersion;
 import com.datastax.oss.driver.api.core.RequestThrottlingException;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.session.throttling.Throttled;
+import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
+import com.datastax.oss.driver.internal.core.session.throttling.ConcurrencyLimitingRequestThrottler;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends requests on a session of the application. Such a session seldom has a throttler, and then
@@ -19,6 +24,8 @@ import java.util.concurrent.TimeoutException;
  * before they reach the driver. Thread-safe.
  */
 final class SharedSession {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedSession.class);
+
   private final CqlSession session;
   private final Duration timeout;
   private final Turns turns;
@@ -34,15 +41,33 @@ final class SharedSession {
             settings.maxConcurrentRequests(),
             settings.maxQueuedRequests(),
             settings.path("cassandra"));
+    warnOfFaults((InternalDriverContext) session.getContext());
+  }
+
+  /** See {@link BoundedFrames} and {@link RequestQueue}. */
+  private static void warnOfFaults(InternalDriverContext driver) {
+    if (driver.getProtocolVersion() == DefaultProtocolVersion.V5
+        && !(driver.getFrameCodec() instanceof BoundedFrames)) {
+      LOG.warn(
+          "The application's session closes its connection whenever a conditional write times out,"
+              + " which fails all requests on it. Open it with SessionSetup.sessionBuilder() instead"
+              + " of CqlSession.builder(), or set datastax-java-driver.advanced.protocol.version ="
+              + " V4");
+    }
+    if (driver.getRequestThrottler().getClass() == ConcurrencyLimitingRequestThrottler.class) {
+      LOG.warn(
+          "The application's session has the driver's ConcurrencyLimitingRequestThrottler. If its"
+              + " limit is reached after an ALTER TABLE, all requests wait until they time out."
+              + " Remove datastax-java-driver.advanced.throttler.class, or"
+              + " spring.cassandra.request.throttler.type; Holdfast limits its own requests");
+    }
   }
 
   /** Completes with whether the request had to wait. */
-  private final class Turn extends CompletableFuture<Boolean> implements Throttled {
+  private static final class Turn extends CompletableFuture<Boolean> implements Throttled {
     @Override
     public void onThrottleReady(boolean wasDelayed) {
-      if (!complete(wasDelayed)) {
-        turns.end(); // it has just been given up
-      }
+      complete(wasDelayed);
     }
 
     @Override
@@ -54,27 +79,18 @@ final class SharedSession {
   CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
     Turn turn = new Turn();
     turns.register(turn);
-    return (turn.isDone() ? turn : limited(turn)).thenCompose(delayed -> send(statement));
+    return (turn.isDone() ? turn : limited(turn))
+        .thenCompose(delayed -> session.executeAsync(statement))
+        .whenComplete((rows, failure) -> turns.end(turn));
   }
 
   private CompletableFuture<Boolean> limited(Turn turn) {
     return Stages.translated(
         Stages.limited(timeout, turn, SharedThreads.workers()),
-        failure -> {
-          turns.withdraw(turn);
-          return failure instanceof TimeoutException
-              ? new RequestThrottlingException("the request has waited for its turn for " + timeout)
-              : failure;
-        });
-  }
-
-  private CompletionStage<AsyncResultSet> send(Statement<?> statement) {
-    CompletionStage<AsyncResultSet> answer;
-    try {
-      answer = session.executeAsync(statement);
-    } catch (RuntimeException e) {
-      answer = CompletableFuture.failedFuture(e);
-    }
-    return answer.whenComplete((rows, failure) -> turns.end());
+        failure ->
+            failure instanceof TimeoutException
+                ? new RequestThrottlingException(
+                    "the request has waited for its turn for " + timeout)
+                : failure);
   }
 }

@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
 import java.util.Collection;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +32,7 @@ final class SilentNodes {
   private final Function<Statement<?>, CompletionStage<AsyncResultSet>> sender;
   private final String profile;
   private final long overdueNanos;
+  private final LongSupplier nanoTime;
 
   /** When each unanswered probe was first sent. */
   private final Map<Node, Long> unanswered = new ConcurrentHashMap<>();
@@ -42,16 +45,18 @@ final class SilentNodes {
   SilentNodes(
       Function<Statement<?>, CompletionStage<AsyncResultSet>> sender,
       String profile,
-      Duration overdue) {
+      Duration overdue,
+      Clocks clocks) {
+    this.nanoTime = clocks.nanoTime();
     this.sender = sender;
     this.profile = profile;
     this.overdueNanos = overdue.toNanos();
-    this.probedNanos = new AtomicLong(System.nanoTime() - overdueNanos);
+    this.probedNanos = new AtomicLong(nanoTime.getAsLong() - overdueNanos);
   }
 
   /** Probes the nodes, unless that has just been done. */
   void probe(Supplier<Collection<Node>> nodes) {
-    long now = System.nanoTime();
+    long now = nanoTime.getAsLong();
     long before = probedNanos.get();
     if (now - before >= overdueNanos && probedNanos.compareAndSet(before, now)) {
       for (Node node : nodes.get()) {
@@ -77,7 +82,7 @@ final class SilentNodes {
 
   boolean contains(Node node) {
     Long since = unanswered.get(node);
-    return since != null && System.nanoTime() - since >= overdueNanos;
+    return since != null && nanoTime.getAsLong() - since >= overdueNanos;
   }
 
   boolean isEmpty() {

@@ -3,7 +3,7 @@ package io.holdfast.internal.cassandra.session;
 
 import com.datastax.oss.driver.api.core.RequestThrottlingException;
 import com.datastax.oss.driver.api.core.session.throttling.Throttled;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -19,21 +19,14 @@ final class Turns {
   private final int maxWaiting;
   private final String path;
 
-  /**
-   * The waiting requests in the order of their arrival. Empty while fewer requests are in flight
-   * than allowed.
-   */
+  /** The requests that hold a turn. */
+  private final Set<Throttled> underWay = new HashSet<>();
+
+  /** The waiting requests in the order of their arrival. */
   private final Set<Throttled> waiting = new LinkedHashSet<>();
 
-  /** Counts ended requests for which another one must still be started. */
-  private static final class Ended {
-    int count;
-    boolean isStarting;
-  }
+  private final ThreadLocal<Boolean> isStarting = ThreadLocal.withInitial(() -> false);
 
-  private final ThreadLocal<Ended> endedOnThisThread = ThreadLocal.withInitial(Ended::new);
-
-  private int underWay;
   private boolean closed;
 
   /**
@@ -49,9 +42,9 @@ final class Turns {
   void register(Throttled request) {
     boolean starts;
     synchronized (this) {
-      starts = !closed && underWay < maxUnderWay;
+      starts = !closed && waiting.isEmpty() && underWay.size() < maxUnderWay;
       if (starts) {
-        underWay++;
+        underWay.add(request);
       } else if (!closed && waiting.size() < maxWaiting) {
         waiting.add(request);
         return;
@@ -81,45 +74,39 @@ final class Turns {
                     path)));
   }
 
-  /** Removes a request that waits. Returns false if it does not wait, or no longer. */
-  synchronized boolean withdraw(Throttled request) {
-    return waiting.remove(request);
-  }
-
   /**
-   * Ends a request that was started, and starts a waiting one. If the driver has no connection,
-   * that request ends while it is being started, and so does the next one. To avoid recursion, the
-   * outermost call on a thread starts all of them, one after the other.
+   * Removes a request, whether it holds a turn or waits, and starts the next one. Does nothing for
+   * any other request: the driver may report an end twice.
+   *
+   * <p>If the driver has no connection, the next request ends while it is being started, and so
+   * does the one after it. To avoid recursion, the outermost call on a thread starts all of them.
    */
-  void end() {
-    Ended ended = endedOnThisThread.get();
-    ended.count++;
-    if (ended.isStarting) {
+  void end(Throttled request) {
+    if (!remove(request) || isStarting.get()) {
       return;
     }
-    ended.isStarting = true;
+    isStarting.set(true);
     try {
-      for (; ended.count > 0; ended.count--) {
-        Throttled next = next();
-        if (next != null) {
-          next.onThrottleReady(true);
-        }
+      for (Throttled next = next(); next != null; next = next()) {
+        next.onThrottleReady(true);
       }
     } finally {
-      ended.isStarting = false;
-      ended.count = 0;
+      isStarting.set(false);
     }
   }
 
-  /** Removes the first waiting request. If there is none, one request less is in flight. */
+  private synchronized boolean remove(Throttled request) {
+    return underWay.remove(request) || waiting.remove(request);
+  }
+
+  /** Gives a free turn to the first waiting request. */
   private synchronized @Nullable Throttled next() {
-    Iterator<Throttled> first = waiting.iterator();
-    if (!first.hasNext()) {
-      underWay--;
+    if (waiting.isEmpty() || underWay.size() >= maxUnderWay) {
       return null;
     }
-    Throttled next = first.next();
-    first.remove();
+    Throttled next = waiting.iterator().next();
+    waiting.remove(next);
+    underWay.add(next);
     return next;
   }
 

@@ -152,22 +152,23 @@ public final class SnapshotsTable {
         criteria.maxSequenceNr(),
         1,
         (from, to) ->
-            read(persistenceId, statements.get(SELECT_LATEST).bind(persistenceId, from, to)));
+            slice(
+                    "load a snapshot of",
+                    persistenceId,
+                    statements.get(SELECT_LATEST).bind(persistenceId, from, to),
+                    from < to)
+                .thenApply(SnapshotsTable::first));
   }
 
   /** The row with that key; empty if there is none. */
   CompletionStage<List<Row>> read(String persistenceId, SnapshotKey key) {
-    return read(
-        persistenceId, statements.get(SELECT).bind(persistenceId, key.sequenceNr(), key.id()));
+    BoundStatement select = statements.get(SELECT).bind(persistenceId, key.sequenceNr(), key.id());
+    return send("load a snapshot of", persistenceId, select).thenApply(SnapshotsTable::first);
   }
 
-  private CompletionStage<List<Row>> read(String persistenceId, BoundStatement select) {
-    return send("load a snapshot of", persistenceId, select)
-        .thenApply(
-            result -> {
-              Row row = result.one();
-              return row == null ? List.of() : List.of(row);
-            });
+  private static List<Row> first(AsyncResultSet result) {
+    Row row = result.one();
+    return row == null ? List.of() : List.of(row);
   }
 
   /** Whether the row has all columns that every save writes. */
@@ -238,13 +239,14 @@ public final class SnapshotsTable {
         criteria.maxSequenceNr(),
         limit,
         (from, to) ->
-            send(
+            slice(
                     "find snapshots of",
                     persistenceId,
                     statements
                         .get(SELECT_KEYS)
                         .bind(persistenceId, from, to)
-                        .setPageSize(limit == 1 && !criteria.hasTimeBounds() ? 1 : KEYS_TO_A_PAGE))
+                        .setPageSize(limit == 1 && !criteria.hasTimeBounds() ? 1 : KEYS_TO_A_PAGE),
+                    from < to)
                 .thenCompose(
                     page ->
                         find(persistenceId, criteria, limit, passedOver, page, new ArrayList<>())));
@@ -278,6 +280,13 @@ public final class SnapshotsTable {
     return requests.send(statement, "%s '%s'", operation, persistenceId);
   }
 
+  private CompletionStage<AsyncResultSet> slice(
+      String operation, String persistenceId, BoundStatement select, boolean isDivisible) {
+    return isDivisible
+        ? requests.sendDivisible(select, () -> "%s '%s'".formatted(operation, persistenceId))
+        : send(operation, persistenceId, select);
+  }
+
   /**
    * Reads a range of sequence numbers in slices if Cassandra refuses to read the whole range,
    * because the read would pass over too many tombstones (tombstone_failure_threshold).
@@ -296,7 +305,9 @@ public final class SnapshotsTable {
       return read.apply(from, to)
           .exceptionallyCompose(
               failure ->
-                  from < to && Failures.isTooManyTombstones(failure)
+                  from < to
+                          && (Failures.isTooManyTombstones(failure)
+                              || Failures.mayBeTooLarge(failure))
                       ? halves(from, to, limit, read)
                       : CompletableFuture.failedFuture(Stages.unwrap(failure)));
     }

@@ -132,7 +132,7 @@ public final class DurableStateWrite {
         .handle(
             (stored, failure) ->
                 failure == null
-                    ? outcome(stored, inDoubt)
+                    ? outcome(stored, inDoubt || stored.wasRepeated())
                     : repeat(Stages.unwrap(failure), inDoubt, attempts))
         .thenCompose(outcome -> outcome);
   }

@@ -7,7 +7,6 @@ import static java.util.Objects.requireNonNullElseGet;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
-import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.DamageException;
@@ -108,8 +107,9 @@ public final class DurableStatesTable {
    *
    * @param revision 0 if there is none
    * @param writeId the id of the write that stored it; null if there is none
+   * @param wasRepeated whether another attempt of the write may have been stored, or may still be
    */
-  public record Stored(long revision, @Nullable UUID writeId) {}
+  public record Stored(long revision, @Nullable UUID writeId, boolean wasRepeated) {}
 
   private final Requests requests;
   private final Statements statements;
@@ -229,16 +229,16 @@ public final class DurableStatesTable {
                 writeId,
                 numberOf(writeId));
     return requests
-        .send(
+        .sendUntilCertain(
             row.state() == null ? update.unset("tag") : update,
-            "store revision %d of the state of '%s'",
-            row.revision(),
-            row.persistenceId())
+            () ->
+                "store revision %s of the state of '%s'"
+                    .formatted(row.revision(), row.persistenceId()))
         .thenApply(
-            result ->
-                result.wasApplied()
-                    ? new Stored(row.revision(), writeId)
-                    : stored(requireNonNull(result.one(), "the answer")));
+            answer ->
+                answer.result().wasApplied()
+                    ? new Stored(row.revision(), writeId, answer.mayFollowOwnAttempt())
+                    : stored(answer));
   }
 
   /** Null if there is none, as in the table. */
@@ -247,10 +247,11 @@ public final class DurableStatesTable {
   }
 
   /** If there is no row, the answer has none of its columns. */
-  private static Stored stored(Row answer) {
-    return answer.getColumnDefinitions().contains("revision")
-        ? new Stored(answer.getLong("revision"), answer.getUuid("write_id"))
-        : new Stored(0, null);
+  private static Stored stored(Requests.Answer answer) {
+    Row row = requireNonNull(answer.result().one(), "the answer");
+    return row.getColumnDefinitions().contains("revision")
+        ? new Stored(row.getLong("revision"), row.getUuid("write_id"), answer.mayFollowOwnAttempt())
+        : new Stored(0, null, answer.mayFollowOwnAttempt());
   }
 
   /**
@@ -273,7 +274,7 @@ public final class DurableStatesTable {
   /** Returns false if another revision is stored now. */
   private CompletionStage<Boolean> refuse(LogEntry write, DurableStateRow latest) {
     return requests
-        .send(
+        .sendUntilCertain(
             statements
                 .get(REFUSE)
                 .bind(
@@ -281,10 +282,10 @@ public final class DurableStatesTable {
                     latest.state() == null,
                     write.persistenceId(),
                     before(latest.revision() + 1)),
-            "refuse revision %d of the state of '%s'",
-            write.firstSequenceNr(),
-            write.persistenceId())
-        .thenApply(AsyncResultSet::wasApplied);
+            () ->
+                "refuse revision %s of the state of '%s'"
+                    .formatted(write.firstSequenceNr(), write.persistenceId()))
+        .thenApply(answer -> answer.result().wasApplied());
   }
 
   /**

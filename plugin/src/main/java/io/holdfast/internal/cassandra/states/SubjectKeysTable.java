@@ -82,12 +82,13 @@ public final class SubjectKeysTable {
   }
 
   public CompletionStage<Optional<StoredKey>> read(String subject) {
-    return send("read", SELECT, subject, subject)
+    return requests
+        .send(statements.get(SELECT).bind(subject), "read the key of subject '%s'", subject)
         .thenApply(result -> Optional.ofNullable(result.one()).map(SubjectKeysTable::key));
   }
 
   public CompletionStage<StoredKey> create(StoredKey key) {
-    return send(
+    return write(
             "store",
             CREATE,
             key.subject(),
@@ -100,25 +101,32 @@ public final class SubjectKeysTable {
   }
 
   public CompletionStage<Boolean> erase(String subject) {
-    return send("erase", ERASE, subject, Instant.now(), subject)
+    return write("erase", ERASE, subject, Instant.now(), subject)
         .thenCompose(
             first ->
                 first.wasApplied()
                     ? completedFuture(first)
-                    : send("erase", ERASE_AGAIN, subject, subject))
+                    : write("erase", ERASE_AGAIN, subject, subject))
         .thenCompose(erased -> StorageException.ofUnknownEffect(read(subject)))
         .thenApply(found -> found.isPresent() && found.get().createdAt() != null);
   }
 
   public CompletionStage<Boolean> replace(StoredKey former, ByteString encrypted) {
-    return send(
+    return write(
             "replace",
             REPLACE,
             former.subject(),
             encrypted.asByteBuffer(),
             former.subject(),
             former.encrypted().asByteBuffer())
-        .thenApply(AsyncResultSet::wasApplied);
+        .thenApply(
+            result -> result.wasApplied() || has(requireNonNull(result.one(), "row"), encrypted));
+  }
+
+  /** If there is no row, the answer has none of its columns. */
+  private static boolean has(Row answer, ByteString encrypted) {
+    return answer.getColumnDefinitions().contains("encrypted_key")
+        && encrypted.equals(ObjectColumns.bytes(answer.getByteBuffer("encrypted_key")));
   }
 
   public TableScan<StoredKey> scan(TokenRange range) {
@@ -138,9 +146,13 @@ public final class SubjectKeysTable {
         row.getInstant("erased_at"));
   }
 
-  private CompletionStage<AsyncResultSet> send(
+  /** A row never returns to an earlier value, so a late attempt changes nothing. */
+  private CompletionStage<AsyncResultSet> write(
       String operation, TableStatement statement, String subject, @Nullable Object... values) {
-    return requests.send(
-        statements.get(statement).bind(values), "%s the key of subject '%s'", operation, subject);
+    return requests
+        .sendUntilCertain(
+            statements.get(statement).bind(values),
+            () -> "%s the key of subject '%s'".formatted(operation, subject))
+        .thenApply(Requests.Answer::result);
   }
 }

@@ -9,8 +9,10 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.subscriptions.InstanceRow.Progress;
+import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
+import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,8 +62,16 @@ public final class SubscriptionInstancesTable {
   private static final TableStatement CHECKPOINT =
       DEFINITION.statement(
           "UPDATE %s.subscription_instances SET generation = ?, feed_offset = ?, state = ?,"
-              + " attempts = ?, error = ?, reported_at = ?, pulse = ? WHERE name = ? AND instance = ?"
-              + " IF owner = ?");
+              + " attempts = ?, error = ?, reported_at = ?, pulse = ?, owner = ? WHERE name = ?"
+              + " AND instance = ? IF owner = ?");
+
+  private static final TableStatement SELECT_ALL =
+      DEFINITION.statement(
+          "SELECT name, instance, owner, generation, feed_offset, state, attempts, error, reported_at, pulse"
+              + " FROM %s.subscription_instances");
+  private static final TableStatement DELETE =
+      DEFINITION.statement(
+          "DELETE FROM %s.subscription_instances WHERE name = ? AND instance = ? IF owner = ?");
 
   private static final TableStatement LEASE =
       DEFINITION.statement(
@@ -135,11 +145,11 @@ public final class SubscriptionInstancesTable {
   }
 
   /**
-   * Stores the owner's progress. Returns false if the instance has another owner; then nothing is
-   * stored.
+   * Stores an owner and its progress. Returns false if the instance has another owner than {@code
+   * before}; then nothing is stored.
    */
   public CompletionStage<Boolean> checkpoint(
-      String name, int instance, UUID owner, Progress progress) {
+      String name, int instance, @Nullable UUID before, UUID owner, Progress progress) {
     return send(
             "store the offset of",
             name,
@@ -152,10 +162,34 @@ public final class SubscriptionInstancesTable {
             progress.error(),
             progress.at(),
             progress.pulse(),
+            owner,
             name,
             instance,
-            owner)
+            before)
         .thenApply(AsyncResultSet::wasApplied);
+  }
+
+  /** Scans the table, which is small: no row says how many instances there have ever been. */
+  public CompletionStage<Map<Integer, UUID>> owners(String name) {
+    Map<Integer, UUID> owners = new HashMap<>();
+    return new TableScan<>(
+            requests,
+            new LargestLately(),
+            statements.get(SELECT_ALL).bind(),
+            "read the instances of subscriptions",
+            row -> {
+              UUID owner = row.getUuid("owner");
+              return owner != null
+                  && name.equals(row.getString("name"))
+                  && owners.put(row.getInt("instance"), owner) == null;
+            })
+        .all()
+        .thenApply(all -> owners);
+  }
+
+  /** Deletes a row, if it has this owner. */
+  public CompletionStage<Void> delete(String name, int instance, UUID owner) {
+    return send("delete", name, instance, DELETE, name, instance, owner).thenApply(done -> null);
   }
 
   /** A plain write, because only one node writes the row. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param nextInstances the number that the instances are to change to; 0 if there is none
  * @param build the build whose nodes may pass events; null if none was stored
  * @param interruption changes with each request to give up calls of the handler
+ * @param pauseStamp the write time of {@code paused}
  */
 public record SubscriptionRow(
     int instances,
@@ -24,4 +25,5 @@ public record SubscriptionRow(
     int firstInstances,
     int nextInstances,
     @Nullable String build,
-    @Nullable UUID interruption) {}
+    @Nullable UUID interruption,
+    long pauseStamp) {}

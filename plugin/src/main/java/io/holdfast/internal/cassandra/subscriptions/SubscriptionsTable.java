@@ -52,12 +52,18 @@ public final class SubscriptionsTable {
           "interruption timeuuid");
 
   private static final String ALL_ROWS =
-      "SELECT name, instances, generation, begins_at, paused, first_instances, next_instances, build, interruption FROM %s.subscriptions";
+      "SELECT name, instances, generation, begins_at, paused, first_instances, next_instances, build, interruption, writetime(paused) AS pause_stamp FROM %s.subscriptions";
 
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.subscriptions (name, instances, generation, begins_at, paused)"
               + " VALUES (?, ?, ?, ?, false) IF NOT EXISTS");
+  private static final TableStatement INSERT_WHOLE =
+      DEFINITION.statement(
+          "INSERT INTO %s.subscriptions (name, instances, generation, begins_at, paused, first_instances,"
+              + " next_instances, build) VALUES (?, ?, ?, ?, ?, ?, ?, ?) IF NOT EXISTS");
+  private static final TableStatement DELETE =
+      DEFINITION.statement("DELETE FROM %s.subscriptions WHERE name = ? IF build = ?");
   private static final TableStatement SELECT = DEFINITION.statement(ALL_ROWS + " WHERE name = ?");
   private static final TableStatement SELECT_SOME =
       DEFINITION.statement(ALL_ROWS + " WHERE name IN ?");
@@ -101,6 +107,28 @@ public final class SubscriptionsTable {
             () -> read(name).thenApply(Optional::isPresent))
         .thenCompose(done -> read(name))
         .thenApply(Optional::orElseThrow);
+  }
+
+  /** Returns false if there is a row of that name. */
+  public CompletionStage<Boolean> insert(String name, SubscriptionRow row) {
+    return applied(
+        send(
+            "store",
+            name,
+            INSERT_WHOLE,
+            name,
+            row.instances(),
+            row.generation(),
+            row.beginsAt(),
+            row.paused(),
+            orNull(row.firstInstances()),
+            orNull(row.nextInstances()),
+            row.build()));
+  }
+
+  /** Deletes the row, if it has this build. */
+  public CompletionStage<Void> delete(String name, String build) {
+    return send("delete", name, DELETE, name, build).thenApply(done -> null);
   }
 
   public CompletionStage<Optional<SubscriptionRow>> read(String name) {
@@ -152,7 +180,8 @@ public final class SubscriptionsTable {
         row.getInt("first_instances"),
         row.getInt("next_instances"),
         row.getString("build"),
-        row.getUuid("interruption"));
+        row.getUuid("interruption"),
+        row.getLong("pause_stamp"));
   }
 
   /**
@@ -232,7 +261,8 @@ public final class SubscriptionsTable {
   }
 
   /** Replaces the build. Returns false if another one is stored. */
-  public CompletionStage<Boolean> setBuild(String name, @Nullable String before, String next) {
+  public CompletionStage<Boolean> setBuild(
+      String name, @Nullable String before, @Nullable String next) {
     return applied(send("store the build of", name, SET_BUILD, next, name, before));
   }
 

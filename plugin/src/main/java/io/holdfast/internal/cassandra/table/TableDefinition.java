@@ -24,6 +24,13 @@ public final class TableDefinition {
   public static final String COMPACTION =
       " AND compaction = {'class': 'SizeTieredCompactionStrategy', 'min_sstable_size': '1048576'}";
 
+  /**
+   * An option of all tables. A coordinator sends reads to a dead replica until gossip convicts it,
+   * and asks another one only after this time. The default is the 99th percentile alone, which is
+   * seconds after a pause or a cold start.
+   */
+  public static final String SPECULATIVE_RETRY = "speculative_retry = 'MIN(99p,50ms)'";
+
   /** A line of a CREATE TABLE statement. */
   private static final Pattern COLUMN =
       Pattern.compile("(?m)^  (?!PRIMARY)(\\w+) (.+?)(?: PRIMARY KEY)?[,)]$");
@@ -35,13 +42,13 @@ public final class TableDefinition {
   private final List<TableStatement> scans = new ArrayList<>();
 
   /**
-   * @param create the statement that creates the table
+   * @param create the statement that creates the table; ends with at least one option
    * @param addedColumns the columns that tables of earlier builds lack, each with its type as in
    *     {@code create}. They are added at start
    */
   public TableDefinition(String name, String create, String... addedColumns) {
     this.name = name;
-    this.create = create;
+    this.create = create + "\nAND " + SPECULATIVE_RETRY;
     this.addedColumns = List.of(addedColumns);
   }
 

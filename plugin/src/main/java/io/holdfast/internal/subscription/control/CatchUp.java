@@ -20,6 +20,7 @@ import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.SubscriptionFailures;
 import io.holdfast.internal.subscription.instance.WaitReason;
+import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
@@ -215,7 +216,9 @@ public final class CatchUp {
         .thenCompose(
             rows ->
                 WaitReason.dueQueues(
-                        now.paused() ? List.of() : rows.orElse(List.of()),
+                        rows.orElse(List.of()).stream()
+                            .filter(row -> !now.paused() || ParkedRows.isRetried(row))
+                            .toList(),
                         local.build().keepsOrder(),
                         local.selection(now))
                     .thenApply(

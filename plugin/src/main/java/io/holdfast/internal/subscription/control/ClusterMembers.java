@@ -20,7 +20,6 @@ import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
@@ -30,13 +29,14 @@ import org.apache.pekko.pattern.Patterns;
 
 /**
  * The members of Pekko's cluster, which show what they have by the names of actors. With a store in
- * memory, the node is alone. Thread-safe.
+ * memory, or in an actor system without Pekko Cluster, the node is alone. Thread-safe.
  */
 final class ClusterMembers implements Members, OffsetWitnesses {
   private static final String SETTINGS = "pekko.cluster.sharded-daemon-process.";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final ActorSystem<?> system;
+  private final SubscriptionActors actors;
   private final String process;
   private final Optional<Cluster> cluster;
   private final boolean isHost;
@@ -48,11 +48,20 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   /**
    * @param process the name of the subscription's processes in the cluster
    */
-  ClusterMembers(ActorSystem<?> system, String process, boolean isAlone, Duration pollInterval) {
+  ClusterMembers(
+      ActorSystem<?> system,
+      SubscriptionActors actors,
+      String process,
+      boolean inMemory,
+      Duration pollInterval) {
+    this.actors = actors;
     this.system = system;
     this.process = process;
-    this.cluster = isAlone ? Optional.empty() : Optional.of(Cluster.get(system));
     Config config = system.settings().config();
+    String provider = config.getString("pekko.actor.provider");
+    boolean isAlone =
+        inMemory || !(provider.equals("cluster") || provider.endsWith("ClusterActorRefProvider"));
+    this.cluster = isAlone ? Optional.empty() : Optional.of(Cluster.get(system));
     String role = isAlone ? "" : config.getString(SETTINGS + "sharding.role");
     this.isHost = role.isEmpty() || cluster.orElseThrow().getSelfRoles().contains(role);
     this.keepAlive = isAlone ? pollInterval : config.getDuration(SETTINGS + "keep-alive-interval");
@@ -158,7 +167,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
 
   @Override
   public void join() {
-    system.systemActorOf(Behaviors.empty(), witnessName(), Props.empty());
+    actors.start(Behaviors.empty(), witnessName());
   }
 
   private String witnessName() {

@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription.control;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
@@ -50,12 +51,12 @@ final class HandledCalls {
   /** See {@link AwaitedEvents#generation}. */
   private volatile @Nullable UUID generation;
 
-  /** For each call that waits, an action that fails it because the actor system has ended. */
+  /** For each call that waits, an action that fails it because the subscription has stopped. */
   private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
 
   /**
    * @param caller completes when the subscription is started
-   * @param ended completes when the actor system has ended
+   * @param ended completes when the subscription has stopped on this node
    */
   HandledCalls(
       EventConsumer consumer,
@@ -85,7 +86,7 @@ final class HandledCalls {
 
   /** Waits for stored events. */
   CompletionStage<Void> await(AwaitedEvents events, Duration timeout) {
-    return await(events, timeout, () -> completedFuture(true));
+    return await(events, timeout, true, () -> completedFuture(events.toVersion()));
   }
 
   /** Waits for an event, after a check that it is stored. */
@@ -95,27 +96,23 @@ final class HandledCalls {
       throw new IllegalArgumentException(
           "version %s of stream '%s': must be at least 1".formatted(version, streamId));
     }
-    if (!consumer.filter().includesStream(streamId)) {
-      return completedFuture(null);
-    }
     return await(
         new AwaitedEvents(streamId, version, version, 0, generation),
         timeout,
-        () ->
-            hasVersion(streamId, version, ReadConsistency.OWNER)
-                .thenCompose(
-                    isStored ->
-                        isStored
-                            ? completedFuture(true)
-                            : hasVersion(streamId, version, ReadConsistency.LINEARIZABLE)));
+        consumer.filter().includesStream(streamId),
+        () -> streamVersion(streamId, version));
   }
 
-  private CompletionStage<Boolean> hasVersion(
-      String streamId, long version, ReadConsistency consistency) {
-    return consumer
-        .store()
-        .getStreamVersion(streamId, consistency)
-        .thenApply(current -> current >= version);
+  /** Only a linearizable read can tell that an event is not stored. */
+  private CompletionStage<Long> streamVersion(String streamId, long expected) {
+    EventStore store = consumer.store();
+    return store
+        .getStreamVersion(streamId, ReadConsistency.OWNER)
+        .thenCompose(
+            seen ->
+                seen >= expected
+                    ? completedFuture(seen)
+                    : store.getStreamVersion(streamId, ReadConsistency.LINEARIZABLE));
   }
 
   static void check(Duration timeout) {
@@ -125,9 +122,15 @@ final class HandledCalls {
     }
   }
 
+  /**
+   * @param isWanted false if the filter excludes the stream, so that the events need only be stored
+   */
   private CompletionStage<Void> await(
-      AwaitedEvents events, Duration timeout, Supplier<CompletionStage<Boolean>> isStored) {
-    if (waiting.size() >= MAX_CALLS) {
+      AwaitedEvents events,
+      Duration timeout,
+      boolean isWanted,
+      Supplier<CompletionStage<Long>> streamVersion) {
+    if (isWanted && waiting.size() >= MAX_CALLS) {
       return CompletableFuture.failedFuture(
           failure(
               Reason.TOO_MANY_CALLS,
@@ -142,14 +145,28 @@ final class HandledCalls {
     Runnable end =
         () ->
             result.completeExceptionally(
-                failure(Reason.UNAVAILABLE, events, "the actor system has ended", null));
+                failure(
+                    Reason.UNAVAILABLE,
+                    events,
+                    "it is stopped on this node, or the actor system has ended",
+                    null));
     waiting.add(end);
     if (ended.isDone()) {
       end.run();
     }
-    isStored
+    CompletionStage<Consumer<WaitingCalls.Call>> waiter =
+        isWanted ? caller : completedFuture(call -> call.result().complete(null));
+    streamVersion
         .get()
-        .thenAcceptBoth(caller, (stored, actor) -> begin(events, timeout, stored, actor, result))
+        .thenAcceptBoth(
+            waiter,
+            (version, actor) -> {
+              if (version >= events.toVersion()) {
+                actor.accept(new WaitingCalls.Call(events, timeout, result));
+              } else {
+                result.completeExceptionally(notStored(events, version));
+              }
+            })
         .exceptionally(
             failure -> {
               result.completeExceptionally(unavailable(events, Stages.unwrap(failure)));
@@ -168,18 +185,17 @@ final class HandledCalls {
     return answer;
   }
 
-  private void begin(
-      AwaitedEvents events,
-      Duration timeout,
-      boolean isStored,
-      Consumer<WaitingCalls.Call> actor,
-      CompletableFuture<Void> result) {
-    if (isStored) {
-      actor.accept(new WaitingCalls.Call(events, timeout, result));
-    } else {
-      result.completeExceptionally(
-          failure(Reason.NOT_STORED, events, "the stream has no such event yet", null));
+  private NotHandledException notStored(AwaitedEvents events, long streamVersion) {
+    String details =
+        "the stream is at version %s; pass the version that an append or a command has returned"
+            .formatted(streamVersion);
+    if (streamVersion == 0 && FeedFilter.entityTypeOf(events.streamId()).isEmpty()) {
+      Set<String> types = storedTypes.conditions().getOrDefault("entityType", Set.of("Type"));
+      details =
+          "the stream never had an event; if this is the id of an entity, pass the whole stream id, such as '%s|%s', or the result of the append or command"
+              .formatted(types.iterator().next(), events.streamId());
     }
+    return failure(Reason.NOT_STORED, events, details, null);
   }
 
   private NotHandledException unavailable(AwaitedEvents events, Throwable cause) {

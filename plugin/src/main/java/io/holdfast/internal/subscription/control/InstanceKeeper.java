@@ -12,8 +12,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -67,23 +65,21 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
 
   /** Starts the actors of this node, and returns the one for calls of {@code awaitHandled}. */
   static ActorRef<Message> start(
-      ActorSystem<?> system,
+      SubscriptionActors actors,
       LocalSubscription local,
       SubscriptionRegistry registry,
       ClusterMembers members,
       Succession succession) {
     ActorRef<Message> caller =
-        system.systemActorOf(
-            CallerActor.create(local, registry), members.callerName(), Props.empty());
-    system.systemActorOf(
+        actors.start(CallerActor.create(local, registry), members.callerName());
+    actors.start(
         Behaviors.<Message>withTimers(
             timers ->
                 Behaviors.setup(
                     context ->
                         new InstanceKeeper(
                             context, timers, local, registry, members, succession, caller))),
-        members.keeperName(),
-        Props.empty());
+        members.keeperName());
     return caller;
   }
 
@@ -100,7 +96,7 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
                                 local,
                                 number,
                                 registry.instanceKey(local.name(), number),
-                                new ParkedEvents(local)::replay))
+                                new ParkedEvents(local)::replayDue))
                     .onMessageEquals(InstanceActor.Stop.STOP, Behaviors::stopped)
                     .build(),
                 Integer.toString(number));

@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription.control;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.LocalSubscription;
@@ -26,6 +27,16 @@ record ParkedEvents(LocalSubscription local) {
 
   /** Replays one event after the other. */
   CompletionStage<ReplayedEvents> replay(List<ParkedEvent> events) {
+    return replay(events, false);
+  }
+
+  /** Replays for an instance. Under {@code parkStream}, each event gets all its attempts. */
+  CompletionStage<ReplayedEvents> replayDue(List<ParkedEvent> events) {
+    FailurePolicy policy = local.handling().policy();
+    return replay(events, policy.keepsOrder() && policy.maxParked() > 0);
+  }
+
+  private CompletionStage<ReplayedEvents> replay(List<ParkedEvent> events, boolean retries) {
     return events.isEmpty()
         ? completedFuture(Replay.NONE)
         : ReplayLease.during(
@@ -33,6 +44,7 @@ record ParkedEvents(LocalSubscription local) {
             lease ->
                 local
                     .read()
-                    .thenCompose(definition -> new Replay(local, definition, lease).of(events)));
+                    .thenCompose(
+                        definition -> new Replay(local, definition, lease, retries).of(events)));
   }
 }

@@ -46,13 +46,17 @@ final class Replay {
   private final Selection selection;
   private final boolean keepsOrder;
 
+  /** Whether the replay stands in for the instance, so that an event has several attempts. */
+  private final boolean retries;
+
   /** For each stream, a version below which nothing is parked. It spares reads of tombstones. */
   private final Map<String, Long> cleared = new HashMap<>();
 
   /** The streams whose further events must stay parked. */
   private final Set<String> held = new HashSet<>();
 
-  Replay(LocalSubscription local, Subscription definition, ReplayLease lease) {
+  Replay(LocalSubscription local, Subscription definition, ReplayLease lease, boolean retries) {
+    this.retries = retries;
     this.local = local;
     this.definition = definition;
     this.lease = lease;
@@ -122,7 +126,13 @@ final class Replay {
   private CompletionStage<ReplayedEvents> replay(ParkedEvent parked, List<ParkedEvent> found) {
     return selection
         .defers(parked.streamId(), parked.version())
-        .thenCompose(defers -> defers ? completedFuture(FAILED) : handle(parked, found));
+        .thenCompose(
+            defers ->
+                !defers
+                    ? handle(parked, found)
+                    : ParkedRows.isRetried(parked)
+                        ? replace(parked, found, 0, selection.reason())
+                        : completedFuture(FAILED));
   }
 
   /** An event that the handler has never had may have been deferred for another filter. */
@@ -144,14 +154,14 @@ final class Replay {
             })
         .thenCompose(
             events ->
-                local
-                    .progress()
-                    .replay(parked, selection.forHandler(events))
+                (retries
+                        ? local.progress().retry(parked, selection.forHandler(events))
+                        : local.progress().replay(parked, selection.forHandler(events)))
                     .thenCompose(
                         commit ->
                             commit instanceof ProgressStore.Commit.Refused refused
                                 ? stays(parked, found, refused.blame(), refused.cause())
-                                : rows.removeRows(found)
+                                : remove(found)
                                     .thenApply(done -> events.isEmpty() ? GONE : HANDLED)))
         .exceptionallyCompose(
             failure ->
@@ -180,28 +190,51 @@ final class Replay {
   /** An event that has only waited so far gets a row with its own failure. */
   private CompletionStage<ReplayedEvents> stays(
       ParkedEvent parked, List<ParkedEvent> found, Blame blame, Throwable failure) {
+    ParkedEvent retried = found.stream().filter(ParkedRows::isRetried).findFirst().orElse(null);
+    boolean counts = blame != Blame.OUTAGE && !local.isNodeStopping();
+    int attempts = (retried == null ? 0 : local.retries().attempts(retried)) + (counts ? 1 : 0);
+    boolean hasFailed = found.stream().allMatch(row -> row.attempts() > 0);
+    boolean goesOn =
+        !hasFailed
+            && (retries || retried != null)
+            && (!counts || (blame == Blame.EVENT && attempts < local.settings().maxAttempts()));
+    String error = FailureText.of(failure);
+    if (retries) {
+      local.meters().failed();
+    }
+    if (goesOn && retried != null) {
+      local.retries().failed(retried, attempts, error);
+      return completedFuture(FAILED);
+    }
     LOG.warn(
-        "Subscription '{}' failed again at event {} of stream '{}', which stays parked",
+        "Subscription '{}' failed again at event {} of stream '{}', which {}",
         local.name(),
         parked.version(),
         parked.streamId(),
+        goesOn ? "is retried" : "stays parked",
         failure);
-    if (found.stream().allMatch(row -> row.attempts() > 0)
-        || local.isNodeStopping()
-        || blame == Blame.OUTAGE) {
-      return completedFuture(FAILED);
-    }
+    return hasFailed || !counts
+        ? completedFuture(FAILED)
+        : replace(parked, found, goesOn ? -attempts : attempts, error);
+  }
+
+  private CompletionStage<ReplayedEvents> replace(
+      ParkedEvent parked, List<ParkedEvent> found, int attempts, String error) {
     return rows.park(
             new ParkedEvent(
                 parked.instance(),
                 parked.streamId(),
                 parked.version(),
                 parked.offset(),
-                1,
-                FailureText.of(failure),
+                attempts,
+                error,
                 parked.parkedAt(),
                 local.node().ids().get()))
-        .thenCompose(done -> rows.removeRows(found))
+        .thenCompose(done -> remove(found))
         .thenApply(done -> FAILED);
+  }
+
+  private CompletionStage<Void> remove(List<ParkedEvent> found) {
+    return rows.removeRows(found).thenRun(() -> found.forEach(local.retries()::forget));
   }
 }

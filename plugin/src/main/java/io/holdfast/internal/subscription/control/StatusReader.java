@@ -20,6 +20,7 @@ import io.holdfast.internal.subscription.RangeReads;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,7 +42,26 @@ public record StatusReader(LocalSubscription local) {
         .thenCompose(
             now ->
                 InTurn.together(now.instances(), instance -> read(instance, now))
+                    .thenCompose(all -> withBlindSpot(all, now))
                     .thenApply(all -> new SubscriptionStatus(local.name(), now.paused(), all)));
+  }
+
+  /** A subscription that looks idle may wait for events that it never gets. */
+  private CompletionStage<List<InstanceStatus>> withBlindSpot(
+      List<InstanceStatus> all, Subscription now) {
+    if (all.stream().anyMatch(one -> one.error().isPresent() || one.lag().events() > 0)) {
+      return completedFuture(all);
+    }
+    CompletableFuture<Optional<String>> found = Stages.unwrapped(local.selection(now).blindSpot());
+    local.clocks().onTimeout(found, STORE_TIMEOUT, () -> found.complete(Optional.empty()));
+    return found.handle(
+        (spot, failure) ->
+            failure != null ? all : all.stream().map(one -> withError(one, spot)).toList());
+  }
+
+  private static InstanceStatus withError(InstanceStatus of, Optional<String> error) {
+    return new InstanceStatus(
+        of.instance(), of.slices(), of.state(), of.offset(), 0, error, of.parkedEvents(), of.lag());
   }
 
   private CompletionStage<InstanceStatus> read(int instance, Subscription subscription) {

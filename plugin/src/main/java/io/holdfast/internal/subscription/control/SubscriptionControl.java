@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.RejectedException;
@@ -14,7 +15,6 @@ import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Polling;
-import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.Discards;
 import io.holdfast.internal.subscription.EventConsumer;
@@ -59,23 +59,25 @@ public final class SubscriptionControl {
   private final HandledCalls calls;
   private final EventConsumer consumer;
   private final Clocks clocks;
+  private final Optional<SubscriptionStart> start;
 
   private SubscriptionControl(
-      ActorSystem<?> system, EventConsumer consumer, CompletableFuture<Started> started) {
+      ActorSystem<?> system, EventConsumer consumer, Optional<SubscriptionStart> start) {
+    this.start = start;
     this.name = consumer.name();
     this.executor = system.executionContext();
     this.consumer = consumer;
     this.clocks = Clocks.of(InstantSource.system(), executor);
-    this.started = started;
+    this.started =
+        start
+            .map(SubscriptionStart::started)
+            .orElseGet(() -> failedFuture(SubscriptionStart.afterEnd(consumer.name())));
     this.calls =
         new HandledCalls(
             consumer,
             started.thenApply(all -> all.caller()::tell),
             clocks,
-            system
-                .getWhenTerminated()
-                .handleAsync((done, failure) -> true, SharedThreads.workers())
-                .toCompletableFuture());
+            stopped().toCompletableFuture());
   }
 
   /**
@@ -92,12 +94,10 @@ public final class SubscriptionControl {
       registry = SubscriptionRegistry.get(system, consumer.store());
     } catch (RejectedExecutionException ended) {
       // An actor system that has ended opens no connection.
-      return new SubscriptionControl(
-          system, consumer, failedFuture(SubscriptionStart.afterEnd(consumer.name())));
+      return new SubscriptionControl(system, consumer, Optional.empty());
     }
-    registry.add(consumer.name());
     return new SubscriptionControl(
-        system, consumer, SubscriptionStart.begin(system, consumer, registry, from));
+        system, consumer, Optional.of(SubscriptionStart.begin(system, consumer, registry, from)));
   }
 
   public String name() {
@@ -107,6 +107,14 @@ public final class SubscriptionControl {
   /** Completes with a value when the subscription is started. */
   public <T> CompletionStage<T> started(T value) {
     return Stages.unwrapped(started.thenApply(done -> value));
+  }
+
+  public CompletionStage<Void> stop() {
+    return start.map(SubscriptionStart::stop).orElse(completedFuture(null));
+  }
+
+  public CompletionStage<Void> stopped() {
+    return start.map(SubscriptionStart::stopped).orElse(completedFuture(null));
   }
 
   public CompletionStage<SubscriptionStatus> status() {
@@ -154,7 +162,14 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<Void> setPaused(boolean paused) {
-    return afterStart(local -> local.store().setPaused(name, paused), true);
+    return afterStart(
+        local ->
+            (paused ? completedFuture(true) : local.progress().beforeResume())
+                .thenCompose(seen -> local.store().setPaused(name, paused))
+                // A renaming that has begun meanwhile may have missed the change.
+                .thenCompose(done -> local.read())
+                .thenAccept(inService -> {}),
+        true);
   }
 
   public CompletionStage<Void> acceptRollback() {

@@ -2,7 +2,6 @@
 package io.holdfast.internal.subscription.control;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.RejectedException;
@@ -30,19 +29,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
-import org.apache.pekko.pattern.Patterns;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stores a subscription and starts its instances. While Cassandra does not answer, this is tried
- * again without a timeout.
+ * again without a timeout. It also undoes the start.
  */
 final class SubscriptionStart {
   /**
@@ -59,7 +57,17 @@ final class SubscriptionStart {
   /** The shutdown waits this long for {@link Succession#leave}, which only saves time. */
   private static final Duration LEAVING_TIME = Duration.ofSeconds(3);
 
+  /** A stop gives the handlers this time, like the shutdown, and the same after their interrupt. */
+  private static final Duration STOPPING_TIME = Duration.ofSeconds(20);
+
   private final ActorSystem<?> system;
+  private final SubscriptionActors actors;
+  private final CompletableFuture<String> stopAsked = new CompletableFuture<>();
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  /** Ends the work of the node, once there is any. */
+  private volatile Supplier<CompletionStage<?>> endWork = () -> completedFuture(null);
+
   private final EventConsumer consumer;
   private final SubscriptionRegistry registry;
   private final FeedOffset from;
@@ -76,31 +84,77 @@ final class SubscriptionStart {
       SubscriptionRegistry registry,
       FeedOffset from) {
     this.system = system;
+    this.actors = new SubscriptionActors(system);
     this.consumer = consumer;
     this.registry = registry;
     this.from = from;
   }
 
   /**
-   * Returns a stage that completes when the instances are started. It fails with an {@link
-   * EventStoreException} if the start was refused or the actor system has ended.
+   * @throws IllegalStateException if the subscription is started on this actor system already
    */
-  static CompletableFuture<Started> begin(
+  static SubscriptionStart begin(
       ActorSystem<?> system,
       EventConsumer consumer,
       SubscriptionRegistry registry,
       FeedOffset from) {
     SubscriptionStart start = new SubscriptionStart(system, consumer, registry, from);
+    registry.add(consumer.name(), start::stop);
     system
         .getWhenTerminated()
         .whenCompleteAsync((done, failure) -> start.systemEnded(), SharedThreads.workers());
     start.run();
-    return start.started;
+    return start;
+  }
+
+  /**
+   * Completes when the instances are started. Fails with an {@link EventStoreException} if the
+   * start was refused or stopped, or if the actor system has ended.
+   */
+  CompletableFuture<Started> started() {
+    return started;
+  }
+
+  /** Completes when nothing of the subscription runs here any more. */
+  CompletionStage<Void> stopped() {
+    return stopped.copy();
+  }
+
+  CompletionStage<Void> stop() {
+    stopAsked.complete("stop() was called");
+    return stopped();
+  }
+
+  /** Runs once, after the last attempt to start. */
+  private CompletionStage<Void> undo() {
+    return endWork
+        .get()
+        .thenCompose(ended -> actors.stopAll())
+        .handle(
+            (done, failure) -> {
+              registry.remove(consumer.name()); // From now on it may be started again.
+              return null;
+            });
+  }
+
+  private CompletionStage<?> endWork(LocalSubscription local) {
+    return inTime(local.close())
+        .thenCompose(
+            hasEnded -> {
+              consumer.handling().calls().interruption("the subscription stops").run();
+              return inTime(local.close());
+            });
+  }
+
+  private static CompletionStage<Boolean> inTime(CompletionStage<?> work) {
+    return Stages.limited(STOPPING_TIME, work.toCompletableFuture().copy(), SharedThreads.workers())
+        .handle((done, failure) -> failure == null);
   }
 
   private void systemEnded() {
     consumer.handling().calls().interruption("the actor system has ended").run();
     started.completeExceptionally(afterEnd(consumer.name()));
+    stopped.complete(null);
   }
 
   static UnavailableException afterEnd(String subscription) {
@@ -122,6 +176,15 @@ final class SubscriptionStart {
                 LOG.info("Subscription '{}' is started", consumer.name());
               }
               started.complete(running);
+              var unused =
+                  stopAsked
+                      .thenAccept(
+                          why ->
+                              LOG.info(
+                                  "Subscription '{}' stops on this node: {}", consumer.name(), why))
+                      .thenComposeAsync(logged -> undo(), SharedThreads.workers())
+                      .thenRun(() -> running.local().meters().unattended(Duration.ZERO))
+                      .whenComplete((done, unexpected) -> stopped.complete(null));
             });
   }
 
@@ -132,6 +195,7 @@ final class SubscriptionStart {
             step,
             (failures, failure) -> {
               if (started.isDone()
+                  || stopAsked.isDone()
                   || failure instanceof RejectedException
                   || FailureKind.of(failure) == FailureKind.INVALID_INPUT) {
                 return false;
@@ -160,9 +224,19 @@ final class SubscriptionStart {
   private CompletionStage<Started> start(Subscription stored) {
     requireSameInstances(stored);
     LocalSubscription local = registry.local(system, consumer, stored);
+    // Requests are answered by that phase, and streams can still be used.
+    Cancellable atShutdown =
+        CoordinatedShutdown.get(system)
+            .addCancellableTask(
+                CoordinatedShutdown.PhaseServiceStop(),
+                registry.processName(consumer.name()),
+                local::close);
+    endWork = () -> endWork(local).thenRun(atShutdown::cancel);
+    local.retired().thenAccept(stopAsked::complete);
     ClusterMembers members =
         new ClusterMembers(
             system,
+            actors,
             registry.processName(consumer.name()),
             consumer.store().config().isEmpty(),
             registry.settings().pollInterval());
@@ -170,10 +244,8 @@ final class SubscriptionStart {
     Optional<ActorRef<LoopActor.Message>> marker =
         members.view().isHost()
             ? Optional.of(
-                system.systemActorOf(
-                    Behaviors.<LoopActor.Message>empty(),
-                    members.markerName(local.build()),
-                    Props.empty()))
+                actors.start(
+                    Behaviors.<LoopActor.Message>empty(), members.markerName(local.build())))
             : Optional.empty();
     return retried(succession::start)
         .thenApply(
@@ -182,14 +254,8 @@ final class SubscriptionStart {
               local.progress().meet(members);
               marker.ifPresent(actor -> offer(local, members, succession, actor));
               return new Started(
-                  local, InstanceKeeper.start(system, local, registry, members, succession));
-            })
-        .exceptionallyCompose(
-            failure ->
-                marker
-                    .map(this::stop)
-                    .orElse(completedFuture(true))
-                    .thenCompose(stopped -> failedFuture(failure)));
+                  local, InstanceKeeper.start(actors, local, registry, members, succession));
+            });
   }
 
   /** Offers this node for instances, until it stops. */
@@ -205,7 +271,10 @@ final class SubscriptionStart {
             CompletionStage<Boolean> left =
                 Stages.limited(
                     LEAVING_TIME,
-                    stop(marker).thenCompose(stopped -> succession.leave()).toCompletableFuture(),
+                    actors
+                        .stop(marker)
+                        .thenCompose(gone -> succession.leave())
+                        .toCompletableFuture(),
                     SharedThreads.workers());
             left.whenComplete((done, failure) -> local.end(this));
           }
@@ -217,19 +286,18 @@ final class SubscriptionStart {
     }
   }
 
-  private CompletionStage<Boolean> stop(ActorRef<LoopActor.Message> marker) {
-    return Patterns.gracefulStop(Adapter.toClassic(marker), LEAVING_TIME)
-        .handleAsync((stopped, failure) -> failure == null, SharedThreads.workers());
-  }
-
   private void refuse(Throwable cause) {
     if (started.isDone()) {
       return;
     }
     EventStoreException failure = SubscriptionFailures.of(consumer.name(), cause, false);
     LOG.error("Subscription '{}' is not started: {}", consumer.name(), failure.getMessage());
-    registry.remove(consumer.name()); // After the failure it may be started again.
-    started.completeExceptionally(failure);
+    undo()
+        .thenRun(
+            () -> {
+              started.completeExceptionally(failure);
+              stopped.complete(null);
+            });
   }
 
   /** After a change, the stored number counts: programs name the first one, or the latest. */

@@ -18,12 +18,13 @@ import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.ProgressStore;
 import io.holdfast.internal.subscription.ProgressStore.Commit;
 import io.holdfast.internal.subscription.ProgressStore.Session;
+import io.holdfast.internal.subscription.Receipt;
 import io.holdfast.internal.subscription.Selection;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,9 +49,6 @@ final class EventSteps {
   /** The offset at the last inspection. */
   private @Nullable FeedOffset inspectedAt;
 
-  /** The rows of an event that is handled by now, until they are removed. */
-  private List<ParkedEvent> handledRows = List.of();
-
   EventSteps(
       LocalSubscription local,
       Subscription definition,
@@ -71,12 +69,17 @@ final class EventSteps {
   }
 
   int parkedCount() {
-    return queues.count().orElse(0);
+    return queues.parkedCount();
+  }
+
+  /** Names an event that is set aside and still retried. */
+  Optional<String> retrying() {
+    return queues.firstRetried().map(local.retries()::describe);
   }
 
   CompletionStage<Input> open(FeedOffset reported) {
-    return removeHandledRows()
-        .thenCompose(removed -> session.open(reported))
+    return session
+        .open(reported)
         .thenCompose(
             found ->
                 found.isEmpty()
@@ -115,6 +118,10 @@ final class EventSteps {
                       .filter(
                           queue ->
                               standsStill || PassedOffsets.hasPassed(order.offset(), queue.get(0)))
+                      .filter(
+                          queue ->
+                              !ParkedRows.isRetried(queue.get(0))
+                                  || local.retries().isDue(queue.get(0)))
                       .flatMap(List::stream)
                       .toList();
               if (!events.isEmpty()) {
@@ -144,7 +151,7 @@ final class EventSteps {
       plain++;
     }
     if (plain > 0) {
-      return handle(all.subList(0, plain), offer);
+      return handle(all.subList(0, plain), offer, Optional.empty());
     }
     List<Delivery> event = Backlog.firstEvents(all, 1);
     return queues
@@ -168,24 +175,16 @@ final class EventSteps {
       }
     }
     if (own.isEmpty() || !local.progress().mayPassParkedLate()) {
-      return InTurn.each(own, this::remove).thenCompose(removed -> decide(event, offer));
+      return InTurn.each(own, this::remove)
+          .thenCompose(removed -> decide(event, offer, Optional.empty()));
     }
-    List<ParkedEvent> found = new ArrayList<>();
-    return InTurn.each(own, row -> rows.rowsOf(row).thenAccept(found::addAll))
-        .thenCompose(read -> decide(event, offer))
-        .thenCompose(
-            result -> {
-              handledRows = result instanceof Input.Passed ? found : List.of();
-              return removeHandledRows()
-                  .handle((done, failure) -> failure == null ? result : unknown(event, failure));
-            });
+    ParkedEvent row = own.get(0);
+    OptionalInt part = own.size() == 1 ? row.part() : OptionalInt.empty();
+    return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));
   }
 
-  private CompletionStage<Void> removeHandledRows() {
-    return rows.removeRows(handledRows).thenRun(() -> handledRows = List.of());
-  }
-
-  private CompletionStage<Input> decide(List<Delivery> event, Effect.Offer offer) {
+  private CompletionStage<Input> decide(
+      List<Delivery> event, Effect.Offer offer, Optional<Receipt> receipt) {
     Selection selection = offer.orders().selection();
     return queues
         .ahead(event.get(0))
@@ -195,7 +194,8 @@ final class EventSteps {
                     ? completedFuture(Optional.<WaitRule.First>empty())
                     : WaitReason.ofFirst(first.get(), selection)
                         .thenApply(reason -> Optional.of(new WaitRule.First(first.get(), reason))))
-        .thenCompose(ahead -> carryOut(rule(event).atArrival(event.get(0), ahead), event, offer));
+        .thenCompose(
+            ahead -> carryOut(rule(event).atArrival(event.get(0), ahead), event, offer, receipt));
   }
 
   /** An owner that was replaced must not remove a row of its successor. */
@@ -218,13 +218,14 @@ final class EventSteps {
 
   private WaitRule rule(List<Delivery> event) {
     return new WaitRule(
-        local.handling().policy(),
-        local.settings().maxAttempts(),
-        queues.countBeside(event.get(0)));
+        local.handling().policy(), local.settings(), queues.countBeside(event.get(0)));
   }
 
   private CompletionStage<Input> carryOut(
-      WaitRule.Decision decision, List<Delivery> event, Effect.Offer offer) {
+      WaitRule.Decision decision,
+      List<Delivery> event,
+      Effect.Offer offer,
+      Optional<Receipt> receipt) {
     if (decision instanceof WaitRule.Park park) {
       return completedFuture(mustPark(event, park.reason()));
     } else if (decision instanceof WaitRule.Hold hold) {
@@ -234,7 +235,7 @@ final class EventSteps {
           () -> rows.ofStream(due.first().streamId(), due.first().version(), Long.MAX_VALUE));
       return completedFuture(refused(event, "the parked events of its stream are replayed first"));
     }
-    return handle(event, offer);
+    return handle(event, offer, receipt);
   }
 
   private static Input refused(List<Delivery> events, String error) {
@@ -250,17 +251,19 @@ final class EventSteps {
                 last.streamId(),
                 last.version(),
                 event.size() == 1 ? last.offsetOfPart() : last.offset(),
-                reason instanceof WaitReason.Failed failed ? failed.attempts() : 0,
+                reason.storedAttempts(),
                 reason.text())));
   }
 
-  private CompletionStage<Input> handle(List<Delivery> events, Effect.Offer offer) {
+  private CompletionStage<Input> handle(
+      List<Delivery> events, Effect.Offer offer, Optional<Receipt> receipt) {
     Selection selection = offer.orders().selection();
     return read(events, offer)
         .handle(
             (parts, failure) ->
                 failure == null
-                    ? session.handle(selection.forHandler(parts), Backlog.last(events).offset())
+                    ? session.handle(
+                        selection.forHandler(parts), Backlog.last(events).offset(), receipt)
                     : completedFuture(unread(Stages.unwrap(failure))))
         .thenCompose(commit -> commit)
         .handle(

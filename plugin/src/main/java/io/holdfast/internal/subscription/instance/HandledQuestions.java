@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.Delivery;
@@ -224,11 +225,36 @@ final class HandledQuestions {
           if (parked == null || before != doubts) {
             LOG.debug("Cannot tell whether {} are parked", events, failure);
           } else if (!parked.isEmpty()) {
-            reply.accept(new HandledAnswer.Parked(parked.get(0).version(), parked.get(0).error()));
+            answerForQueue(parked.get(0), reply);
           } else if (!isListed) {
             passed.addHandled(events);
             reply.accept(new HandledAnswer.Handled());
           }
+        });
+  }
+
+  /** An event is not parked while its queue moves on by itself. The caller then asks again. */
+  private void answerForQueue(ParkedEvent row, Consumer<HandledAnswer> reply) {
+    CompletionStage<List<ParkedEvent>> queue =
+        row.attempts() == 0 && local.build().keepsOrder()
+            ? rows.ofStream(row.streamId(), 1, row.version())
+            : completedFuture(List.of(row));
+    queue.thenAccept(
+        found -> {
+          ParkedEvent first = found.stream().findFirst().orElse(row);
+          loop.whenComplete(
+              WaitReason.ofFirst(first, local.selection(local.definition())),
+              (reason, failure) -> {
+                if (reason != null && !WaitReason.endsByItself(reason)) {
+                  reply.accept(new HandledAnswer.Parked(row.version(), row.error()));
+                } else if (ParkedRows.isRetried(first)) {
+                  reply.accept(
+                      new HandledAnswer.Behind(
+                          State.RETRYING, local.retries().describe(first), null));
+                } else {
+                  reply.accept(new HandledAnswer.Behind(progress.get().state(), row.error(), null));
+                }
+              });
         });
   }
 

@@ -46,6 +46,13 @@ sealed interface Input {
    */
   record Taken(Orders orders, Optional<Progress> last) implements Input {}
 
+  /**
+   * The node has looked at the events that are set aside.
+   *
+   * @param event names one that is still retried
+   */
+  record Retrying(Optional<String> event) implements Input {}
+
   record Opened(FeedOffset offset) implements Input {}
 
   record Delivered(List<Delivery> deliveries) implements Input {}

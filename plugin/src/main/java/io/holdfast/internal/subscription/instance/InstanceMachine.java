@@ -71,7 +71,8 @@ record InstanceMachine(
         false,
         false,
         maxEvents,
-        now);
+        now,
+        Optional.empty());
   }
 
   Transition on(InstanceState state, Input input, Instant now) {
@@ -96,6 +97,7 @@ record InstanceMachine(
     private boolean isInspectionDue;
     private int maxEvents;
     private Instant movedAt;
+    private Optional<String> retried;
 
     Turn(InstanceMachine machine, InstanceState state, Instant now) {
       this.machine = machine;
@@ -111,6 +113,7 @@ record InstanceMachine(
       this.isInspectionDue = state.isInspectionDue();
       this.maxEvents = state.maxEvents();
       this.movedAt = state.movedAt();
+      this.retried = state.retried();
     }
 
     private InstanceState state() {
@@ -124,7 +127,8 @@ record InstanceMachine(
           isStopping,
           isInspectionDue,
           maxEvents,
-          movedAt);
+          movedAt,
+          retried);
     }
 
     Transition take(Input input) {
@@ -132,6 +136,8 @@ record InstanceMachine(
         signalled(signal);
       } else if (input instanceof Input.Defined defined) {
         defined(defined.orders());
+      } else if (input instanceof Input.Retrying retrying) {
+        retrying(retrying.event());
       } else if (input instanceof Input.Delivered delivered) {
         changeBacklog(empty -> Backlog.of(delivered.deliveries()));
       } else if (input instanceof Input.FeedWaits waits) {
@@ -209,12 +215,25 @@ record InstanceMachine(
       }
     }
 
+    /** The instance's own failure, or its call that hangs, goes first in the status. */
+    private void retrying(Optional<String> event) {
+      boolean isOverdue = phase instanceof Busy busy && busy.overdueAt().equals(Instant.MAX);
+      if (!event.equals(retried) && !isOverdue) {
+        retried = event;
+        if (reading instanceof Following && progress.attempts() == 0) {
+          progress = withoutFailure(progress);
+        }
+      }
+    }
+
     private Instant steadyAt() {
       return now.plus(settings.heartbeatInterval().multipliedBy(STEADY_HEARTBEATS));
     }
 
     private Optional<String> obstacle() {
-      return reading instanceof Following following ? following.obstacle() : Optional.empty();
+      return reading instanceof Following following
+          ? following.obstacle().or(() -> retried)
+          : Optional.empty();
     }
 
     /** The feed may be held up in one log, and still deliver the events of others. */

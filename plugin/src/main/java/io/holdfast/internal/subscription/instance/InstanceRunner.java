@@ -183,6 +183,7 @@ public final class InstanceRunner {
     if (!isClosed) {
       watch.look(state, steps.parkedCount(), loop.now());
       accept(new Input.Defined(Orders.of(local)));
+      accept(new Input.Retrying(steps.retrying()));
       accept(Signal.POLLED);
       loop.whenComplete(local.nextPoll(), (polled, failure) -> polled());
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param followed the orders that it acts on. They change only between two steps
  * @param maxEvents the most events of the next batch
  * @param movedAt when the offset last moved, or the instance last tried to move it on
+ * @param retried names an event that is set aside, and still gets its attempts
  */
 record InstanceState(
     Phase phase,
@@ -24,7 +25,8 @@ record InstanceState(
     boolean isStopping,
     boolean isInspectionDue,
     int maxEvents,
-    Instant movedAt) {
+    Instant movedAt,
+    Optional<String> retried) {
   /** The present activity. */
   sealed interface Phase {}
 

@@ -73,13 +73,16 @@ final class InstanceWatch {
     } else if (input instanceof Input.MustPark parking) {
       parking
           .row()
-          .filter(row -> row.attempts() > 0)
+          .filter(row -> row.attempts() != 0)
           .ifPresent(
               row -> {
                 local.meters().failed();
                 warn(
-                    "parks %s after %s attempts: %s"
-                        .formatted(Backlog.describe(parking.event()), row.attempts(), row.error()));
+                    row.attempts() < 0
+                        ? "goes on, because " + local.retries().describe(row)
+                        : "parks %s after %s attempts: %s"
+                            .formatted(
+                                Backlog.describe(parking.event()), row.attempts(), row.error()));
               });
     }
   }

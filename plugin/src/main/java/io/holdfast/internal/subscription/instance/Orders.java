@@ -25,6 +25,7 @@ record Orders(Subscription definition, boolean isOurs, Selection selection) {
   boolean areLike(Orders other) {
     return generation().equals(other.generation())
         && definition.paused() == other.definition.paused()
+        && definition.pauseStamp() == other.definition.pauseStamp()
         && definition.nextInstances() == other.definition.nextInstances()
         && isOurs == other.isOurs
         && selection.isSameAs(other.selection);

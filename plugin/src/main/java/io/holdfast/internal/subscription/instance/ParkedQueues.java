@@ -8,6 +8,7 @@ import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -47,6 +48,11 @@ final class ParkedQueues {
    */
   private volatile OptionalInt count = OptionalInt.of(0);
 
+  /** The first rows of the streams that are only set aside. */
+  private final Map<String, ParkedEvent> retried = new LinkedHashMap<>();
+
+  private volatile Optional<ParkedEvent> firstRetried = Optional.empty();
+  private volatile int parkedCount;
   private int looksLeft;
 
   ParkedQueues(ParkedRows rows, int instance, boolean keepsOrder) {
@@ -55,9 +61,23 @@ final class ParkedQueues {
     this.keepsOrder = keepsOrder;
   }
 
+  /** The count without the streams that are retried. Can be called at any time. */
+  int parkedCount() {
+    return parkedCount;
+  }
+
   /** Can be called at any time. */
-  OptionalInt count() {
-    return count;
+  Optional<ParkedEvent> firstRetried() {
+    return firstRetried;
+  }
+
+  private void publish() {
+    firstRetried = retried.values().stream().findFirst();
+    int aside =
+        retried.keySet().stream()
+            .mapToInt(stream -> queues.getOrDefault(stream, new TreeSet<>()).size())
+            .sum();
+    parkedCount = Math.max(0, count.orElse(0) - aside);
   }
 
   /** The count without one event. If that has a row already, it needs no more room. */
@@ -88,6 +108,7 @@ final class ParkedQueues {
         .thenApply(
             found -> {
               queues.clear();
+              retried.clear();
               List<ParkedEvent> all = found.orElse(List.of());
               all.forEach(this::remember);
               added.retainAll(
@@ -97,12 +118,16 @@ final class ParkedQueues {
                   found.isEmpty()
                       ? UNCOUNTED_LOOKS
                       : all.size() / EVENTS_PER_LOOK + (keepsOrder ? 0 : UNORDERED_LOOKS);
+              publish();
               return found;
             });
   }
 
   private void remember(ParkedEvent row) {
     queues.computeIfAbsent(row.streamId(), stream -> new TreeSet<>()).add(row.version());
+    if (ParkedRows.isRetried(row)) {
+      retried.put(row.streamId(), row);
+    }
   }
 
   /** May be retried. */
@@ -111,6 +136,7 @@ final class ParkedQueues {
     if (added.add(row.generation()) && count.isPresent()) {
       count = OptionalInt.of(count.getAsInt() + 1);
     }
+    publish();
     return rows.park(row);
   }
 

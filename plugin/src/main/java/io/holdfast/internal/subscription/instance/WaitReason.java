@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.InTurn;
 import io.holdfast.internal.subscription.Selection;
+import io.holdfast.internal.subscription.store.ParkedRows;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +22,23 @@ public sealed interface WaitReason {
   /** The text for people, in the event's row. */
   String text();
 
+  /** The attempts in the event's row. */
+  default int storedAttempts() {
+    return this instanceof Failed failed
+        ? failed.attempts()
+        : this instanceof Retried retried ? -retried.attempts() : 0;
+  }
+
+  /** Whether a queue moves on without an operator or a deployment, given its {@link #ofFirst}. */
+  static boolean endsByItself(Optional<WaitReason> reason) {
+    return reason.isEmpty() || reason.get() instanceof Retried;
+  }
+
   /** The handler has failed at it too often. It waits for an operator. */
   record Failed(int attempts, String text) implements WaitReason {}
+
+  /** The handler has failed at it, and it has attempts left. The instance has it replayed. */
+  record Retried(int attempts, String text) implements WaitReason {}
 
   /** An earlier event of its stream is parked. */
   record Behind(long version) implements WaitReason {
@@ -40,6 +56,9 @@ public sealed interface WaitReason {
    * its instance has it replayed without an operator.
    */
   static CompletionStage<Optional<WaitReason>> ofFirst(ParkedEvent row, Selection selection) {
+    if (ParkedRows.isRetried(row)) {
+      return completedFuture(Optional.of(new Retried(-row.attempts(), row.error())));
+    }
     return row.attempts() > 0
         ? completedFuture(Optional.of(new Failed(row.attempts(), row.error())))
         : selection
@@ -49,7 +68,10 @@ public sealed interface WaitReason {
                     defers ? Optional.of(new NewerBuild(selection.reason())) : Optional.empty());
   }
 
-  /** The queues among some rows whose first event is due. Without order, each row is a queue. */
+  /**
+   * The queues among some rows whose first event is due or retried. Without order, each row is a
+   * queue.
+   */
   static CompletionStage<List<List<ParkedEvent>>> dueQueues(
       List<ParkedEvent> rows, boolean keepsOrder, Selection selection) {
     Map<Object, List<ParkedEvent>> queues = new LinkedHashMap<>();
@@ -62,7 +84,8 @@ public sealed interface WaitReason {
     return InTurn.each(
             queues.values(),
             queue ->
-                ofFirst(queue.get(0), selection).thenApply(why -> why.isEmpty() && due.add(queue)))
+                ofFirst(queue.get(0), selection)
+                    .thenApply(why -> endsByItself(why) && due.add(queue)))
         .thenApply(done -> due);
   }
 }

@@ -5,8 +5,11 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.HandlerException.Blame;
+import io.holdfast.internal.subscription.SubscriptionSettings;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /**
  * Decides whether an event goes to the handler, is parked, or holds up its instance. Under an
@@ -15,7 +18,10 @@ import java.util.OptionalInt;
  *
  * @param parked how many other events the instance has parked; empty if they cannot be counted
  */
-record WaitRule(FailurePolicy policy, int maxAttempts, OptionalInt parked) {
+record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt parked) {
+  /** Under {@code parkStream}, the other streams wait for no more backoff than this. */
+  private static final Duration MAX_HOLD = Duration.ofSeconds(1);
+
   /**
    * The first parked event of a stream.
    *
@@ -55,7 +61,9 @@ record WaitRule(FailurePolicy policy, int maxAttempts, OptionalInt parked) {
     return hasRoomUnder(policy)
         ? new Park(behind)
         : new Hold(
-            "event %s of stream '%s' is parked, and the policy %s has no room for later ones; replay or discard it"
+            (reason instanceof WaitReason.Retried
+                    ? "event %s of stream '%s' is still retried, and the policy %s has no room for later ones"
+                    : "event %s of stream '%s' is parked, and the policy %s has no room for later ones; replay or discard it")
                 .formatted(first.version(), first.streamId(), policy));
   }
 
@@ -70,10 +78,17 @@ record WaitRule(FailurePolicy policy, int maxAttempts, OptionalInt parked) {
    * @param attempts the failures that count against the event, with this one
    */
   Decision afterFailure(Blame blame, int attempts, String error) {
-    boolean isGivenUp =
-        blame == Blame.HOPELESS || (blame == Blame.EVENT && attempts >= maxAttempts);
-    return isGivenUp && hasRoomUnder(policy)
-        ? new Park(new WaitReason.Failed(attempts, error))
+    if (blame == Blame.OUTAGE || !hasRoomUnder(policy)) {
+      return new Hold(error);
+    } else if (blame == Blame.HOPELESS || attempts >= settings.maxAttempts()) {
+      return new Park(new WaitReason.Failed(attempts, error));
+    }
+    Duration held =
+        IntStream.rangeClosed(1, attempts)
+            .mapToObj(settings::backoff)
+            .reduce(Duration.ZERO, Duration::plus);
+    return policy.keepsOrder() && held.compareTo(MAX_HOLD) > 0
+        ? new Park(new WaitReason.Retried(attempts, error))
         : new Hold(error);
   }
 

@@ -69,13 +69,55 @@ public final class CassandraSubscriptions implements SubscriptionStore {
                             begin ->
                                 definitions(
                                     table -> table.register(name, instances, begin.toString()))))
-        .thenApply(CassandraSubscriptions::subscription);
+        .thenApply(row -> Retirement.requireInService(Optional.of(subscription(row))));
   }
 
   @Override
   public CompletionStage<Subscription> read(String name) {
+    return find(name).thenApply(Retirement::requireInService);
+  }
+
+  @Override
+  public CompletionStage<Optional<Subscription>> find(String name) {
     return definitions(table -> table.read(name))
-        .thenApply(found -> subscription(found.orElseThrow()));
+        .thenApply(found -> found.map(CassandraSubscriptions::subscription));
+  }
+
+  @Override
+  public CompletionStage<Boolean> insert(String name, Subscription definition) {
+    SubscriptionRow row =
+        new SubscriptionRow(
+            definition.instances(),
+            definition.generation(),
+            definition.beginning().toString(),
+            definition.paused(),
+            definition.firstInstances(),
+            definition.nextInstances(),
+            definition.build(),
+            null,
+            0);
+    return definitions(table -> table.insert(name, row));
+  }
+
+  @Override
+  public CompletionStage<Void> remove(String name, String build) {
+    return definitions(table -> table.delete(name, build));
+  }
+
+  @Override
+  public CompletionStage<Map<Integer, UUID>> owners(String name) {
+    return instances(table -> table.owners(name));
+  }
+
+  @Override
+  public CompletionStage<Void> removeInstance(String name, int instance, UUID owner) {
+    return instances(table -> table.delete(name, instance, owner));
+  }
+
+  @Override
+  public CompletionStage<Boolean> replaceInstance(
+      String name, int instance, @Nullable UUID owner, Progress progress) {
+    return store(name, instance, owner, SubscriptionStore.newOwner(), progress, progress.offset());
   }
 
   @Override
@@ -89,7 +131,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   }
 
   @Override
-  public CompletionStage<Boolean> setBuild(String name, @Nullable String before, String next) {
+  public CompletionStage<Boolean> setBuild(
+      String name, @Nullable String before, @Nullable String next) {
     return definitions(table -> table.setBuild(name, before, next));
   }
 
@@ -207,7 +250,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
             progress.offset(),
             progress.state().equals(Progress.HANDED_OVER),
             () -> storedOffset(name, instance, progress.generation()))
-        .thenCompose(offset -> store(name, instance, owner, progress, offset));
+        .thenCompose(offset -> store(name, instance, owner, owner, progress, offset));
   }
 
   private CompletionStage<FeedOffset> storedOffset(String name, int instance, UUID generation) {
@@ -222,12 +265,18 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   }
 
   private CompletionStage<Boolean> store(
-      String name, int instance, UUID owner, Progress progress, FeedOffset offset) {
+      String name,
+      int instance,
+      @Nullable UUID before,
+      UUID owner,
+      Progress progress,
+      FeedOffset offset) {
     return instances(
         table ->
             table.checkpoint(
                 name,
                 instance,
+                before,
                 owner,
                 new InstanceRow.Progress(
                     progress.generation(),
@@ -279,7 +328,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
         row.firstInstances(),
         row.nextInstances(),
         row.build(),
-        row.interruption());
+        row.interruption(),
+        row.pauseStamp());
   }
 
   static Optional<Progress> reported(InstanceRow row) {

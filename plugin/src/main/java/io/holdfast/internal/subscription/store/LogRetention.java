@@ -160,6 +160,11 @@ public final class LogRetention {
               for (Map.Entry<String, SubscriptionRow> stored : rows.entrySet()) {
                 String name = stored.getKey();
                 Subscription subscription = CassandraSubscriptions.subscription(stored.getValue());
+                if (Retirement.in(subscription.build())
+                    .filter(Retirement::needsNoEvents)
+                    .isPresent()) {
+                  continue;
+                }
                 for (int i = 0; i < subscription.instances(); i++) {
                   int instance = i;
                   all =
@@ -219,7 +224,7 @@ public final class LogRetention {
     if (place.reportedAt().filter(time -> time.isBefore(before)).isPresent()) {
       LOG.warn(
           "Instance {} of subscription '{}' has not run since {}. The writer logs are kept for it from there on,"
-              + " however long. If nobody needs it any more, delete the subscription: docs/operations.md",
+              + " however long. If nobody needs it any more, run `holdfast subscriptions delete`",
           place.instance(),
           place.subscription(),
           place.reportedAt().get());

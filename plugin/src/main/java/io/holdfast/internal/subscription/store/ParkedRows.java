@@ -12,6 +12,7 @@ import io.holdfast.internal.cassandra.session.TooManyTombstonesException;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -28,10 +30,24 @@ import java.util.stream.IntStream;
  * <p>A row stays in the partition of the instance that had its stream at the first start. An event
  * may have several rows: it is listed once, and removed with all of them.
  *
+ * <p>A row with negative attempts is only set aside: its event has failed that often, and is still
+ * retried. Users see neither it nor the rows behind it as parked.
+ *
  * @param definition any definition that the subscription has had. Events are listed with its
  *     numbers of instances
+ * @param confirmName follows each read and each new row, and fails after a {@link Retirement}. A
+ *     renaming removes the rows that hold streams back, and misses rows that come late
  */
-public record ParkedRows(SubscriptionStore store, String name, Subscription definition) {
+public record ParkedRows(
+    SubscriptionStore store,
+    String name,
+    Subscription definition,
+    Supplier<CompletionStage<?>> confirmName) {
+  /** For callers that pass no event to a handler. */
+  public ParkedRows(SubscriptionStore store, String name, Subscription definition) {
+    this(store, name, definition, () -> completedFuture(null));
+  }
+
   /** The identity of a parked event. */
   private record Key(String streamId, long version, OptionalInt part) {
     static Key of(ParkedEvent event) {
@@ -46,11 +62,25 @@ public record ParkedRows(SubscriptionStore store, String name, Subscription defi
 
   /** All parked events, ordered by instance, stream and version. */
   public CompletionStage<List<ParkedEvent>> all() {
-    return read(0, definition.partitions() - 1);
+    return read(0, definition.partitions() - 1).thenApply(ParkedRows::withoutRetried);
+  }
+
+  public static boolean isRetried(ParkedEvent row) {
+    return row.attempts() < 0;
+  }
+
+  /** Leaves out the streams whose first row is retried. */
+  private static List<ParkedEvent> withoutRetried(List<ParkedEvent> listed) {
+    Map<String, Boolean> retried = new HashMap<>();
+    listed.forEach(row -> retried.putIfAbsent(row.streamId(), isRetried(row)));
+    return listed.stream()
+        .filter(row -> !isRetried(row) && !retried.getOrDefault(row.streamId(), false))
+        .toList();
   }
 
   /**
-   * The parked events of an instance; empty if too many were removed recently to read the others.
+   * The parked and retried events of an instance; empty if too many were removed recently to read
+   * the others.
    */
   public CompletionStage<Optional<List<ParkedEvent>>> ofInstance(int instance) {
     SliceRange slices = InstanceSlices.slicesOf(instance, definition.instances());
@@ -66,12 +96,14 @@ public record ParkedRows(SubscriptionStore store, String name, Subscription defi
                     : failedFuture(failure));
   }
 
-  /** The number of events of {@link #ofInstance}. */
+  /** The number of an instance's events among {@link #all}. */
   public CompletionStage<OptionalLong> count(int instance) {
     return ofInstance(instance)
         .thenApply(
             events ->
-                events.isEmpty() ? OptionalLong.empty() : OptionalLong.of(events.get().size()));
+                events.isEmpty()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(withoutRetried(events.get()).size()));
   }
 
   private CompletionStage<List<ParkedEvent>> read(int firstPartition, int lastPartition) {
@@ -80,6 +112,7 @@ public record ParkedRows(SubscriptionStore store, String name, Subscription defi
             .mapToObj(partition -> store.parked(name, partition).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+        .thenCompose(this::confirmed)
         .thenApply(done -> listed(reads.stream().flatMap(read -> read.join().stream()).toList()));
   }
 
@@ -92,7 +125,13 @@ public record ParkedRows(SubscriptionStore store, String name, Subscription defi
   private CompletionStage<List<ParkedEvent>> rows(
       String streamId, long fromVersion, long toVersion) {
     int partition = InstanceSlices.instanceOf(streamId, definition.partitions());
-    return store.parked(name, partition, streamId, fromVersion, toVersion);
+    return store
+        .parked(name, partition, streamId, fromVersion, toVersion)
+        .thenCompose(this::confirmed);
+  }
+
+  private <T> CompletionStage<T> confirmed(T result) {
+    return confirmName.get().thenApply(inService -> result);
   }
 
   private List<ParkedEvent> listed(List<ParkedEvent> rows) {
@@ -125,7 +164,7 @@ public record ParkedRows(SubscriptionStore store, String name, Subscription defi
 
   /** Adds a row. May be retried. */
   public CompletionStage<Void> park(ParkedEvent event) {
-    return store.park(name, among(definition.partitions(), event));
+    return store.park(name, among(definition.partitions(), event)).thenCompose(this::confirmed);
   }
 
   /** The rows that an event has now; none if it is not parked. */

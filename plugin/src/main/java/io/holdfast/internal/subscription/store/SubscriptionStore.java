@@ -38,6 +38,7 @@ public interface SubscriptionStore {
    * @param nextInstances the number that the instances are to change to; 0 if there is none
    * @param build the build whose nodes may pass events; null if none was stored
    * @param interruption changes with each request to give up calls of the handler
+   * @param pauseStamp changes with each request to pause or to resume, also with a repeated one
    */
   record Subscription(
       int instances,
@@ -47,7 +48,8 @@ public interface SubscriptionStore {
       int firstInstances,
       int nextInstances,
       @Nullable String build,
-      @Nullable UUID interruption) {
+      @Nullable UUID interruption,
+      long pauseStamp) {
     public Subscription(
         int instances,
         UUID generation,
@@ -55,7 +57,20 @@ public interface SubscriptionStore {
         boolean paused,
         int firstInstances,
         int nextInstances) {
-      this(instances, generation, beginning, paused, firstInstances, nextInstances, null, null);
+      this(instances, generation, beginning, paused, firstInstances, nextInstances, null, null, 0);
+    }
+
+    public Subscription withBuild(@Nullable String text) {
+      return new Subscription(
+          instances,
+          generation,
+          beginning,
+          paused,
+          firstInstances,
+          nextInstances,
+          text,
+          interruption,
+          pauseStamp);
     }
 
     public boolean isRescaling() {
@@ -171,14 +186,35 @@ public interface SubscriptionStore {
    */
   CompletionStage<Subscription> register(String name, int instances, FeedOffset from);
 
-  /** The definition of a registered subscription. */
+  /** The definition of a subscription. Fails with a {@link Retirement.RetiredException}. */
   CompletionStage<Subscription> read(String name);
 
-  /** The definitions of some subscriptions, with one request. */
+  /** The stored row, also if it has a {@link Retirement}. */
+  CompletionStage<Optional<Subscription>> find(String name);
+
+  /** Stores a row as it is. Returns false if there is one of that name. */
+  CompletionStage<Boolean> insert(String name, Subscription definition);
+
+  /** Deletes the row, if it has this build. */
+  CompletionStage<Void> remove(String name, String build);
+
+  /**
+   * The owners of all rows of instances, also from earlier numbers of instances, and of the lease.
+   */
+  CompletionStage<Map<Integer, UUID>> owners(String name);
+
+  /** Deletes the row of an instance, if it has this owner. */
+  CompletionStage<Void> removeInstance(String name, int instance, UUID owner);
+
+  /** Stores the row of an instance with a new owner, if it has this one; null is nobody. */
+  CompletionStage<Boolean> replaceInstance(
+      String name, int instance, @Nullable UUID owner, Progress progress);
+
+  /** The rows of some subscriptions, with one request. */
   CompletionStage<Map<String, Subscription>> readEach(List<String> names);
 
   /** Replaces the build. Returns false if another one than {@code before} is stored. */
-  CompletionStage<Boolean> setBuild(String name, @Nullable String before, String next);
+  CompletionStage<Boolean> setBuild(String name, @Nullable String before, @Nullable String next);
 
   /** Asks all nodes to give up the calls of the handler that hang. */
   CompletionStage<Void> interrupt(String name);

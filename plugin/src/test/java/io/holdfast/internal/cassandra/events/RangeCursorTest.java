@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RangeCursorTest {
   private static RangeCursor over(long from, long to, boolean reverse) {
     return new RangeCursor(
-        new EventPages.Range(from, to, Long.MAX_VALUE, 10, reverse), new Partitions(5));
+        new EventPages.Range(from, to, Long.MAX_VALUE, 10, reverse), new Partitions(5), null);
   }
 
   private static List<Long> partitions(RangeCursor cursor) {

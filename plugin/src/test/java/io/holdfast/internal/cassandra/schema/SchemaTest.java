@@ -79,7 +79,9 @@ class SchemaTest {
   @MethodSource("tables")
   void deletionsAreNotForgottenEarly(TableDefinition table) {
     if (table.statements().stream().anyMatch(statement -> statement.cql().contains("DELETE"))) {
-      assertThat(Stream.concat(SchemaCheck.DELETED_FROM.stream(), HARMLESS.stream()))
+      assertThat(
+              Stream.of(SchemaCheck.DELETED_FROM, SchemaCheck.SELDOM_DELETED_FROM, HARMLESS)
+                  .flatMap(Set::stream))
           .contains(table.name());
     }
   }

@@ -113,6 +113,17 @@ class RequestQueueTest {
     assertThat(two.delayed).isNotDone();
   }
 
+  /** The driver does so for a PREPARE that one node answers, and another one does not. */
+  @Test
+  void freesOneTurnIfAnEndIsReportedTwice() {
+    RequestQueue queue = queue(1, 2);
+    List.of(one, two, three).forEach(queue::register);
+    queue.signalSuccess(one);
+    queue.signalTimeout(one);
+    assertThat(two.delayed).isCompletedWithValue(true);
+    assertThat(three.delayed).isNotDone();
+  }
+
   @Test
   void refusesEverythingOnceItIsClosed() {
     RequestQueue queue = queue(1, 2);

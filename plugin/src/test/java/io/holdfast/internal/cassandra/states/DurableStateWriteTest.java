@@ -34,7 +34,7 @@ class DurableStateWriteTest {
       new DurableStateRow("Note|17", 5, Instant.EPOCH, "", null);
 
   private static CompletionStage<Stored> accepted(UUID id) {
-    return completedFuture(new Stored(5, id));
+    return completedFuture(new Stored(5, id, false));
   }
 
   /** The monotonic clock: each pause passes at once, and moves it. */
@@ -54,7 +54,7 @@ class DurableStateWriteTest {
   private WriteLog log = (entry, write) -> write.get();
 
   private static Function<UUID, CompletionStage<Stored>> other(long revision) {
-    return id -> completedFuture(new Stored(revision, new UUID(1, 1)));
+    return id -> completedFuture(new Stored(revision, new UUID(1, 1), false));
   }
 
   private static Function<UUID, CompletionStage<Stored>> failed(Effect effect) {
@@ -119,7 +119,7 @@ class DurableStateWriteTest {
                       first[0] = id;
                       return failed(Effect.UNKNOWN).apply(id);
                     },
-                    id -> completedFuture(new Stored(5, first[0])))))
+                    id -> completedFuture(new Stored(5, first[0], false)))))
         .isEmpty();
   }
 
@@ -149,6 +149,8 @@ class DurableStateWriteTest {
   @ValueSource(longs = {3, 6})
   void isUnknownAfterAMissingAnswerIfAnotherRevisionIsTheLatest(long latest) {
     assertFails(Effect.UNKNOWN, List.of(failed(Effect.UNKNOWN), other(latest)));
+    assertFails(
+        Effect.UNKNOWN, List.of(id -> completedFuture(new Stored(latest, new UUID(1, 1), true))));
   }
 
   /** Then the first attempt cannot be stored any more, either. */

@@ -74,7 +74,7 @@ final class ModelDatabase {
   private final PlantedBug bug;
   private final boolean keepsOrder;
   private final boolean hasTimeout;
-  private final long millisPerEvent;
+  final long millisPerEvent;
   private Tables tables = new Tables();
   private Tables backup = new Tables();
   private boolean wasRestored;
@@ -89,6 +89,8 @@ final class ModelDatabase {
 
   /** Whether a transactional handler has a connection for each call. */
   boolean hasPool;
+
+  boolean hasOffsetsInReplays;
 
   /** From then on, a node may give up a call at any time. */
   boolean wasInterrupted;
@@ -143,6 +145,7 @@ final class ModelDatabase {
     for (Event event : log.events()) {
       if (draft.effects().contains(event) && !has(event)) {
         checkOrder(event, draft);
+        event.isParkedAnew = false;
       }
     }
     tables = draft;
@@ -172,7 +175,13 @@ final class ModelDatabase {
       throw outage("another offset is stored");
     }
     world.trace(change::toString);
-    draft.offsets().put(change.instance(), change.after());
+    draft
+        .offsets()
+        .put(
+            change.instance(),
+            bug == PlantedBug.DROPS_RECEIPTS
+                ? change.after().replaceFirst("\\d+#parked:u[^/]*/", "")
+                : change.after());
   }
 
   private void apply(Tables draft, FeedEvent given) {
@@ -191,6 +200,7 @@ final class ModelDatabase {
     if (!(given.event().payload() instanceof ModelLog.Wanted)) {
       throw new IllegalStateException("no class for " + event);
     } else if (event.isPoison) {
+      event.failures++;
       throw event.version % 2 == 0
           ? new ParkEventException("poison")
           : new IllegalStateException("poison");
@@ -200,9 +210,19 @@ final class ModelDatabase {
 
   private void commit(Tables draft, FeedBatch batch) {
     batch.offset().ifPresent(change -> compareAndSet(draft, change));
-    batch.events().forEach(event -> apply(draft, event));
+    boolean isReplay =
+        kind == Kind.TRANSACTIONS && batch.offset().filter(this::staysInPlace).isPresent();
+    for (FeedEvent given : batch.events()) {
+      Event event = log.event(given.event().streamId(), given.event().version());
+      // A former owner, or a repetition in the feed, may park an event that has taken effect.
+      world.require(
+          !isReplay || !hasOffsetsInReplays || !has(event) || event.isParkedAnew,
+          Rule.REPLAYS_ONCE,
+          () -> event + " is replayed after it has taken effect");
+      apply(draft, given);
+    }
     // After a restore, an instance may have to begin again, and a ledger leaves out what it has.
-    if (batch.offset().isPresent() && !(kind == Kind.LEDGER && wasRestored)) {
+    if (batch.offset().isPresent() && !isReplay && !(kind == Kind.LEDGER && wasRestored)) {
       for (FeedEvent given : batch.events()) {
         world.require(
             draft.positions().add(given.event().timestamp()),
@@ -210,6 +230,14 @@ final class ModelDatabase {
             () -> "entry %s of the log is committed again".formatted(given.event().timestamp()));
       }
     }
+  }
+
+  private boolean staysInPlace(OffsetChange change) {
+    return place(change.before().orElse("")).equals(place(change.after()));
+  }
+
+  private static String place(String offset) {
+    return offset.substring(offset.indexOf('/') + 1);
   }
 
   /** A call may hang. A transaction that exceeds the timeout is cancelled. */
@@ -274,6 +302,11 @@ final class ModelDatabase {
                   return isKnown && !hasPool
                       ? connections.use(instance.orElse(0), limit, call)
                       : call;
+                }
+
+                @Override
+                public boolean allowsOffsetsInReplays() {
+                  return hasOffsetsInReplays;
                 }
 
                 @Override

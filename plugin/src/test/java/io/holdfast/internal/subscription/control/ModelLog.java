@@ -68,6 +68,12 @@ final class ModelLog {
 
     long parkedUntil = -1;
 
+    /** Whether a row was stored since the event last took effect. */
+    boolean isParkedAnew;
+
+    /** How often the handler has thrown at it. */
+    int failures;
+
     Event(String stream, long version, String type, long writerSince) {
       this.stream = stream;
       this.version = version;

@@ -8,6 +8,7 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.MemorySubscriptions;
 import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.store.Retirement;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
@@ -26,19 +27,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The subscription's rows, which nodes reach by requests. Each request is atomic. */
 final class ModelRows {
-  static final String NAME = "test";
-
   private static final Set<String> UNTRACED =
-      Set.of("read", "readEach", "progress", "parked", "hasPulses", "beat", "isOwner");
+      Set.of("read", "find", "readEach", "progress", "parked", "hasPulses", "beat", "isOwner");
 
   private final World world;
   private final ModelLog log;
   private final PlantedBug bug;
-  private final SubscriptionStore rows;
+  final SubscriptionStore rows;
 
   /** The process that owns each instance. */
   private final Map<Integer, World.Machine> owners = new HashMap<>();
@@ -46,8 +46,14 @@ final class ModelRows {
   /** Since when the owner has reported that it runs the instance. */
   private final Map<Integer, Long> runningSince = new HashMap<>();
 
+  /** The name under which new nodes start the subscription. */
+  String name = "test";
+
   private @Nullable Object lease;
   private long leasedUntil;
+
+  /** The row that a planted bug keeps showing to each process. */
+  private final Map<World.Machine, Subscription> stale = new HashMap<>();
 
   /** When a row of a parked event was last stored or removed. */
   long parkedAt = -1;
@@ -57,19 +63,24 @@ final class ModelRows {
     this.log = log;
     this.bug = bug;
     this.rows = new MemorySubscriptions(log.store(world.outside, false));
-    rows.register(NAME, instances, FeedOffset.beginning());
+    rows.register(name, instances, FeedOffset.beginning());
   }
 
-  private static <T> T now(CompletionStage<T> done) {
+  static <T> T now(CompletionStage<T> done) {
     return done.toCompletableFuture().join();
   }
 
   Subscription definition() {
-    return now(rows.read(NAME));
+    return now(rows.find(name)).orElseThrow();
   }
 
+  /** Includes the events that are still retried. */
   List<ParkedEvent> parked() {
-    return now(new ParkedRows(rows, NAME, definition()).all());
+    ParkedRows all = new ParkedRows(rows, name, definition());
+    return IntStream.range(0, definition().instances())
+        .mapToObj(instance -> now(all.ofInstance(instance)).orElseThrow())
+        .flatMap(List::stream)
+        .toList();
   }
 
   boolean hasRunSince(World.Machine machine, int instance, long millis) {
@@ -92,7 +103,10 @@ final class ModelRows {
   private @Nullable Object carryOut(
       World.Machine machine, Method method, Object[] values, Map<String, String> ownBuild) {
     String name = method.getName();
-    if (name.equals("lease")) {
+    Optional<?> planted = plantedInRetirement(machine, name, values);
+    if (planted.isPresent()) {
+      return planted.get();
+    } else if (name.equals("lease")) {
       lease = world.millis() < leasedUntil ? lease : null;
       if (Objects.equals(lease, values[1])) {
         lease = values[2];
@@ -101,14 +115,55 @@ final class ModelRows {
       return Objects.equals(lease, values[2]);
     } else if (name.equals("park") && bug == PlantedBug.PARKS_NO_ROW) {
       return null;
+    } else if (name.equals("park") && ParkedRows.isRetried((ParkedEvent) values[1])) {
+      values[1] = plantedAside((ParkedEvent) values[1]);
     }
     plantInRequest(name, values);
     Object result = invoke(method, values);
     note(machine, name, values, result);
     if (name.equals("setBuild") && Boolean.TRUE.equals(result)) {
-      ownBuild.put(NAME, (String) values[2]);
+      ownBuild.put(this.name, (String) values[2]);
     }
-    return planted(name, values, result, ownBuild.get(NAME));
+    return planted(name, values, result, ownBuild.get(this.name));
+  }
+
+  private Optional<?> plantedInRetirement(World.Machine machine, String method, Object[] values) {
+    if (bug == PlantedBug.RENAMES_WITHOUT_ROWS
+        && method.equals("park")
+        && !name.equals(values[0])) {
+      values[0] = "nowhere";
+    } else if ((bug == PlantedBug.IGNORES_RETIREMENT && method.equals("read"))
+        || (bug == PlantedBug.CONFIRMS_MARK_BLINDLY && method.equals("find"))) {
+      Optional<Subscription> found = now(rows.find((String) values[0]));
+      Optional<Retirement> mark = found.flatMap(row -> Retirement.in(row.build()));
+      if (method.equals("read")) {
+        found.filter(any -> mark.isEmpty()).ifPresent(row -> stale.put(machine, row));
+        return Optional.ofNullable(stale.get(machine));
+      }
+      mark.filter(one -> one.stage() == Retirement.Stage.DELETING)
+          .ifPresent(any -> stale.put(machine, found.orElseThrow()));
+      return stale.containsKey(machine)
+          ? Optional.of(Optional.of(stale.get(machine)))
+          : Optional.empty();
+    }
+    return Optional.empty();
+  }
+
+  private ParkedEvent plantedAside(ParkedEvent row) {
+    if (bug == PlantedBug.SETS_NOTHING_ASIDE) {
+      throw new IllegalStateException("no such row");
+    }
+    return bug != PlantedBug.PARKS_AT_ONCE
+        ? row
+        : new ParkedEvent(
+            row.instance(),
+            row.streamId(),
+            row.version(),
+            row.offset(),
+            -row.attempts(),
+            row.error(),
+            row.parkedAt(),
+            row.generation());
   }
 
   private @Nullable Object invoke(Method method, Object[] values) {
@@ -120,10 +175,16 @@ final class ModelRows {
   }
 
   private void note(World.Machine machine, String name, Object[] values, @Nullable Object result) {
+    if (name.equals("park")) {
+      ParkedEvent row = (ParkedEvent) values[1];
+      log.event(row.streamId(), row.version()).isParkedAnew = true;
+    }
     if (!UNTRACED.contains(name)) {
       world.trace(() -> "%s %s -> %s".formatted(name, Arrays.toString(values), result));
     }
-    if (name.equals("take")) {
+    if (!this.name.equals(values == null ? null : values[0])) {
+      return;
+    } else if (name.equals("take")) {
       owners.put((Integer) values[1], machine);
       runningSince.remove((Integer) values[1]);
     } else if (name.equals("checkpoint") && Boolean.TRUE.equals(result)) {
@@ -180,7 +241,8 @@ final class ModelRows {
           row.firstInstances(),
           row.nextInstances(),
           ownBuild,
-          row.interruption());
+          row.interruption(),
+          row.pauseStamp());
     }
     return result;
   }

@@ -39,7 +39,19 @@ enum PlantedBug {
   /** Reading the offsets applies a lost replay. */
   REPAIRS_WHILE_READING(Rule.QUESTIONS_CHANGE_NOTHING),
   /** A node takes each transactional handler for one that allows overlapping calls. */
-  OVERLAPS_CALLS(Rule.CALLS_IN_TURN);
+  OVERLAPS_CALLS(Rule.CALLS_IN_TURN),
+  /** An event that has attempts left cannot be set aside. */
+  SETS_NOTHING_ASIDE(Rule.LETS_OTHER_STREAMS_PASS),
+  /** An event that is set aside counts as failed for good. */
+  PARKS_AT_ONCE(Rule.GIVES_ALL_ATTEMPTS),
+  /** The database stores an offset without its receipt for a parked event. */
+  DROPS_RECEIPTS(Rule.REPLAYS_ONCE),
+  /** A renaming does not copy the parked events. */
+  RENAMES_WITHOUT_ROWS(Rule.KEEPS_ORDER),
+  /** A node does not see that its subscription is deleted or renamed. */
+  IGNORES_RETIREMENT(Rule.RETIRES_ITS_NAME),
+  /** A deletion does not notice that another caller has finished it. */
+  CONFIRMS_MARK_BLINDLY(Rule.SPARES_THE_NEXT_SUBSCRIPTION);
 
   final @Nullable Rule breaks;
 

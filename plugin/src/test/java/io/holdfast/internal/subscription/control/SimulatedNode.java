@@ -34,16 +34,17 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Sender {
   static final Duration MARGIN = Duration.ofSeconds(6);
 
-  private static final SubscriptionSettings SETTINGS =
-      new SubscriptionSettings(
-          4,
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(2),
-          2,
-          Duration.ofMillis(200),
-          Duration.ofSeconds(2),
-          "shop");
+  private static SubscriptionSettings settings(int maxAttempts) {
+    return new SubscriptionSettings(
+        4,
+        Duration.ofSeconds(1),
+        Duration.ofSeconds(1),
+        Duration.ofSeconds(2),
+        maxAttempts,
+        Duration.ofMillis(200),
+        Duration.ofSeconds(2),
+        "shop");
+  }
 
   /** The node as the other members see it. */
   enum Membership {
@@ -89,7 +90,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
             Optional.of(ModelDatabase.TIMEOUT).filter(any -> history.hasTimeout));
     EventConsumer consumer =
         new EventConsumer(
-            ModelRows.NAME,
+            history.rows.name,
             1,
             history.filter(isNewBuild),
             history
@@ -102,7 +103,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
         new LocalSubscription(
             new SubscriptionNode(
                 "shop",
-                SETTINGS,
+                settings(history.maxAttempts),
                 history.rows.from(machine),
                 machine.clocks,
                 world::newId,
@@ -111,10 +112,11 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
                 (problem, text) -> {}),
             consumer,
             history.log.reader(machine, isNewBuild),
-            () -> new SubscriptionMeters("store", ModelRows.NAME),
+            () -> new SubscriptionMeters("store", history.rows.name),
             history.rows.definition());
     this.succession = new Succession(local, this);
-    this.waiting = new WaitingCalls(ModelRows.NAME, local.definition().instances(), machine, this);
+    this.waiting =
+        new WaitingCalls(history.rows.name, local.definition().instances(), machine, this);
     this.calls =
         new HandledCalls(
             consumer,
@@ -195,7 +197,8 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
 
   private Stream<SimulatedNode> others() {
     return history.nodes.stream()
-        .filter(node -> !node.equals(this) && node.membership != Membership.REMOVED);
+        .filter(node -> !node.equals(this) && node.membership != Membership.REMOVED)
+        .filter(node -> node.local.name().equals(local.name()));
   }
 
   private boolean reaches(SimulatedNode other) {
@@ -203,7 +206,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
   }
 
   private boolean shows(Build build) {
-    return !isStopping && local.build().id().equals(build.id());
+    return !local.isNodeStopping() && local.build().id().equals(build.id());
   }
 
   @Override
@@ -272,6 +275,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
     for (SimulatedNode lost : history.nodes) {
       world.require(
           lost.equals(this)
+              || !local.name().equals(history.rows.name)
               || lost.lostAt >= asked
               || (lost.membership == Membership.REMOVED
                   && world.millis() - lost.removedAt >= MARGIN.toMillis())
@@ -282,7 +286,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
     running.put(
         number,
         new RunningInstance(
-            local, machine, number, new ParkedEvents(local)::replay, () -> ended(number)));
+            local, machine, number, new ParkedEvents(local)::replayDue, () -> ended(number)));
   }
 
   @Override

@@ -60,6 +60,9 @@ final class SubscriptionHistory {
   final FailurePolicy policy;
   final boolean hasTimeout;
 
+  /** With more than three attempts, {@code parkStream} sets an event aside. */
+  final int maxAttempts;
+
   /** All nodes that were ever started. */
   final List<SimulatedNode> nodes = new ArrayList<>();
 
@@ -72,6 +75,9 @@ final class SubscriptionHistory {
   /** From this step on, the feed is held up. Most histories end earlier. */
   private final int stuckFrom;
 
+  /** Whether the subscription is renamed among the faults, and deleted at the end. */
+  private final boolean retires;
+
   private final SubscriptionStore tool;
   private boolean rollsOut;
   private long backedUpAt;
@@ -80,6 +86,8 @@ final class SubscriptionHistory {
   SubscriptionHistory(long seed, PlantedBug bug) {
     this.world = new World(seed);
     this.bug = bug;
+    this.maxAttempts = seed % 2 == 0 ? 2 : 6;
+    this.retires = seed % 7 == 1;
     this.stuckFrom = Math.floorMod(seed * 37, 10 * STEPS);
     Kind kind =
         world.any(
@@ -98,6 +106,7 @@ final class SubscriptionHistory {
     this.rows = new ModelRows(world, log, bug, 1 << world.random.nextInt(2));
     this.database = new ModelDatabase(world, log, bug, kind, policy.keepsOrder(), hasTimeout);
     database.hasPool = seed % 3 == 0;
+    database.hasOffsetsInReplays = seed % 5 != 0;
     this.tool = rows.from(world.outside);
     this.backedUpIn = rows.definition().generation();
     world.trace(
@@ -119,12 +128,39 @@ final class SubscriptionHistory {
       step();
       world.run(world.random.nextInt(world.oneIn(3) ? 2_000 : 100));
     }
+    SimulatedOperator operator = new SimulatedOperator(this);
+    if (retires) {
+      rename(operator);
+    }
     world.faultRate = 0;
     database.isDown = false;
     world.run(4_000); // Requests that are still in flight may pause the subscription.
     catchUpOrSayWhy();
     repair();
+    if (policy.equals(FailurePolicy.parkStream()) && maxAttempts > 3) {
+      passPoison();
+    }
+    if (retires) {
+      operator.delete();
+    }
     return world.violation();
+  }
+
+  /** Nodes that are frozen meanwhile go on with the old name. */
+  private void rename(SimulatedOperator operator) {
+    Runnable meanwhile =
+        () -> {
+          SimulatedNode node = latest[world.random.nextInt(latest.length)];
+          if (node.isStarted() && node.isHealthy()) {
+            append(node);
+            if (world.oneIn(3)) {
+              world.outside.later(world.random.nextInt(60), () -> node.freeze(18_000));
+            }
+          }
+        };
+    if (operator.rename(meanwhile)) {
+      IntStream.range(0, latest.length).forEach(address -> start(address, rollsOut));
+    }
   }
 
   private void start(int address, boolean isNewBuild) {
@@ -230,7 +266,7 @@ final class SubscriptionHistory {
   }
 
   private void operate(SimulatedNode node) {
-    String name = ModelRows.NAME;
+    String name = rows.name;
     List<ParkedEvent> parked = rows.parked();
     int choice = world.random.nextInt(12);
     world.trace(() -> "operation %s on %s".formatted(choice, node));
@@ -263,7 +299,7 @@ final class SubscriptionHistory {
 
   private void interrupt() {
     database.wasInterrupted = true;
-    tool.interrupt(ModelRows.NAME);
+    tool.interrupt(rows.name);
   }
 
   /** The events that a node's waits are about. */
@@ -300,7 +336,7 @@ final class SubscriptionHistory {
     long asked = world.millis();
     world.trace(() -> node + " awaits all");
     return CatchUp.await(
-            ModelRows.NAME, completedFuture(node.local), node.calls, WAIT, node.machine.clocks)
+            rows.name, completedFuture(node.local), node.calls, WAIT, node.machine.clocks)
         .thenRun(
             () -> {
               rows.parked()
@@ -336,7 +372,9 @@ final class SubscriptionHistory {
 
   /** The faults have stopped. Bad events, calls that hang and a stuck feed are still there. */
   private void catchUpOrSayWhy() {
-    tool.setPaused(ModelRows.NAME, false);
+    if (rows.definition().paused()) { // Each resume opens the feeds again, which would hide faults.
+      tool.setPaused(rows.name, false);
+    }
     restartAll(rollsOut);
     // This node only asks. Its filter is the old one, which every instance must catch up with.
     SimulatedNode observer = new SimulatedNode(this, "observer", false);
@@ -400,6 +438,30 @@ final class SubscriptionHistory {
             ? Rule.SKIPS_NO_EVENT
             : Rule.CATCHES_UP_OR_SAYS_WHY,
         () -> "%s are missing, and %s are parked".formatted(missing(), rows.parked()));
+  }
+
+  /** Without faults, a bad event holds up its neighbour only briefly, and gets all attempts. */
+  private void passPoison() {
+    world.run(40_000); // The lease of a replay that has lost its answer expires.
+    if (!rows.parked().isEmpty()) {
+      return; // A frozen former owner has stored a row after the repair.
+    }
+    if (log.stream(STREAMS.get(0)).size() % 2 == 1) {
+      log.append(STREAMS.get(0), ModelLog.OLD, 0); // An even version is parked at once.
+    }
+    Event bad = log.append(STREAMS.get(0), ModelLog.OLD, 0);
+    bad.isPoison = true;
+    Event good = log.append(STREAMS.get(1), ModelLog.OLD, 0);
+    long work = 10 * database.millisPerEvent;
+    world.require(
+        world.run(2_000 + work, () -> database.has(good)),
+        Rule.LETS_OTHER_STREAMS_PASS,
+        () -> "%s waits for %s".formatted(good, bad));
+    world.require(
+        world.run(60_000, () -> rows.parked().stream().anyMatch(row -> row.attempts() > 0))
+            && bad.failures >= maxAttempts,
+        Rule.GIVES_ALL_ATTEMPTS,
+        () -> "%s has failed %s times: %s".formatted(bad, bad.failures, rows.parked()));
   }
 
   private List<Event> missing() {

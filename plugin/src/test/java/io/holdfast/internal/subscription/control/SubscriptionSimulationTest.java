@@ -85,7 +85,8 @@ class SubscriptionSimulationTest {
   /** A change of the model or of the requests gives these seeds other histories. */
   @Test
   void keepsAllRulesWithSeedsThatHaveFoundBugs() {
-    assertThat(failuresOf(LongStream.of(3_531, 34_652, 39_452, 62_790, 76_138, 78_671))).isEmpty();
+    assertThat(failuresOf(LongStream.of(3_158, 3_531, 34_652, 39_452, 62_790, 76_138, 78_671)))
+        .isEmpty();
   }
 
   @ParameterizedTest

@@ -31,7 +31,12 @@ final class World {
     CATCHES_UP_OR_SAYS_WHY,
     WAITS_FOR_LOST_NODES,
     QUESTIONS_CHANGE_NOTHING,
-    CALLS_IN_TURN
+    CALLS_IN_TURN,
+    LETS_OTHER_STREAMS_PASS,
+    GIVES_ALL_ATTEMPTS,
+    REPLAYS_ONCE,
+    RETIRES_ITS_NAME,
+    SPARES_THE_NEXT_SUBSCRIPTION
   }
 
   record Violation(Rule rule, String details) {}

@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import io.holdfast.benchmarks.WeekEntry.Kind;
+import io.holdfast.benchmarks.WeekLoad.Burst;
+import io.holdfast.benchmarks.WeekLoad.Request;
+import io.holdfast.benchmarks.WeekLoad.Steady;
+import io.holdfast.test.FreePort;
+import io.holdfast.test.Patience;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * The processes of {@code ./benchmark week}, and what happens to them. A step that fails throws.
+ */
+final class Week implements AutoCloseable {
+  private static final int BURST = 1_500;
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
+  private static final String EVENTS = WeekApplication.KEYSPACE + ".events";
+  private static final String DRIVER_EVENTS = WeekControl.DRIVER_KEYSPACE + ".events";
+  private static final String PEER_EVENTS = WeekControl.PEER_KEYSPACE + ".messages";
+  private static final String ALTER_WITH = "ALTER TABLE %s WITH gc_grace_seconds = 900000";
+
+  private record Node(String name, int port, WorkerProcess worker) {
+    void ask(Request request) throws Exception {
+      worker.ask(Request.class, request, Object.class);
+    }
+  }
+
+  /** The application nodes that get calls. The oldest comes first. */
+  private final List<Node> applications = new ArrayList<>();
+
+  private final List<WorkerProcess> started = new ArrayList<>();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Path folder;
+  private final WeekCassandra cassandra;
+
+  /** The process of the bare driver and the peer. */
+  private final Node control;
+
+  private int applicationNumber;
+
+  /** Starts Cassandra, and then the bare driver and the peer, which create their tables. */
+  Week(Path folder) throws Exception {
+    this.folder = folder;
+    cassandra = new WeekCassandra(folder);
+    try {
+      control = launch("control", "peer-lib", WeekControl.class, 0, List.of());
+      control.ask(new Steady(false));
+    } catch (Exception e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Makes an event happen. A second of load comes before it, and three follow. */
+  void perform(WeekEvent event) throws Exception {
+    Thread.sleep(1_000);
+    switch (event) {
+      case FIRST_START -> firstStart();
+      case QUIET -> Thread.sleep(6_000);
+      case PAUSE -> pause();
+      case SLOW_DRAIN -> drainWhileAnotherIsSlow();
+      case DRAIN -> {
+        burst(Kind.TRANSACTION, 10);
+        cassandra.restart(2);
+      }
+      case ALTER_WITH -> alterWithBurst();
+      case ALTER_ADD -> addColumns();
+      case KILL -> {
+        cassandra.node(0).kill();
+        Thread.sleep(4_000);
+        cassandra.restart(0);
+      }
+      case DEPLOY -> deploy();
+      case SAME_STREAMS -> {
+        for (Node node : applications.subList(0, 2)) {
+          node.ask(
+              new Burst(List.of(Kind.CONTENDED_APPEND), WeekApplication.CONTENDED_STREAMS, 5_000));
+        }
+        Thread.sleep(5_000);
+      }
+      case REPAIR -> {
+        cassandra.repair(WeekApplication.KEYSPACE);
+        cassandra.repair(WeekControl.DRIVER_KEYSPACE);
+        cassandra.repair(WeekControl.PEER_KEYSPACE);
+      }
+      case BOOTSTRAP -> cassandra.bootstrap();
+      case SCALE_OUT -> {
+        addApplication();
+        Thread.sleep(12_000); // Sharding moves some shards every 10 s.
+      }
+      case FREEZE_APPLICATION -> freezeApplication();
+      case KILL_APPLICATION -> {
+        Node oldest = applications.remove(0);
+        oldest.ask(new Steady(false));
+        oldest.worker().kill();
+        Thread.sleep(10_000);
+      }
+    }
+    Thread.sleep(3_000);
+  }
+
+  /** Starts the steady load of all processes, or ends it and waits for their calls in flight. */
+  void load(boolean on) throws Exception {
+    for (Node node : applications) {
+      node.ask(new Steady(on));
+    }
+    control.ask(new Steady(on));
+  }
+
+  WeekReport.Found inspect(List<String> streams) throws Exception {
+    return applications
+        .get(0)
+        .worker()
+        .ask(Request.class, new WeekLoad.Inspect(streams), WeekReport.Found.class);
+  }
+
+  private void firstStart() throws Exception {
+    List<Callable<Boolean>> starts = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      Node node = launchApplication();
+      applications.add(node);
+      starts.add(
+          () -> {
+            node.ask(new WeekLoad.Ready(true));
+            node.ask(new Steady(true));
+            return true;
+          });
+    }
+    for (Future<Boolean> start : threads.invokeAll(starts)) {
+      start.get();
+    }
+    Thread.sleep(5_000);
+  }
+
+  private Node launchApplication() throws IOException {
+    int port = FreePort.on("127.0.0.1");
+    List<Integer> seeds =
+        applications.isEmpty() ? List.of(port) : applications.stream().map(Node::port).toList();
+    return launch("app-" + ++applicationNumber, "lib", WeekApplication.class, port, seeds);
+  }
+
+  private Node launch(String name, String libraries, Class<?> main, int port, List<Integer> seeds)
+      throws IOException {
+    WorkerProcess worker =
+        WorkerProcess.startSmall(
+            name,
+            WorkerProcess.classPath(WorkerProcess.self(), libraries),
+            main,
+            new WeekLoad.Start(name, cassandra.contact(), folder.toString(), port, seeds),
+            folder.resolve(name + ".log"));
+    started.add(worker);
+    return new Node(name, port, worker);
+  }
+
+  private Node addApplication() throws Exception {
+    Node node = launchApplication();
+    node.ask(new WeekLoad.Ready(false));
+    node.ask(new Steady(true));
+    applications.add(node);
+    return node;
+  }
+
+  /** As the manual says: a new node starts before an old one stops, and the oldest stops last. */
+  private void deploy() throws Exception {
+    for (int i = applications.size() - 1; i >= 0; i--) {
+      Node successor = addApplication();
+      Thread.sleep(2_000);
+      Node old = applications.remove(i);
+      old.ask(new Steady(false));
+      old.worker().stop(STOP_TIMEOUT);
+      successor.ask(new WeekLoad.Inherit(old.name()));
+    }
+  }
+
+  /** Makes sure that such calls are in flight at the next moment. */
+  private void burst(Kind kind, int callers) throws Exception {
+    for (Node node : applications) {
+      node.ask(new Burst(List.of(kind), callers, 0));
+    }
+  }
+
+  private void pause() throws Exception {
+    burst(Kind.DURABLE_STATE, 20);
+    control.ask(new Burst(List.of(Kind.DRIVER_CONDITIONAL), 10, 0));
+    cassandra.node(1).pause();
+    Thread.sleep(2_500);
+    cassandra.node(1).resume();
+    Thread.sleep(2_000);
+  }
+
+  private void drainWhileAnotherIsSlow() throws Exception {
+    burst(Kind.TRANSACTION, 10);
+    cassandra.node(2).pause();
+    Thread.sleep(300);
+    CompletableFuture<Void> drained = CompletableFuture.runAsync(cassandra.node(1)::stop, threads);
+    Thread.sleep(400);
+    cassandra.node(2).resume();
+    drained.get();
+    cassandra.restart(1);
+  }
+
+  /** Holdfast and the bare driver each get their burst while their own table changes. */
+  private void alterWithBurst() throws Exception {
+    try (CqlSession session = cassandra.contact().connect()) {
+      alterWithBurst(session, EVENTS, applications.get(0), Kind.APPEND, Kind.READ);
+      alterWithBurst(session, DRIVER_EVENTS, control, Kind.DRIVER_WRITE, Kind.DRIVER_READ);
+      session.execute(ALTER_WITH.formatted(PEER_EVENTS));
+    }
+  }
+
+  /** Returns when the burst has ended, so that the next one does not compete with it. */
+  private static void alterWithBurst(CqlSession session, String table, Node caller, Kind... kinds)
+      throws Exception {
+    CompletionStage<AsyncResultSet> altered = session.executeAsync(ALTER_WITH.formatted(table));
+    caller.ask(new Burst(List.of(kinds), BURST, 0));
+    Patience.get(altered);
+    caller.ask(new WeekLoad.Finish());
+    Thread.sleep(2_000);
+  }
+
+  private void addColumns() {
+    String streams = WeekApplication.KEYSPACE + ".streams";
+    try (CqlSession session = cassandra.contact().connect()) {
+      for (String table : List.of(EVENTS, streams, DRIVER_EVENTS, PEER_EVENTS)) {
+        session.execute("ALTER TABLE %s ADD added text".formatted(table));
+      }
+    }
+  }
+
+  /** The node returns before the split brain resolver would remove it. */
+  private void freezeApplication() throws Exception {
+    Node frozen = applications.get(1);
+    frozen.ask(new Steady(false));
+    frozen.worker().process().freeze();
+    Thread.sleep(10_000);
+    frozen.worker().process().resume();
+    Thread.sleep(3_000);
+    frozen.ask(new Steady(true));
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    started.forEach(WorkerProcess::kill);
+    cassandra.close();
+  }
+}

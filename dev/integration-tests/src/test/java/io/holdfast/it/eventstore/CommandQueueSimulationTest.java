@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.eventstore;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.it.eventstore.CommandQueueSimulation.Bug;
+import io.holdfast.it.eventstore.CommandQueueSimulation.States;
+import io.holdfast.it.fixtures.Seeds;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** {@code -Dholdfast.test.runs=1000} tries more seeds. */
+class CommandQueueSimulationTest {
+  private static final int RUNS = Integer.getInteger("holdfast.test.runs", 3);
+
+  @ParameterizedTest
+  @EnumSource(States.class)
+  void agreesWithASequentialModel(States states) {
+    long seed = Seeds.next();
+    for (int run = 0; run < RUNS; run++) {
+      new CommandQueueSimulation(seed + run, states, Bug.NONE).run();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(value = Bug.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+  void findsAPlantedBug(Bug bug) {
+    assertThatThrownBy(
+            () -> {
+              for (int seed = 0; seed < 200; seed++) {
+                new CommandQueueSimulation(seed, States.IMMUTABLE, bug).run();
+              }
+            })
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining(bug.finding);
+  }
+}

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.workflows;
+
+import static io.holdfast.eventstore.Blocking.await;
+import static io.holdfast.it.fixtures.Stages.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.eventstore.decider.CommandService;
+import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.it.fixtures.Guide;
+import io.holdfast.it.fixtures.Stages;
+import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.test.Patience;
+import io.holdfast.testkit.InMemoryEventStore;
+import io.holdfast.testkit.ProcessSpecification;
+import io.holdfast.testkit.TestClock;
+import io.holdfast.workflows.Input;
+import io.holdfast.workflows.ProcessManager;
+import io.holdfast.workflows.Step;
+import io.holdfast.workflows.UniqueKeyException;
+import io.holdfast.workflows.UniqueKeys;
+import io.holdfast.workflows.WorkflowEvent;
+import io.holdfast.workflows.Workflows;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Test;
+
+/** The examples of {@code docs/workflows.md}. */
+class WorkflowsGuideTest {
+  sealed interface BookingCommand {}
+
+  record Place(String room) implements BookingCommand {}
+
+  record Expire() implements BookingCommand {}
+
+  record Cancel(String reason) implements BookingCommand {}
+
+  sealed interface BookingEvent {}
+
+  record Placed(String room) implements BookingEvent {}
+
+  record Cancelled(String reason) implements BookingEvent {}
+
+  static class Expiry {
+    static final ProcessManager<?, ?> UNPAID =
+        ProcessManager.named("Expiry")
+            .sends(Expire.class)
+            .on(
+                "Booking",
+                Placed.class,
+                (step, placed) ->
+                    step.sendAfter(Duration.ofMinutes(15), step.processId(), new Expire()));
+
+    static Workflows start(
+        ActorSystem<?> system, EventStore store, CommandService<BookingCommand, ?, ?> bookings) {
+      return Workflows.builder(system, store)
+          .service(BookingCommand.class, bookings)
+          .run(UNPAID)
+          .start();
+    }
+  }
+
+  record Paid(String bookingId) {}
+
+  record Reserve(String bookingId) {}
+
+  record Stay(String room, boolean paid) {}
+
+  static class Stays {
+    static final ProcessManager<Stay, Stay> RESERVATION =
+        ProcessManager.named(
+                "Reservation", new Stay("", false), Stay.class, (before, after) -> after)
+            .sends(Reserve.class, Cancel.class)
+            .on(
+                "Booking",
+                Placed.class,
+                (step, placed) -> next(step, new Stay(placed.room(), step.state().paid())))
+            .on(
+                "Payment",
+                Paid.class,
+                Paid::bookingId,
+                (step, paid) ->
+                    step.state().paid() ? step : next(step, new Stay(step.state().room(), true)))
+            .onRefused(
+                Reserve.class,
+                (step, refusal) ->
+                    step.send(step.processId(), new Cancel(refusal.reason().getMessage())).end());
+
+    static Step<Stay, Stay> next(Step<Stay, Stay> step, Stay stay) {
+      return stay.paid() && !stay.room().isEmpty()
+          ? step.record(stay).send(stay.room(), new Reserve(step.processId()))
+          : step.record(stay);
+    }
+  }
+
+  record Register(String email) {}
+
+  static class Registration {
+    static CompletionStage<UniqueKeys> emails(EventStore store, String secret) {
+      return UniqueKeys.open(
+          store, "Email", secret, email -> email.strip().toLowerCase(Locale.ROOT));
+    }
+
+    static CompletionStage<?> register(
+        CommandService<Register, ?, ?> accounts, UniqueKeys emails, String id, String email) {
+      return accounts.command(id, new Register(email)).and(emails.claim(email, id)).handle();
+    }
+  }
+
+  static class StaysTest {
+    static void reservesTheRoomOrCancels() {
+      Input.Event placed = Input.event("Booking", "17", new Placed("101"));
+      Input.Event paid = Input.event("Payment", "p1", new Paid("17"));
+      ProcessSpecification.of(Stays.RESERVATION)
+          .whenInAnyOrder(placed, paid)
+          .thenSends("101", new Reserve("17"));
+      ProcessSpecification.of(Stays.RESERVATION)
+          .given(placed, paid)
+          .whenRefused(new Reserve("17"), new CommandRefusedException("taken"))
+          .thenSends("17", new Cancel("taken"))
+          .thenEnded();
+    }
+  }
+
+  /** Has one event for each command. */
+  private record Plain<C, E>(Function<C, E> event) implements Decider<C, Integer, E> {
+    @Override
+    public Integer initialState() {
+      return 0;
+    }
+
+    @Override
+    public List<E> decide(C command, Integer events) {
+      return List.of(event.apply(command));
+    }
+
+    @Override
+    public Integer evolve(Integer events, E next) {
+      return events + 1;
+    }
+  }
+
+  @Test
+  void standInThePage() {
+    Guide.assertStandsIn(
+        "workflows.md", Expiry.class, Stays.class, Registration.class, StaysTest.class);
+  }
+
+  @Test
+  void anUnpaidBookingExpires() {
+    TestClock past = TestClock.at(Instant.now().minus(Duration.ofMinutes(15)));
+    EventStore store =
+        InMemoryEventStore.builder()
+            .clock(past)
+            .serializer(
+                JsonEventSerializer.create(BookingEvent.class, Expire.class, WorkflowEvent.class))
+            .start();
+    TypedStreams<BookingEvent> streams = store.streams("Booking", BookingEvent.class);
+    CommandService<BookingCommand, Integer, BookingEvent> bookings =
+        CommandService.of(
+            streams,
+            new Plain<>(
+                command ->
+                    command instanceof Place place
+                        ? new Placed(place.room())
+                        : new Cancelled("unpaid")));
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(), "test", TestConfig.PATIENT.withFallback(ConfigFactory.load()));
+    try {
+      Workflows workflows = Expiry.start(system, store, bookings);
+      await(bookings.handle("17", new Place("101")));
+      await(workflows.awaitIdle(Patience.LIMIT));
+      assertThat(await(streams.read("17")).payloads())
+          .containsExactly(new Placed("101"), new Cancelled("unpaid"));
+    } finally {
+      Stages.end(system);
+    }
+  }
+
+  @Test
+  void anAddressHasOneAccount() {
+    EventStore store = InMemoryEventStore.create(Register.class, WorkflowEvent.class);
+    CommandService<Register, Integer, Register> accounts =
+        CommandService.of(store.streams("Account", Register.class), new Plain<>(it -> it));
+    UniqueKeys emails = await(Registration.emails(store, "0123456789abcdef"));
+    await(Registration.register(accounts, emails, "1", "ada@example.com"));
+    failure(
+        Registration.register(accounts, emails, "2", " Ada@example.com"), UniqueKeyException.class);
+    assertThat(await(store.streamExists("Account|2"))).isFalse();
+  }
+
+  @Test
+  void theSpecificationOfTheReservationHolds() {
+    StaysTest.reservesTheRoomOrCancels();
+  }
+
+  @Test
+  void aSpecificationLetsTimePassAndShowsTheOrderThatFails() {
+    Input.Event placed = Input.event("Booking", "17", new Placed("101"));
+    var waiting = ProcessSpecification.of(Expiry.UNPAID).given(placed);
+    waiting.whenTimePasses(Duration.ofMinutes(14)).thenSendsNothing();
+    waiting
+        .givenTimePasses(Duration.ofMinutes(14))
+        .whenTimePasses(Duration.ofMinutes(1))
+        .thenSends("17", new Expire());
+    assertThatThrownBy(() -> waiting.whenTimePasses(Duration.ofHours(1)).thenSendsNothing())
+        .hasMessageContaining("but got [Expire[] to 17]");
+
+    var either =
+        ProcessSpecification.of(Stays.RESERVATION)
+            .whenInAnyOrder(placed, Input.event("Payment", "p", new Paid("17")));
+    either.thenState(new Stay("101", true));
+    assertThatThrownBy(() -> either.thenEvents(new Stay("101", false), new Stay("101", true)))
+        .hasMessageContaining("when [Event[entityType=Payment");
+    assertThatThrownBy(either::thenEnded).hasMessageContaining("one that runs");
+    assertThatThrownBy(() -> waiting.when(Input.event("Booking", "18", new Placed("1"))))
+        .hasMessageContaining("only events of process 17");
+  }
+}

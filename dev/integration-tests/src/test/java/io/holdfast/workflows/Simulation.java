@@ -1,0 +1,366 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static io.holdfast.eventstore.Blocking.await;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.eventstore.ConcurrencyException;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.EventStoreException;
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.it.workflows.Doors;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.testkit.InMemoryEventStore;
+import io.holdfast.testkit.TestClock;
+import io.holdfast.workflows.SimulatedStore.Bug;
+import io.holdfast.workflows.SimulatedStore.Crash;
+import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One seeded run of the production classes over the store in memory. Two nodes handle the feed, and
+ * two run deadlines, each with a clock of its own. Before and after each call of the store, the
+ * caller may crash, or freeze while others run. Then the faults end, and all must come right.
+ *
+ * <p>It leaves out the election, the threads, the durable subscription, which it replaces by a
+ * position that falls back after a crash, and slots so large that they have pages and snapshots.
+ */
+final class Simulation {
+  sealed interface TripEvent {}
+
+  record Begun(int trip, long delayMillis) implements TripEvent {}
+
+  record Pinged() implements TripEvent {}
+
+  record Noted(String what) {}
+
+  record Tick() {}
+
+  private static final long MINUTE = 60_000;
+  private static final long[] SPANS = {
+    1_000, MINUTE, 40 * MINUTE, 600 * MINUTE, 10_000 * MINUTE, 2_000_000 * MINUTE
+  };
+  private static final int TRIPS = 6;
+  private static final int STEPS = 150;
+  private static final int MAX_FROZEN = 3;
+  private static final int MAX_TURNS = 2_000;
+
+  private static final EventSerializer SERIALIZER =
+      JsonEventSerializer.create(
+          WorkflowEvent.class,
+          TripEvent.class,
+          Noted.class,
+          Tick.class,
+          Doors.Command.class,
+          Doors.Event.class);
+  private static final Config CONFIG = ConfigFactory.load();
+
+  /** The state says whether the trip has begun. */
+  private static final ProcessManager<Boolean, Noted> TRIP =
+      ProcessManager.named("Trip", false, Noted.class, (begun, noted) -> true)
+          .sends(Doors.Command.class)
+          .on("Trip", Begun.class, Simulation::begin)
+          .on(
+              "Trip",
+              Pinged.class,
+              (step, ping) -> step.state() ? step.record(new Noted("ping")) : step)
+          .onDeadline(Tick.class, (step, tick) -> step.record(new Noted("tick")))
+          .onRefused(Doors.Visit.class, (step, refusal) -> step.record(new Noted("refused")));
+
+  private static Step<Boolean, Noted> begin(Step<Boolean, Noted> step, Begun begun) {
+    Duration delay = Duration.ofMillis(begun.delayMillis());
+    return step.record(new Noted("begun"))
+        .send("lockable", new Doors.Visit(step.processId()))
+        .sendAfter(delay, "open", new Doors.Visit(step.processId()))
+        .schedule(delay.multipliedBy(2), new Tick());
+  }
+
+  private final Random random;
+  private final Bug bug;
+  private final Thread thread = Thread.currentThread();
+  private final TestClock clock = TestClock.at(Instant.parse("2030-01-01T00:00:00Z"));
+  private final EventStore store;
+  private final List<StreamDomainEvent<?>> feed = new ArrayList<>();
+  private final List<Node> nodes = new ArrayList<>();
+  private final List<Runnable> firing = new ArrayList<>();
+  private final Set<String> failedTrips = new HashSet<>();
+  private final Map<String, Long> begunAt = new TreeMap<>();
+  private final Map<String, Long> delays = new HashMap<>();
+  private final Map<String, Integer> pings = new HashMap<>();
+  private final List<String> violations = new ArrayList<>();
+  private int checkpoint;
+  private int frozen;
+  private boolean hasFaults = true;
+
+  Simulation(long seed, Bug bug) {
+    this.random = new Random(seed);
+    this.bug = bug;
+    this.store = InMemoryEventStore.builder(CONFIG).serializer(SERIALIZER).clock(clock).start();
+  }
+
+  /** Returns what was wrong. */
+  List<String> run() {
+    for (int i = 0; i < 4; i++) {
+      nodes.add(new Node(i >= 2));
+    }
+    for (int i = 0; i < STEPS; i++) {
+      step();
+    }
+    hasFaults = false;
+    nodes.remove(2 + random.nextInt(2));
+    nodes.forEach(node -> node.skewMillis = 0);
+    checkProgress();
+    checkEffects();
+    return violations;
+  }
+
+  private void step() {
+    int choice = random.nextInt(20);
+    Node node = nodes.get(random.nextInt(nodes.size()));
+    if (choice < 3) {
+      append(String.valueOf(random.nextInt(TRIPS)));
+    } else if (choice < 6) {
+      await(
+          Doors.on(store, command -> {}).handle("lockable", new Doors.Lock(random.nextBoolean())));
+    } else if (choice < 7) {
+      clock.advance(Duration.ofMillis(span()));
+    } else if (choice < 8) {
+      node.skewMillis = random.nextBoolean() ? 0 : span() * (random.nextBoolean() ? 1 : -1);
+    } else if (choice < 10 && !firing.isEmpty()) {
+      firing.remove(random.nextInt(firing.size())).run();
+    } else if (!node.isBusy) {
+      node.step();
+    }
+  }
+
+  private long span() {
+    return random.nextLong(SPANS[random.nextInt(SPANS.length)]);
+  }
+
+  private void append(String trip) {
+    TripEvent event = new Pinged();
+    if (begunAt.containsKey(trip)) {
+      pings.merge(trip, 1, Integer::sum);
+    } else if (random.nextInt(3) > 0) {
+      begunAt.put(trip, clock.millis());
+      delays.put(trip, span() - 500);
+      event = new Begun(Integer.parseInt(trip), delays.get(trip));
+    }
+    feed.addAll(await(store.streams("Trip", TripEvent.class).append(trip, event)).events());
+  }
+
+  /** The backoff of a command service goes on in another thread, while this one waits for it. */
+  private EventStore connect(int crashOneIn) {
+    BooleanSupplier crashes =
+        () -> {
+          if (!hasFaults || !thread.equals(Thread.currentThread())) {
+            return false;
+          } else if (frozen < MAX_FROZEN && random.nextInt(crashOneIn / 3) == 0) {
+            frozen++;
+            for (int steps = random.nextInt(frozen == 1 ? 25 : 4); steps > 0; steps--) {
+              step();
+            }
+            frozen--;
+          }
+          return random.nextInt(crashOneIn) == 0;
+        };
+    return new SimulatedStore(store, bug, crashes, feed::add).view();
+  }
+
+  private ProcessStreams processes(EventStore view, InstantSource time) {
+    Targets targets = new Targets(Map.of(Doors.Command.class, Doors.on(view, command -> {})));
+    return new ProcessStreams(TRIP, view, targets, time);
+  }
+
+  /** Handles the feed, or runs deadlines. */
+  private final class Node {
+    final boolean runsDeadlines;
+    final InstantSource time = () -> clock.instant().plusMillis(this.skewMillis);
+    long skewMillis;
+    boolean isBusy;
+    int position;
+    @Nullable DeadlineRunner runner;
+    @Nullable Dispatch dispatch;
+
+    Node(boolean runsDeadlines) {
+      this.runsDeadlines = runsDeadlines;
+    }
+
+    /** Returns whether it had work. */
+    boolean step() {
+      isBusy = true;
+      try {
+        return runsDeadlines ? turn() : handle();
+      } catch (Crash | ConcurrencyException failure) {
+        runner = null;
+        dispatch = null;
+        return true;
+      } finally {
+        isBusy = false;
+      }
+    }
+
+    boolean turn() {
+      if (runner == null) {
+        position = feed.size();
+        TimingWheel wheel = new TimingWheel("Trip", connect(400), time, slot -> {});
+        runner = new DeadlineRunner(wheel, this::fire, () -> {});
+      }
+      for (; position < feed.size(); position++) {
+        if (feed.get(position).payload() instanceof DeadlineQueued
+            && !(bug == Bug.MISSES_GROWN_SLOTS && position % 5 == 0)) {
+          runner.grown(feed.get(position).streamId());
+        }
+      }
+      return runner.turn() || position < feed.size();
+    }
+
+    /** The call takes place later, perhaps after this node has crashed. */
+    CompletionStage<?> fire(DeadlineQueued deadline) {
+      if (time.millis() < deadline.dueMillis()) {
+        violations.add("fired early: " + deadline);
+      }
+      CompletableFuture<Object> result = new CompletableFuture<>();
+      firing.add(
+          () -> {
+            try {
+              await(processes(connect(15), time).deliver(deadline.processId(), deadline.version()));
+              result.complete(deadline);
+            } catch (Crash | ConcurrencyException failure) {
+              failedTrips.add(deadline.processId());
+              result.completeExceptionally(failure);
+            }
+          });
+      return result;
+    }
+
+    boolean handle() {
+      if (dispatch == null) {
+        position = checkpoint;
+        EventStore view = connect(24);
+        TimingWheel wheel = new TimingWheel("Trip", view, time, slot -> {});
+        dispatch = new Dispatch(List.of("Trip"), processes(view, time), wheel, Supplier::get);
+      }
+      while (position < feed.size() && !matters(feed.get(position))) {
+        position++;
+      }
+      if (position == feed.size()) {
+        return false;
+      }
+      try {
+        await(
+            dispatch.handle(
+                List.of(new FeedEvent(feed.get(position), FeedOffset.beginning(), true))));
+      } catch (RuntimeException e) {
+        throw e.getCause() instanceof EventStoreException cause ? cause : e;
+      } catch (Exception e) {
+        throw new AssertionError(e);
+      }
+      position++;
+      checkpoint = random.nextInt(3) == 0 ? position : checkpoint;
+      return true;
+    }
+
+    boolean matters(StreamDomainEvent<?> event) {
+      return event.payload() instanceof TripEvent
+          || event.payload() instanceof WorkflowEvent.ProcessCommandQueued
+          || event.payload() instanceof WorkflowEvent.ProcessDeadlineSet;
+    }
+  }
+
+  private void settle() {
+    for (int turns = 0; turns < MAX_TURNS; turns++) {
+      boolean worked = !firing.isEmpty();
+      while (!firing.isEmpty()) {
+        firing.remove(0).run();
+      }
+      for (Node node : nodes) {
+        worked |= node.step();
+      }
+      if (!worked) {
+        return;
+      }
+    }
+    violations.add("the nodes never come to rest");
+  }
+
+  /**
+   * Each deadline has fired when its time has come, or half an hour later if it has ever failed.
+   */
+  private void checkProgress() {
+    settle();
+    long healed = clock.millis();
+    record Due(long millis, String trip, boolean isTick) {}
+    List<Due> all = new ArrayList<>();
+    begunAt.forEach(
+        (trip, time) -> {
+          long slack = failedTrips.contains(trip) ? 31 * MINUTE : 0;
+          all.add(new Due(Math.max(healed, time + delays.get(trip)) + slack, trip, false));
+          all.add(new Due(Math.max(healed, time + 2 * delays.get(trip)) + slack, trip, true));
+        });
+    all.sort(Comparator.comparingLong(Due::millis));
+    for (Due due : all) {
+      clock.set(Instant.ofEpochMilli(due.millis() - 1));
+      settle();
+      clock.advance(Duration.ofMillis(1));
+      settle();
+      if ((due.isTick() ? noted(due.trip(), "tick") : visits("open", due.trip())) == 0) {
+        violations.add("has not fired: " + due);
+      }
+    }
+    clock.advance(Duration.ofHours(1));
+    settle();
+    feed.stream()
+        .filter(event -> event.payload() instanceof DeadlineQueued)
+        .map(StreamDomainEvent::streamId)
+        .distinct()
+        .filter(slot -> await(store.streamExists(slot)))
+        .forEach(slot -> violations.add("is not empty: " + slot));
+  }
+
+  private void checkEffects() {
+    for (String trip : begunAt.keySet()) {
+      List<Long> found =
+          List.of(
+              noted(trip, "begun"),
+              noted(trip, "tick"),
+              visits("open", trip),
+              visits("lockable", trip) + noted(trip, "refused"),
+              noted(trip, "ping"));
+      if (!found.equals(List.of(1L, 1L, 1L, 1L, (long) pings.getOrDefault(trip, 0)))) {
+        violations.add(
+            "trip %s has begun, ticked, visited, got answers and pings: %s".formatted(trip, found));
+      }
+    }
+  }
+
+  private long noted(String trip, String what) {
+    return await(store.streams("Trip.process", Object.class).read(trip)).payloads().stream()
+        .filter(new Noted(what)::equals)
+        .count();
+  }
+
+  private long visits(String door, String trip) {
+    return Doors.visitors(store, door).stream().filter(trip::equals).count();
+  }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static io.holdfast.eventstore.Blocking.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.it.workflows.Doors;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.testkit.InMemoryEventStore;
+import io.holdfast.testkit.TestClock;
+import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Stored streams have these ids and this JSON: never change them. */
+class StoredFormTest {
+  private final EventSerializer serializer =
+      JsonEventSerializer.create(WorkflowEvent.class, Doors.Command.class);
+  private final EventStore store = InMemoryEventStore.builder().serializer(serializer).start();
+
+  private String json(Object payload) {
+    String type = serializer.typeOf(payload).orElseThrow();
+    return type + serializer.serialize(type, payload).bytes().utf8String().replace('"', '\'');
+  }
+
+  private List<String> stored(String streamId) {
+    return await(store.readStream(streamId)).events().stream()
+        .map(event -> json(event.payload()))
+        .toList();
+  }
+
+  @Test
+  void ofAStep() {
+    ProcessManager<?, ?> manager =
+        ProcessManager.named("Ring")
+            .sends(Doors.Visit.class)
+            .on(
+                "Bell",
+                String.class,
+                (step, who) ->
+                    step.send("a", new Doors.Visit(who))
+                        .sendAfter(Duration.ofSeconds(1), "b", new Doors.Visit(who))
+                        .end());
+    Targets targets = new Targets(Map.of(Doors.Command.class, Doors.on(store, command -> {})));
+    StreamDomainEvent<String> event =
+        new StreamDomainEvent<>("e1", "Bell|1", "Rang", 1, 5, "Ada", EventMetadata.empty());
+    await(
+        new ProcessStreams(manager, store, targets, InstantSource.system())
+            .take(event, Input.event("Bell", "1", "Ada")));
+
+    assertThat(stored("Ring.process|1"))
+        .containsExactly(
+            "Visit{'visitor':'Ada'}",
+            "ProcessCommandQueued{'id':'418e1561-2b45-3ab1-b0ae-8a9d1a3e1fb3','target':'a'}",
+            "Visit{'visitor':'Ada'}",
+            "ProcessDeadlineSet{'id':'e4e14ad7-63b2-338e-9716-c28a8366d546','target':'b','dueMillis':1005}",
+            "ProcessEnded{}");
+    assertThat(await(store.readLastEvent("Ring.process|1")).orElseThrow().tags())
+        .containsExactly("holdfast-command:input-6a61e4b8-1cc6-3bbf-ac5e-a727d1dbb250");
+    assertThat(json(new ProcessCommandAnswered("c", true)))
+        .isEqualTo("ProcessCommandAnswered{'id':'c','accepted':true}");
+  }
+
+  @Test
+  void ofADeadline() {
+    TimingWheel wheel = new TimingWheel("Ring", store, TestClock.at(Instant.EPOCH), slot -> {});
+    await(wheel.add(List.of(new DeadlineQueued("1", 4, 3_600_000, 3_600_000, 0))));
+    assertThat(stored("Ring.deadlines|1-2"))
+        .containsExactly(
+            "DeadlineQueued{'processId':'1','version':4,'dueMillis':3600000,'attemptMillis':3600000,'failures':0}");
+  }
+
+  @Test
+  void ofAKey() {
+    await(
+        await(UniqueKeys.open(store, "Email", "0123456789abcdef", key -> key))
+            .claim("ada@example.com", "1")
+            .handle());
+    assertThat(stored("Email.key|4b3402f0ed02eceb0d4e9d0ce6c1e6d2588464ebdaa46618fb4d4e1829755f6b"))
+        .containsExactly("UniqueKeyClaimed{'owner':'1'}");
+  }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.keyspace;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.typesafe.config.Config;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.log.WriterRow;
+import io.holdfast.internal.cassandra.log.WritersTable;
+import io.holdfast.internal.cassandra.schema.NodesTable;
+import io.holdfast.internal.cassandra.schema.RestoreCheck;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
+import io.holdfast.internal.cassandra.schema.SettingsTable;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.DriverCheck;
+import io.holdfast.internal.cassandra.session.Failures;
+import io.holdfast.internal.cassandra.table.TableDefinition;
+import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.lock.StoreLock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiFunction;
+
+/**
+ * Finds the running nodes of a store, and keeps nodes out with its {@link StoreLock}. Methods
+ * block. They throw an {@link IllegalArgumentException} for a refusal, and a {@link
+ * io.holdfast.internal.StorageException} if Cassandra does not answer.
+ *
+ * <p>A keyspace of an earlier build has no table for the lock. Nothing is locked there: each node
+ * that knows the lock needs this table to start. A Cassandra node may also lack the table because
+ * its schema lags, so the stored schema version decides whether the table may be missing.
+ */
+public final class ExclusiveUse {
+  private final LockRequests requests;
+  private final StoreLock lock;
+
+  /** Whether the table of the lock is known to exist, whatever a Cassandra node says later. */
+  private final boolean isLockKnown;
+
+  private ExclusiveUse(LockRequests requests, boolean isLockKnown) {
+    this.requests = requests;
+    this.lock = new StoreLock(requests, requests.settings().keyspace());
+    this.isLockKnown = isLockKnown;
+  }
+
+  /** Reaches the nodes of all data centres. Waits until their schemas agree. */
+  public static ExclusiveUse of(AllReplicas replicas) {
+    replicas.awaitSchema();
+    LockRequests requests = new LockRequests(replicas.settings(), replicas::execute);
+    boolean isLockKnown = requests.has(StoreLockTable.DEFINITION);
+    if (!isLockKnown && !mayLackLock(requests, replicas.names())) {
+      throw new IllegalArgumentException(
+          ("a Cassandra node does not know the table store_lock of keyspace '%s'. Run the command"
+                  + " again when `nodetool describecluster` shows one schema version. If the table"
+                  + " was dropped, create it as `holdfast schema print` shows")
+              .formatted(replicas.keyspace()));
+    }
+    return new ExclusiveUse(requests, isLockKnown);
+  }
+
+  /** An interrupted restore has dropped the settings, after its own run has passed this check. */
+  private static boolean mayLackLock(LockRequests requests, Set<String> names) {
+    return names.contains(SettingsTable.DEFINITION.name())
+        ? !SchemaVersion.of(requests.readSettings()).hasLock()
+        : names.contains(RestoreCheck.PLAN);
+  }
+
+  /** Reaches the nodes that use the reader's quorum. A reader opens only with all tables. */
+  public static ExclusiveUse of(KeyspaceReader keyspace) {
+    return new ExclusiveUse(
+        atQuorum(keyspace.session().session(), keyspace.session().settings()), true);
+  }
+
+  private static LockRequests atQuorum(CqlSession session, CassandraSettings settings) {
+    return new LockRequests(settings, statement -> execute(session, statement));
+  }
+
+  private static List<Row> execute(CqlSession session, SimpleStatement statement) {
+    try {
+      return session.execute(statement).all();
+    } catch (DriverException e) {
+      throw Failures.translate("use the lock of the store", e, Failures.Sent.PLAIN);
+    }
+  }
+
+  /**
+   * Connects, and {@linkplain StoreLock#withdraw withdraws} an interrupted command. It needs only a
+   * quorum, and none of the other tables.
+   *
+   * @param store the path of the store's sections in the configuration
+   * @return whether there was anything to withdraw
+   */
+  public static boolean withdraw(Config config, String store) {
+    return connected(config, store, ExclusiveUse::withdrawAt);
+  }
+
+  private boolean withdrawAt(SchemaVersion version) {
+    if (!hasLock()) {
+      throw new IllegalArgumentException(
+          ("keyspace '%s' has no table store_lock, so no command can have locked it. Check"
+                  + " --keyspace, and that `nodetool describecluster` shows one schema version")
+              .formatted(lock.keyspace()));
+    }
+    return lock.withdraw(version.number());
+  }
+
+  /** Connects, and returns the {@link #recordedNodes()}. It needs only a quorum, and no table. */
+  public static List<String> findRecordedNodes(Config config, String store) {
+    return connected(config, store, (use, version) -> use.recordedNodes());
+  }
+
+  /** Runs a task at the stored consistency. It gets version 0 if no settings are found. */
+  private static <T> T connected(
+      Config config, String store, BiFunction<ExclusiveUse, SchemaVersion, T> task) {
+    CassandraSettings given = CassandraSettings.of(config, store);
+    CqlSession session = KeyspaceSession.connect(config, given);
+    try {
+      // Explains an unknown data centre, in which no request would find a node.
+      new DriverCheck(session, given).run();
+      LockRequests requests = atQuorum(session, given);
+      Map<String, String> stored =
+          requests.has(SettingsTable.DEFINITION) ? requests.readSettings() : Map.of();
+      CassandraSettings agreed =
+          CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store);
+      ExclusiveUse use = new ExclusiveUse(atQuorum(session, agreed), false);
+      return task.apply(use, SchemaVersion.of(stored));
+    } catch (RuntimeException e) {
+      throw KeyspaceSession.explained(given, Stages.unwrap(e));
+    } finally {
+      session.closeAsync();
+    }
+  }
+
+  /** The addresses of the nodes that have renewed their record in the last minute. */
+  public List<String> recordedNodes() {
+    return scan(NodesTable.DEFINITION, NodesTable.SCAN).stream()
+        .map(row -> NodesTable.node(row).address())
+        .toList();
+  }
+
+  /** The writers of builds that do not know the lock. Some may have ended or died. */
+  public List<WriterRow> earlierWriters() {
+    return scan(WritersTable.DEFINITION, WritersTable.SCAN).stream()
+        .filter(row -> !new SchemaVersion(WritersTable.schemaVersion(row)).hasLock())
+        .map(WritersTable::listed)
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private List<Row> scan(TableDefinition table, TableStatement all) {
+    return requests.has(table) ? requests.run(all) : List.of();
+  }
+
+  /** See {@link StoreLock#lock}. */
+  public boolean lock(String command, UUID generation) {
+    return hasLock() && lock.lock(command, generation);
+  }
+
+  /** See {@link StoreLock#stopWriters}. */
+  void stopWriters() {
+    withTable(lock::stopWriters);
+  }
+
+  /** See {@link StoreLock#unlock}. */
+  public void unlock(UUID generation) {
+    withTable(() -> lock.unlock(generation));
+  }
+
+  /** Shuts out the nodes that do not support this build's schema version. */
+  public void requireLatestVersion() {
+    withTable(() -> lock.requireSchemaVersion(Schema.VERSION));
+  }
+
+  private void withTable(Runnable change) {
+    if (hasLock()) {
+      change.run();
+    }
+  }
+
+  private boolean hasLock() {
+    return isLockKnown || requests.has(StoreLockTable.DEFINITION);
+  }
+}

@@ -1,0 +1,545 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.keyspace;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.uuid.Uuids;
+import com.typesafe.config.Config;
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.cassandra.Tables;
+import io.holdfast.internal.cassandra.events.EventsTable;
+import io.holdfast.internal.cassandra.events.Partitions;
+import io.holdfast.internal.cassandra.events.StoredStream;
+import io.holdfast.internal.cassandra.events.StreamsTable;
+import io.holdfast.internal.cassandra.log.CommitLogTable;
+import io.holdfast.internal.cassandra.log.CopyFormat;
+import io.holdfast.internal.cassandra.log.EventCopiesTable;
+import io.holdfast.internal.cassandra.log.LogPage;
+import io.holdfast.internal.cassandra.log.WriterRow;
+import io.holdfast.internal.cassandra.log.WritersTable;
+import io.holdfast.internal.cassandra.schema.ReplicationWatch;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.CommitLogSyncModes;
+import io.holdfast.internal.cassandra.session.Consistency;
+import io.holdfast.internal.cassandra.session.InLimits;
+import io.holdfast.internal.cassandra.session.ReadBudget;
+import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.session.ServerSettings;
+import io.holdfast.internal.cassandra.snapshots.SnapshotChunksTable;
+import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
+import io.holdfast.internal.cassandra.snapshots.SnapshotsTable;
+import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
+import io.holdfast.internal.cassandra.snapshots.StreamSnapshotsTable;
+import io.holdfast.internal.cassandra.states.DurableStateRow;
+import io.holdfast.internal.cassandra.states.DurableStatesTable;
+import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
+import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
+import io.holdfast.internal.cassandra.table.LargestLately;
+import io.holdfast.internal.cassandra.table.Statements;
+import io.holdfast.internal.cassandra.table.TableScan;
+import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.internal.fence.Decision;
+import io.holdfast.internal.fence.LostBatches;
+import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.serialization.SerializedSnapshot;
+import io.holdfast.internal.serialization.StoredKey;
+import io.holdfast.internal.writerlog.LogBegin;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.StoredBatch;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the tables of a store for the command-line tool. It needs no actor system, and changes
+ * neither data nor schema. All reads have the consistency that the keyspace is used with. Stages
+ * fail with a {@link StorageException}. Thread-safe.
+ */
+public final class KeyspaceReader implements AutoCloseable {
+  /** The number of positions of a log in one partition of {@code commit_log}. */
+  public static final long LOG_PARTITION_SIZE = CommitLogTable.BUCKET_SIZE;
+
+  private final KeyspaceSession keyspace;
+  private final Requests requests;
+  private final ReadBudget reads;
+  private final Tables tables;
+  private final SnapshotsTable snapshots;
+  private final LargestLately eventPages = new LargestLately();
+  private volatile @Nullable UUID heldLock;
+
+  private KeyspaceReader(KeyspaceSession keyspace) {
+    CassandraSettings settings = keyspace.settings();
+    Statements statements = keyspace.statements();
+    this.keyspace = keyspace;
+    // The requests have a timeout.
+    List<ServerSettings> servers =
+        ServerSettings.readAll(keyspace.session(), settings).toCompletableFuture().join();
+    this.requests =
+        new Requests(
+            keyspace.session(),
+            settings,
+            InLimits.of(servers),
+            new ReplicationWatch(settings)::check,
+            false,
+            (problem, text) -> {});
+    this.reads = new ReadBudget(settings.path("cassandra"), settings.reads(), Runnable::run);
+    this.tables = Tables.of(requests, statements, settings, reads, keyspace.stored(), "");
+    this.snapshots = new SnapshotsTable(requests, statements);
+  }
+
+  /**
+   * Connects. Blocks.
+   *
+   * @param config an application's configuration. The keyspace's own partition size and consistency
+   *     replace those in it
+   * @param store the path of the store's sections there
+   * @throws IllegalArgumentException if the configuration is wrong, or the keyspace has no tables
+   *     of Holdfast that this version can read
+   * @throws StorageException if Cassandra cannot be reached
+   */
+  public static KeyspaceReader open(Config config, String store) {
+    return new KeyspaceReader(KeyspaceSession.open(config, store));
+  }
+
+  KeyspaceSession session() {
+    return keyspace;
+  }
+
+  Requests requests() {
+    return requests;
+  }
+
+  /** Notes that the command has locked the store, so that its own nodes may start. */
+  public void holdLock(UUID generation) {
+    heldLock = generation;
+  }
+
+  /** The generation of the store's lock, if the command holds it. */
+  public Optional<UUID> heldLock() {
+    return Optional.ofNullable(heldLock);
+  }
+
+  public String keyspace() {
+    return keyspace.settings().keyspace();
+  }
+
+  /** The path of the store's sections in {@link #config}. */
+  public String store() {
+    return keyspace.settings().store();
+  }
+
+  /**
+   * The given configuration, with the keyspace's own partition size, consistency and feed, as all
+   * nodes must have them.
+   */
+  public Config config() {
+    return keyspace.config();
+  }
+
+  /** The rows of the table {@code settings}, by name. */
+  public Map<String, String> settings() {
+    return keyspace.stored();
+  }
+
+  /**
+   * Whether a node has stored all the settings that only nodes can know. The first node that
+   * connects would store them. The store's id is not one of them: it is random, and operators
+   * delete it to get a new one.
+   */
+  public boolean isInUse() {
+    return keyspace.settings().consistency() == Consistency.QUORUM
+        || settings().containsKey(Schema.LOCAL_DATACENTER);
+  }
+
+  /** Whether nodes log their writes, so that there is a feed. */
+  public boolean hasFeed() {
+    return keyspace.settings().feed();
+  }
+
+  /** The name of the keyspace in offsets of the feed; empty if no node was ever started on it. */
+  public Optional<String> storeId() {
+    return Optional.ofNullable(settings().get(Schema.STORE_ID));
+  }
+
+  /** Asks each Cassandra node that takes part in requests. Never fails. */
+  public CompletionStage<CommitLogSyncModes> readCommitLogSync() {
+    return CommitLogSyncModes.read(keyspace.session(), keyspace.settings());
+  }
+
+  /** Whether nodes with this configuration refuse to start on {@code commitlog_sync: periodic}. */
+  public boolean requiresCommitLogSync() {
+    return keyspace.settings().requireCommitLogSync();
+  }
+
+  public Partitions partitions() {
+    return new Partitions(keyspace.settings().partitionSize());
+  }
+
+  private <T> TableScan<T> scan(
+      TableStatement select,
+      LargestLately pages,
+      String operation,
+      Function<Row, T> reader,
+      Object... values) {
+    return new TableScan<>(
+        requests, pages, keyspace.statements().get(select).bind(values), operation, reader);
+  }
+
+  /** All rows of events whose partitions are in a range. The rows of a partition are in order. */
+  public TableScan<StoredEvent> scanEvents(TokenRange range) {
+    return scan(
+        EventsTable.SCAN_RANGE,
+        eventPages,
+        "scan events",
+        StoredEvent::of,
+        range.after(),
+        range.upTo());
+  }
+
+  /**
+   * For each partition of events in a range, its persistence id and its highest sequence number.
+   * Only one replica answers, which may lack events.
+   */
+  public TableScan<Map.Entry<String, Long>> scanPartitionEnds(TokenRange range) {
+    return new TableScan<>(
+        requests,
+        new LargestLately(),
+        keyspace
+            .statements()
+            .get(EventsTable.SCAN_ENDS)
+            .bind(range.after(), range.upTo())
+            .setConsistencyLevel(ConsistencyLevel.LOCAL_ONE),
+        "scan the keys of events",
+        row -> Map.entry(String.valueOf(row.getString(0)), row.getLong(1)));
+  }
+
+  /** The rows of a partition between two sequence numbers, both inclusive. */
+  public TableScan<StoredEvent> scanEvents(
+      String persistenceId, long partitionNr, long from, long to) {
+    return scan(
+        EventsTable.SCAN_PARTITION,
+        eventPages,
+        "read events of '" + persistenceId + "'",
+        StoredEvent::of,
+        persistenceId,
+        partitionNr,
+        from,
+        to);
+  }
+
+  /** The last row of a partition; empty if the partition has no rows. */
+  public CompletionStage<Optional<StoredEvent>> readLastEvent(
+      String persistenceId, long partitionNr) {
+    return requests
+        .send(
+            keyspace.statements().get(EventsTable.SCAN_LAST).bind(persistenceId, partitionNr),
+            "read the last event of '%s'",
+            persistenceId)
+        .thenApply(page -> Optional.ofNullable(page.one()).map(StoredEvent::of));
+  }
+
+  /**
+   * The highest sequence number of a stream; 0 for a stream without events. A last batch that
+   * belongs to a transaction counts only if the transaction is committed.
+   */
+  public CompletionStage<Long> readHighestSequenceNr(String persistenceId, StreamOwnership owner) {
+    long known = Math.max(owner.head(), owner.deletedTo());
+    return tables
+        .events()
+        .batches()
+        .readTail(persistenceId, owner.head(), owner.deletedTo())
+        .thenCompose(
+            tail ->
+                tail.sequenceNr() <= known
+                    ? CompletableFuture.completedFuture(known)
+                    : tables
+                        .events()
+                        .batches()
+                        .readBatch(persistenceId, tail.sequenceNr())
+                        .thenCompose(this::isHistory)
+                        .thenApply(
+                            history ->
+                                history
+                                    ? tail.sequenceNr()
+                                    : Math.max(known, tail.batchFirstSequenceNr() - 1)));
+  }
+
+  private CompletionStage<Boolean> isHistory(Optional<StoredBatch> batch) {
+    UUID transaction = batch.isPresent() ? batch.get().transaction() : null;
+    return transaction == null
+        ? CompletableFuture.completedFuture(true)
+        : tables
+            .transactions()
+            .read(transaction)
+            .thenApply(decision -> decision.equals(Optional.of(Decision.COMMIT)));
+  }
+
+  /**
+   * The stream's last batch, if it has lost some of its data, so that claims fail. Empty if other
+   * damage, such as a changed header, hides the answer.
+   */
+  public CompletionStage<Optional<LostBatches.Lost>> findLostBatch(
+      String persistenceId, StreamOwnership owner) {
+    return new LostBatches(new TableTailReads(tables))
+        .find(persistenceId, owner)
+        .exceptionallyCompose(
+            failure ->
+                DamageException.in(failure).isPresent()
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** See {@code CassandraStorage.readOwnership}. */
+  public CompletionStage<Optional<StreamOwnership>> readOwnership(String persistenceId) {
+    return tables.streams().read(persistenceId);
+  }
+
+  /** All rows of {@code streams} in a range. */
+  public TableScan<StoredStream> scanStreams(TokenRange range) {
+    return scan(
+        StreamsTable.SCAN,
+        new LargestLately(),
+        "scan streams",
+        StoredStream::of,
+        range.after(),
+        range.upTo());
+  }
+
+  /** For each row of {@code event_copies} in a range, see {@code StoredCopies.batches}. */
+  public TableScan<List<LogEntry>> scanCopies(TokenRange range) {
+    return scan(
+        EventCopiesTable.SCAN,
+        new LargestLately(),
+        "scan the copies of events",
+        row -> tables.copies().copies(row).batches(),
+        range.after(),
+        range.upTo());
+  }
+
+  /**
+   * Whether a batch has an intact copy.
+   *
+   * @param batch with the place of its copy
+   */
+  public CompletionStage<Boolean> hasCopy(LogEntry batch) {
+    return tables
+        .copies()
+        .read(Stream.ofNullable(batch.copy()).toList())
+        .thenApply(
+            found ->
+                found.values().stream()
+                    .map(place -> place.find(batch))
+                    .anyMatch(copy -> copy != null && CopyFormat.decode(copy, batch) != null));
+  }
+
+  /** All snapshots of the persistent actors in a range. */
+  public TableScan<StoredSnapshot> scanSnapshots(TokenRange range) {
+    return scanSnapshots(SnapshotsTable.SCAN, range);
+  }
+
+  /** The latest snapshot of each persistent actor in a range. */
+  public TableScan<StoredSnapshot> scanLatestSnapshots(TokenRange range) {
+    return scanSnapshots(SnapshotsTable.SCAN_LATEST, range);
+  }
+
+  private TableScan<StoredSnapshot> scanSnapshots(TableStatement select, TokenRange range) {
+    return scan(
+        select,
+        new LargestLately(),
+        "scan snapshots",
+        StoredSnapshot::of,
+        range.after(),
+        range.upTo());
+  }
+
+  /** The latest snapshot of a persistent actor. */
+  public CompletionStage<Optional<StoredSnapshot>> readLatestSnapshot(String persistenceId) {
+    return readSnapshots(persistenceId, 1).thenApply(found -> found.stream().findFirst());
+  }
+
+  /** All snapshots of a persistent actor, the latest first. */
+  public CompletionStage<List<StoredSnapshot>> readSnapshots(String persistenceId) {
+    return readSnapshots(persistenceId, Integer.MAX_VALUE);
+  }
+
+  private CompletionStage<List<StoredSnapshot>> readSnapshots(String persistenceId, int limit) {
+    return snapshots
+        .find(persistenceId, SnapshotCriteria.between(0, Long.MAX_VALUE), limit)
+        .thenApply(
+            found ->
+                found.stream().map(one -> StoredSnapshot.of(persistenceId, one.key())).toList());
+  }
+
+  /** The timestamps of a persistent actor's snapshots in milliseconds, by sequence number. */
+  public CompletionStage<NavigableMap<Long, Long>> readSnapshotTimes(String persistenceId) {
+    return snapshots
+        .find(persistenceId, SnapshotCriteria.between(0, Long.MAX_VALUE), Integer.MAX_VALUE)
+        .thenApply(
+            found -> {
+              NavigableMap<Long, Long> times = new TreeMap<>();
+              for (SnapshotsTable.Found one : found) {
+                Instant savedAt = one.key().savedAt();
+                if (savedAt != null) {
+                  times.putIfAbsent(one.key().sequenceNr(), savedAt.toEpochMilli());
+                }
+              }
+              return times;
+            });
+  }
+
+  /** Reads a snapshot, and tells whether it has all its parts and does not match its checksum. */
+  public CompletionStage<Boolean> isChanged(StoredSnapshot snapshot) {
+    return tables.snapshotLoads().isChanged(snapshot);
+  }
+
+  /** For each row of {@code stream_snapshots} in a range, the snapshot whose checksum it has. */
+  public TableScan<Optional<SerializedSnapshot.Key>> scanStreamSnapshots(TokenRange range) {
+    return scan(
+        StreamSnapshotsTable.SCAN,
+        new LargestLately(),
+        "scan the snapshots of streams",
+        StreamSnapshotsTable::checkedKey,
+        range.after(),
+        range.upTo());
+  }
+
+  /** Reads a snapshot of a stream, and tells whether it does not match its checksum. */
+  public CompletionStage<Boolean> isChanged(SerializedSnapshot.Key key) {
+    return tables.streamSnapshots().isChanged(key);
+  }
+
+  /** For each durable state in a range, its revision if that does not match its checksum. */
+  public TableScan<Optional<DurableStateRow>> scanChangedStates(TokenRange range) {
+    return scan(
+        DurableStatesTable.SCAN,
+        new LargestLately(),
+        "scan durable states",
+        DurableStatesTable::changed,
+        range.after(),
+        range.upTo());
+  }
+
+  /** The snapshots of which chunks are stored, in a range of the chunks' partitions. */
+  public TableScan<StoredChunks> scanChunks(TokenRange range) {
+    return scan(
+        SnapshotChunksTable.SCAN_IDS,
+        new LargestLately(),
+        "scan the chunks of snapshots",
+        StoredChunks::of,
+        range.after(),
+        range.upTo());
+  }
+
+  /** The number of stored chunks of a snapshot. */
+  public CompletionStage<Integer> countChunks(UUID snapshotId) {
+    return scan(
+            SnapshotChunksTable.SCAN,
+            new LargestLately(),
+            "read the chunks of snapshot " + snapshotId,
+            row -> row.getInt("chunk_nr"),
+            snapshotId)
+        .all()
+        .thenApply(List::size);
+  }
+
+  /** The keys of subjects, and the erased subjects, in a range. */
+  public TableScan<StoredKey> scanSubjectKeys(TokenRange range) {
+    return tables.subjectKeys().scan(range);
+  }
+
+  /** The key of a subject; empty if the subject never had one and was never erased. */
+  public CompletionStage<Optional<StoredKey>> readSubjectKey(String subject) {
+    return tables.subjectKeys().read(subject);
+  }
+
+  /** The list of writers, in the order of their numbers, with the entries after a gap. */
+  public CompletionStage<List<RegisteredWriter>> readWriters() {
+    return readWriterRows().thenApply(rows -> rows.stream().map(WriterRow::entry).toList());
+  }
+
+  /** The same as {@link #readWriters}, with all that is stored about each writer. */
+  public CompletionStage<List<WriterRow>> readWriterRows() {
+    return scan(
+            WritersTable.SCAN,
+            new LargestLately(),
+            "read the list of writers",
+            WritersTable::listed)
+        .all()
+        .thenApply(
+            rows ->
+                rows.stream()
+                    .flatMap(Optional::stream)
+                    .sorted(Comparator.comparingLong(row -> row.entry().number()))
+                    .toList());
+  }
+
+  /** See {@code CassandraStorage.readLog}. */
+  public CompletionStage<List<LogRow>> readLog(UUID writer, long from) {
+    return tables.commitLog().read(writer, from).thenApply(LogPage::rows);
+  }
+
+  /**
+   * The first position from {@code from} on that has a complete row, if there is one before the
+   * writer's log continues in the next partition.
+   */
+  public CompletionStage<OptionalLong> findLogRow(UUID writer, long from) {
+    return tables.commitLog().find(writer, from);
+  }
+
+  /** See {@code CassandraStorage.readLogBegin}. */
+  public CompletionStage<LogBegin> readLogBegin(UUID writer) {
+    return tables.commitLog().readBegin(writer);
+  }
+
+  /** See {@code CassandraStorage.readLogEnd}. */
+  public CompletionStage<Long> readLogEnd(UUID writer) {
+    return tables.commitLog().readEnd(writer);
+  }
+
+  /** All subscriptions, by name. */
+  public CompletionStage<SortedMap<String, SubscriptionRow>> readSubscriptions() {
+    return tables.subscriptions().readAll();
+  }
+
+  /** The stored instance; empty if the instance never had an owner. */
+  public CompletionStage<Optional<InstanceRow>> readInstance(String name, int instance) {
+    return tables.subscriptionInstances().read(name, instance);
+  }
+
+  /** Does not wait for the driver, which takes two seconds to end its threads. */
+  @Override
+  public void close() {
+    reads.close();
+    keyspace.session().closeAsync();
+  }
+
+  /**
+   * The chunks of one snapshot in {@code snapshot_chunks}.
+   *
+   * @param savedAt when the save began, by the clock of its node
+   */
+  public record StoredChunks(UUID snapshotId, Instant savedAt) {
+    public static StoredChunks of(Row row) {
+      UUID id = Objects.requireNonNull(row.getUuid("snapshot_id"), "snapshot_id");
+      return new StoredChunks(id, Instant.ofEpochMilli(Uuids.unixTimestamp(id)));
+    }
+  }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.keyspace;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
+import com.datastax.oss.driver.internal.core.config.typesafe.DefaultDriverConfigLoader;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.cassandra.SessionSetup;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.StoredSettings;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.ContactPoints;
+import io.holdfast.internal.cassandra.session.DriverCheck;
+import io.holdfast.internal.cassandra.session.DriverDefaults;
+import io.holdfast.internal.cassandra.session.Failures;
+import io.holdfast.internal.cassandra.session.SetupRequests;
+import io.holdfast.internal.cassandra.table.Statements;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The connection of a {@link KeyspaceReader}. Like a node, it refuses to read a quorum that is not
+ * the one that the keyspace is used with. Unlike a node, it changes nothing.
+ *
+ * @param config the given configuration, with the stored settings in the place of its own
+ * @param stored the rows of the table {@code settings}, by name
+ */
+record KeyspaceSession(
+    CqlSession session,
+    Config config,
+    CassandraSettings settings,
+    Map<String, String> stored,
+    Statements statements) {
+
+  /** See {@link KeyspaceReader#open}. */
+  static KeyspaceSession open(Config config, String store) {
+    CassandraSettings given = CassandraSettings.of(config, store);
+    CqlSession session = connect(config, given);
+    try {
+      return prepare(session, config, given);
+    } catch (RuntimeException e) {
+      session.closeAsync();
+      throw explained(given, Stages.unwrap(e));
+    }
+  }
+
+  static CqlSession connect(Config config, CassandraSettings settings) {
+    Config driver = DriverDefaults.in(config.getConfig("datastax-java-driver"), settings);
+    ContactPoints contactPoints = new ContactPoints(driver);
+    contactPoints.check();
+    try {
+      return SessionSetup.sessionBuilder()
+          .withConfigLoader(new DefaultDriverConfigLoader(() -> driver))
+          .build();
+    } catch (DriverException | IllegalStateException e) {
+      throw new StorageException(
+          "Cassandra at %s cannot be reached: %s"
+              .formatted(contactPoints, contactPoints.explain(e)),
+          Effect.NONE,
+          e);
+    }
+  }
+
+  private static KeyspaceSession prepare(
+      CqlSession session, Config config, CassandraSettings given) {
+    // Explains an unknown data centre, in which no request would find a node.
+    new DriverCheck(session, given).run();
+    SetupRequests requests = new SetupRequests(session, given);
+    Map<String, String> stored =
+        new StoredSettings(requests, given).read().toCompletableFuture().join();
+    Config agreed = agreeing(config, given.store(), stored);
+    CassandraSettings settings = CassandraSettings.of(agreed, given.store());
+    new StoredSettings(requests, settings)
+        .checkFound(stored, new DriverCheck(session, settings).run());
+    return new KeyspaceSession(
+        session,
+        agreed,
+        settings,
+        stored,
+        Statements.prepare(session, settings, Schema.TABLES, true).toCompletableFuture().join());
+  }
+
+  /** The configuration, with the stored settings in the place of its own. */
+  static Config agreeing(Config config, String store, Map<String, String> stored) {
+    Map<String, Object> agreed = new HashMap<>();
+    Schema.CONFIGURED.forEach((name, key) -> agreed.put(key, stored.get(name)));
+    agreed.values().removeIf(value -> value == null);
+    return ConfigFactory.parseMap(agreed).atPath(store).withFallback(config);
+  }
+
+  static RuntimeException explained(CassandraSettings settings, Throwable failure) {
+    if (failure instanceof InvalidQueryException) {
+      return new IllegalArgumentException(
+          "keyspace '%s' does not have the tables of this version of Holdfast (%s). If it has those of an earlier one, run `holdfast schema migrate`"
+              .formatted(settings.keyspace(), failure.getMessage()),
+          failure);
+    } else if (failure instanceof IllegalStateException
+        || failure instanceof IllegalArgumentException) {
+      return new IllegalArgumentException(failure.getMessage(), failure);
+    }
+    return Failures.translate(
+        "read the settings of keyspace '%s'".formatted(settings.keyspace()),
+        failure,
+        Failures.Sent.PLAIN);
+  }
+}

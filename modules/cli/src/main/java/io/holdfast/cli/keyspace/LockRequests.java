@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.keyspace;
+
+import static io.holdfast.internal.cassandra.schema.StoreLockTable.STATE;
+import static java.util.Objects.requireNonNull;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.holdfast.internal.cassandra.events.RevocationsTable;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.SettingsTable;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.schema.StoredSettings;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.Consistency;
+import io.holdfast.internal.cassandra.table.TableDefinition;
+import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.lock.LockState;
+import io.holdfast.internal.lock.StoreLock;
+import io.holdfast.internal.lock.StoreLock.Registration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a command for the store's lock. Tables may be missing, as during a restore.
+ *
+ * @param execute blocks, and returns all rows
+ */
+record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<Row>> execute)
+    implements StoreLock.Storage {
+
+  boolean has(TableDefinition table) {
+    return !execute
+        .apply(
+            SimpleStatement.newInstance(
+                    "SELECT id FROM system_schema.tables WHERE keyspace_name = ? AND table_name = ?",
+                    settings.keyspace(),
+                    table.name())
+                .setExecutionProfileName(settings.driverProfile()))
+        .isEmpty();
+  }
+
+  /** The rows of the table {@code settings}, by name. Fails without that table. */
+  Map<String, String> readSettings() {
+    return StoredSettings.of(run(new TableStatement(SettingsTable.selectAll(settings.keyspace()))));
+  }
+
+  List<Row> run(TableStatement statement, @Nullable Object... values) {
+    return execute.apply(statement.with(settings).setPositionalValues(Arrays.asList(values)));
+  }
+
+  @Override
+  public LockState readLock() {
+    List<Row> rows = run(StoreLockTable.SELECT_STATE);
+    return StoreLockTable.state(rows.isEmpty() ? null : rows.get(0));
+  }
+
+  /** The read afterwards brings the state to each replica that this command must reach. */
+  @Override
+  public boolean replace(LockState expected, LockState next) {
+    run(
+        StoreLockTable.REPLACE_STATE,
+        next.generation(),
+        next.holder(),
+        cell(next.minSchemaVersion()),
+        STATE,
+        STATE,
+        expected.generation(),
+        expected.holder(),
+        cell(expected.minSchemaVersion()));
+    return readLock().equals(next);
+  }
+
+  private static @Nullable Integer cell(int minSchemaVersion) {
+    return minSchemaVersion == 0 ? null : minSchemaVersion;
+  }
+
+  @Override
+  public List<Registration> readRegistrations() {
+    return run(StoreLockTable.SCAN).stream()
+        .filter(row -> !STATE.equals(row.getUuid("node_id")))
+        .map(
+            row ->
+                new Registration(
+                    requireNonNull(row.getUuid("writer_id"), "writer_id"),
+                    row.getInt("schema_version")))
+        .toList();
+  }
+
+  /**
+   * A conditional write that changes nothing decides an interrupted one. It says nothing about the
+   * writes of another data centre's quorum.
+   */
+  @Override
+  public boolean confirmSchemaVersion(int version) {
+    if (!has(SettingsTable.DEFINITION) || !hasQuorumOfNodes()) {
+      return false;
+    }
+    String value = Integer.toString(version);
+    String same = SettingsTable.change(settings.keyspace(), Schema.SCHEMA_VERSION, value, value);
+    return run(new TableStatement(same)).get(0).getBoolean("[applied]");
+  }
+
+  private boolean hasQuorumOfNodes() {
+    String used = readSettings().get(Schema.LOCAL_DATACENTER);
+    TableStatement own = new TableStatement("SELECT data_center FROM system.local");
+    return settings.consistency() == Consistency.QUORUM
+        || used == null
+        || used.equals(run(own).get(0).getString(0));
+  }
+
+  /** Without the table, every fence read fails anyway. */
+  @Override
+  public void stop(UUID writer) {
+    if (has(RevocationsTable.DEFINITION)) {
+      var unused = execute.apply(RevocationsTable.notice(settings, writer));
+    }
+  }
+}

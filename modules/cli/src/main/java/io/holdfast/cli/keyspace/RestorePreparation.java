@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.keyspace;
+
+import static io.holdfast.internal.cassandra.schema.RestoreCheck.PLAN;
+import static java.util.Objects.requireNonNull;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.internal.cassandra.events.RevocationsTable;
+import io.holdfast.internal.cassandra.schema.RestoreCheck;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.SettingsTable;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.states.SubjectKeysTable;
+import io.holdfast.internal.cassandra.table.TableDefinition;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Replaces the tables of a keyspace by empty ones with new ids, so that a backup can be loaded.
+ *
+ * <p>{@code TRUNCATE} is not enough. Cassandra keeps the last conditional write of each partition
+ * in {@code system.paxos}, under the table's id, and applies it again if a replica has missed it. A
+ * deletion or a take-over from after the backup would then hit the restored rows.
+ *
+ * <p>{@code subject_keys} stays as it is, because it knows who was erased since the backup. It
+ * keeps its rows, so its last conditional writes change nothing if they are applied again. {@code
+ * store_lock} stays, because it keeps out the nodes that ran before the restore.
+ *
+ * <p>The statements that create the tables are stored in the table {@link RestoreCheck#PLAN} before
+ * the first table is dropped. A later run takes them from there, and no node starts while that
+ * table exists.
+ */
+public final class RestorePreparation {
+  private static final List<TableDefinition> KEPT =
+      List.of(SubjectKeysTable.DEFINITION, StoreLockTable.DEFINITION);
+
+  private final AllReplicas replicas;
+  private final String keyspace;
+
+  /**
+   * Changes nothing yet.
+   *
+   * @throws IllegalArgumentException if the keyspace is not one of Holdfast, or the role may not
+   *     replace its tables
+   */
+  public RestorePreparation(AllReplicas replicas) {
+    this.replicas = replicas;
+    this.keyspace = replicas.keyspace();
+    Set<String> names = replicas.names();
+    List<String> signs =
+        Stream.of(PLAN, "events.partition_nr", "streams.epoch").filter(names::contains).toList();
+    if (signs.isEmpty()) {
+      throw new IllegalArgumentException(
+          "keyspace '%s' does not have the tables of Holdfast. To restore into a new keyspace, create it with the statements of `holdfast schema print`"
+              .formatted(keyspace));
+    }
+    List<String> dropped =
+        Stream.concat(tables().stream(), Stream.of(PLAN)).filter(names::contains).toList();
+    SchemaRights.require(replicas, signs.get(0).replaceFirst("\\..*", ""), dropped);
+    // Refuses a table that cannot be dropped, before the command locks the store.
+    tables().stream().filter(names::contains).forEach(this::describe);
+  }
+
+  /** The tables that are emptied. Nodes that still run stop working when the first is dropped. */
+  public static List<String> tables() {
+    List<String> tables = new ArrayList<>(List.of(SettingsTable.DEFINITION.name()));
+    Schema.TABLES.stream()
+        .filter(table -> table != SettingsTable.DEFINITION && !KEPT.contains(table))
+        .forEach(table -> tables.add(table.name()));
+    return tables;
+  }
+
+  /**
+   * Blocks until all tables are replaced. After a failure, run it again.
+   *
+   * @param progress gets a line for each step
+   */
+  public void run(Consumer<String> progress) {
+    replicas.awaitSchema(); // An interrupted run may have left a change on its way.
+    List<String> plan = plan();
+    // The rights on a table have ended with it, and Cassandra checks them in spite of IF EXISTS.
+    for (String table : tables().stream().filter(replicas.names()::contains).toList()) {
+      replicas.beginSchemaChange("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, table));
+      progress.accept("Dropped " + table);
+    }
+    replicas.awaitSchema();
+    progress.accept("Creating the tables");
+    for (String statement : plan) {
+      replicas.beginSchemaChange(
+          statement.replaceFirst(
+              "\\) WITH ID = [0-9a-f-]{36}", ") WITH ID = " + UUID.randomUUID()));
+      // The inboxes come first, and have their notices again before any event can be stored.
+      if (statement.equals(plan.get(0))) {
+        ExclusiveUse.of(replicas).stopWriters();
+      }
+    }
+    replicas.awaitSchema();
+    replicas.changeSchema("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, PLAN));
+  }
+
+  private List<String> plan() {
+    Set<String> names = replicas.names();
+    if (names.contains(PLAN)) {
+      List<Row> stored = replicas.execute("SELECT statements FROM %s.%s".formatted(keyspace, PLAN));
+      if (!stored.isEmpty()) {
+        return requireNonNull(stored.get(0).getList(0, String.class), "statements");
+      }
+    }
+    List<String> plan = new ArrayList<>();
+    Set<TableDefinition> inboxesFirst = new LinkedHashSet<>(List.of(RevocationsTable.DEFINITION));
+    inboxesFirst.addAll(Schema.TABLES);
+    for (TableDefinition table : inboxesFirst) {
+      if (!names.contains(table.name())) {
+        plan.add(String.format(Locale.ROOT, table.create(), keyspace));
+      } else if (!KEPT.contains(table)) {
+        plan.addAll(describe(table.name()));
+      }
+    }
+    replicas.changeSchema(
+        "CREATE TABLE IF NOT EXISTS %s.%s (id int PRIMARY KEY, statements frozen<list<text>>)"
+            .formatted(keyspace, PLAN));
+    replicas.execute(
+        "INSERT INTO %s.%s (id, statements) VALUES (0, ?)".formatted(keyspace, PLAN), plan);
+    return plan;
+  }
+
+  /** Includes options, indexes and dropped columns, which the files of a backup may still have. */
+  private List<String> describe(String table) {
+    List<String> statements = new ArrayList<>();
+    for (Row row :
+        replicas.execute("DESCRIBE TABLE %s.%s WITH INTERNALS".formatted(keyspace, table))) {
+      if ("materialized_view".equals(row.getString("type"))) {
+        throw new IllegalArgumentException(
+            "table %s has the materialized view %s, so it cannot be dropped: drop the view first"
+                .formatted(table, row.getString("name")));
+      }
+      String script = String.valueOf(row.getString("create_statement"));
+      statements.addAll(List.of(script.split("(?<=;)\\s+(?=ALTER TABLE )", -1)));
+    }
+    return statements;
+  }
+}

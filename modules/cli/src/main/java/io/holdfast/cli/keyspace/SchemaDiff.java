@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.keyspace;
+
+import static java.util.Objects.requireNonNull;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.typesafe.config.Config;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.events.EventsTable;
+import io.holdfast.internal.cassandra.schema.Addition;
+import io.holdfast.internal.cassandra.schema.ReplicationWatch;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.cassandra.schema.SchemaCheck;
+import io.holdfast.internal.cassandra.schema.SchemaSetup;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
+import io.holdfast.internal.cassandra.schema.SettingsTable;
+import io.holdfast.internal.cassandra.schema.StorageDemands;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.internal.cassandra.schema.StoredSettings;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.DriverCheck;
+import io.holdfast.internal.cassandra.session.SetupRequests;
+import io.holdfast.internal.cassandra.table.TableDefinition;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the live tables of a store with those that this version expects. It makes the same
+ * checks as the start of a node, and reports all that they find. {@link #remove} can remove some of
+ * the differences.
+ */
+public final class SchemaDiff {
+  /** The kinds of differences. */
+  public enum Kind {
+    /** A table, a column, a setting or a record is missing. A start adds it, if it may. */
+    MISSING,
+    /** A start is refused. */
+    REFUSED,
+    /** Some requests may fail, or cost more than they have to. */
+    WARNING,
+    /** A table or a column that this version does not know, and does not use. */
+    UNKNOWN
+  }
+
+  /**
+   * A difference.
+   *
+   * @param text what differs; for a refusal or a warning, also what to do
+   * @param statement the CQL that removes the difference; null if there is none, or if the text has
+   *     it
+   */
+  public record Difference(Kind kind, String text, @Nullable String statement) {
+    /** Whether the statement only improves a table's options, whichever builds use it. */
+    public boolean tunes() {
+      return kind == Kind.WARNING && statement != null && statement.startsWith("ALTER TABLE");
+    }
+  }
+
+  private final CqlSession session;
+  private final Config config;
+  private final CassandraSettings settings;
+  private final Schema schema;
+  private final SchemaSetup setup;
+  private final StoredSettings stored;
+  private final List<Difference> differences = new ArrayList<>();
+
+  private SchemaDiff(CqlSession session, Config config, CassandraSettings settings) {
+    this.session = session;
+    this.config = config;
+    this.settings = settings;
+    this.schema = new Schema(settings);
+    this.setup =
+        new SchemaSetup(
+            session, settings, StorageDemands.of(config, settings), new ReplicationWatch(settings));
+    this.stored = new StoredSettings(new SetupRequests(session, settings), settings);
+  }
+
+  /**
+   * Connects, and compares. Blocks.
+   *
+   * @param config an application's configuration. The keyspace's own partition size and consistency
+   *     replace those in it
+   * @param store the path of the store's sections there
+   * @throws IllegalArgumentException if the configuration is wrong
+   * @throws io.holdfast.internal.StorageException if Cassandra cannot be reached
+   */
+  public static List<Difference> read(Config config, String store) {
+    CassandraSettings given = CassandraSettings.of(config, store);
+    CqlSession session = KeyspaceSession.connect(config, given);
+    try {
+      // Explains an unknown data centre, in which no request would find a node.
+      new DriverCheck(session, given).run();
+      SchemaDiff diff = new SchemaDiff(session, config, given);
+      Map<String, String> existing = get(diff.setup.existing());
+      Map<String, String> stored =
+          existing.containsKey(SettingsTable.DEFINITION.name())
+              ? get(diff.stored.read())
+              : Map.of();
+      Config agreed = KeyspaceSession.agreeing(config, store, stored);
+      CassandraSettings settings = CassandraSettings.of(agreed, store);
+      diff = new SchemaDiff(session, agreed, settings);
+      diff.compareAll(existing, stored, new DriverCheck(session, settings).run());
+      return diff.differences;
+    } catch (RuntimeException e) {
+      throw KeyspaceSession.explained(given, Stages.unwrap(e));
+    } finally {
+      session.closeAsync();
+    }
+  }
+
+  /**
+   * Runs the statements of differences, in their order. A setting that somebody else has stored or
+   * changed meanwhile stays as it is. Blocks.
+   *
+   * @param differences all have a statement
+   * @throws IllegalArgumentException if Cassandra refuses a statement
+   * @throws io.holdfast.internal.StorageException if Cassandra cannot be reached
+   */
+  public static void remove(Config config, String store, List<Difference> differences) {
+    CassandraSettings given = CassandraSettings.of(config, store);
+    CqlSession session = KeyspaceSession.connect(config, given);
+    try {
+      Map<String, String> stored =
+          get(new StoredSettings(new SetupRequests(session, given), given).read());
+      CassandraSettings settings =
+          CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store);
+      List<String> statements =
+          differences.stream().map(one -> requireNonNull(one.statement(), "statement")).toList();
+      get(new SetupRequests(session, settings).runAll(statements));
+    } catch (RuntimeException e) {
+      throw KeyspaceSession.explained(given, Stages.unwrap(e));
+    } finally {
+      session.closeAsync();
+    }
+  }
+
+  private static <T> T get(CompletionStage<T> answer) {
+    return answer.toCompletableFuture().join(); // The requests have a timeout.
+  }
+
+  private void compareAll(
+      Map<String, String> existing, Map<String, String> found, Optional<String> datacenter) {
+    SchemaCheck check = new SchemaCheck(settings);
+    SchemaSetup.Keyspace keyspace = get(setup.check(check, datacenter));
+    if (!existing.containsKey(SettingsTable.DEFINITION.name())) {
+      add(Kind.MISSING, "the tables in keyspace " + settings.keyspace(), schema.createKeyspace());
+    }
+    if (agrees(found, datacenter)) {
+      int version =
+          found.containsKey(Schema.SCHEMA_VERSION)
+              ? SchemaVersion.of(found).number()
+              : Schema.VERSION;
+      if (version == Schema.FIRST_VERSION) {
+        add(
+            Kind.WARNING,
+            "the keyspace has schema version 1, whose nodes would take new events for rejected ones: stop all of them first",
+            null);
+      }
+      List<Addition> missing =
+          Addition.missing(settings, existing.keySet(), found, keyspace.unrecorded());
+      missing.forEach(one -> addMissing(one, existing.containsKey(EventsTable.DEFINITION.name())));
+      compareColumns(existing, missing.stream().map(Addition::name).toList());
+      if (version < Schema.VERSION) {
+        add(
+            Kind.WARNING,
+            "for nodes of earlier builds, the keyspace has schema version %s, so %s; if none runs any more, change it"
+                .formatted(version, SchemaVersion.of(found).limits()),
+            schema.changeToLatest(Math.max(version, Schema.CLAIMING_VERSION)));
+      }
+    }
+    if (existing.containsKey(StoreLockTable.DEFINITION.name())) {
+      get(StoreLockTable.readAtStart(new SetupRequests(session, settings), settings.keyspace()))
+          .refusalOfStart(settings.keyspace(), Schema.VERSION, null)
+          .ifPresent(refusal -> add(Kind.REFUSED, refusal, null));
+    }
+    check.refusals().forEach(refusal -> add(Kind.REFUSED, refusal, null));
+    check.warnings().forEach(warning -> add(Kind.WARNING, warning, null));
+    for (Map.Entry<String, String> tuning : check.tunings().entrySet()) {
+      String text = "table %s has %s".formatted(tuning.getKey(), SchemaCheck.UNTUNED);
+      add(Kind.WARNING, text, tuning.getValue());
+    }
+  }
+
+  /** Compares the stored settings as a start does, and notes its refusal. */
+  private boolean agrees(Map<String, String> found, Optional<String> datacenter) {
+    try {
+      stored.checkFound(found, datacenter);
+      return true;
+    } catch (IllegalStateException refusal) {
+      add(Kind.REFUSED, String.valueOf(refusal.getMessage()), null);
+      return false;
+    }
+  }
+
+  /**
+   * The tool may run without the nodes' configuration. If it stored a default that they do not
+   * have, they would be refused, and told to use the default. Stored events could then be missed:
+   * with another partition size, or with another consistency in several data centres. So these
+   * settings get no statement unless the configuration names them.
+   */
+  private void addMissing(Addition missing, boolean mayHaveEvents) {
+    long datacenters =
+        session.getMetadata().getNodes().values().stream()
+            .map(Node::getDatacenter)
+            .distinct()
+            .count();
+    for (String name :
+        datacenters > 1
+            ? List.of(Schema.PARTITION_SIZE, Schema.CONSISTENCY)
+            : List.of(Schema.PARTITION_SIZE)) {
+      String path = settings.path(requireNonNull(Schema.CONFIGURED.get(name)));
+      if (mayHaveEvents
+          && missing.name().equals(Addition.nameOfSetting(name))
+          && "reference.conf".equals(config.getValue(path).origin().resource())) {
+        add(
+            Kind.MISSING,
+            "%s, which must not be guessed: set %s in the file of --config to the value with which the events were written"
+                .formatted(missing.name(), path),
+            null);
+        return;
+      }
+    }
+    add(Kind.MISSING, missing.text(), missing.statement());
+  }
+
+  private void compareColumns(Map<String, String> existing, List<String> additions) {
+    Set<String> known = new HashSet<>();
+    for (TableDefinition table : Schema.TABLES) {
+      known.add(table.name());
+      table
+          .columns()
+          .forEach(
+              (column, type) -> {
+                String name = table.name() + "." + column;
+                known.add(name);
+                String live = existing.get(name);
+                if (live == null) {
+                  if (existing.containsKey(table.name()) && !additions.contains(name)) {
+                    add(Kind.REFUSED, "column %s %s is missing".formatted(name, type), null);
+                  }
+                } else if (!plain(live).equals(plain(type))) {
+                  add(
+                      Kind.REFUSED,
+                      "column %s is a %s, and must be a %s".formatted(name, live, type),
+                      null);
+                }
+              });
+    }
+    existing.keySet().stream()
+        .filter(name -> !known.contains(name) && (isTable(name) || known.contains(tableOf(name))))
+        .forEach(name -> add(Kind.UNKNOWN, name, null));
+  }
+
+  private static boolean isTable(String name) {
+    return name.indexOf('.') < 0;
+  }
+
+  private static String tableOf(String column) {
+    return column.substring(0, column.indexOf('.'));
+  }
+
+  /** A type without what Cassandra adds to its name: inner types are always frozen. */
+  private static String plain(String type) {
+    return type.replaceAll("frozen<|>|\\s", "");
+  }
+
+  private void add(Kind kind, String text, @Nullable String statement) {
+    differences.add(new Difference(kind, text, statement));
+  }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.subscription;
+
+import io.holdfast.cli.common.Answers;
+import io.holdfast.cli.common.Confirmation;
+import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.common.Printable;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.internal.subscription.LedgerRows;
+import io.holdfast.internal.subscription.SubscriptionNames;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import picocli.CommandLine.Mixin;
+
+/** Deletes or renames a subscription. If the command is interrupted, a second run finishes it. */
+abstract class NameCommand extends SubscriptionCommand {
+  /** A large read model has a row for each stream. */
+  private static final Duration PATIENCE = Duration.ofHours(2);
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+  @Mixin SqlOptions sql = new SqlOptions();
+
+  @Override
+  final boolean needsService() {
+    return false;
+  }
+
+  @Override
+  final int run(LocalNode node) {
+    return sql.with(
+        rows -> {
+          SubscriptionNames names = SubscriptionNames.of(node.subscriptions(), ledger(rows));
+          confirmation.require(question(), this::tell);
+          try {
+            Answers.get(change(names), PATIENCE);
+          } catch (RejectedException refused) {
+            throw new IllegalArgumentException(refused.getMessage(), refused);
+          } catch (UnknownOutcomeException unfinished) {
+            tell(String.valueOf(unfinished.getMessage()));
+            return ExitCode.FAILED;
+          }
+          print(
+              new ChangeCommand.Changed(name(), change()),
+              out -> out.printf("Subscription '%s' is %s.%n", Printable.of(name()), change()));
+          return ExitCode.FINE;
+        });
+  }
+
+  Optional<LedgerRows> ledger(Optional<LedgerRows> named) {
+    return named;
+  }
+
+  /** The change and its effect, as a sentence. */
+  abstract String question();
+
+  abstract CompletionStage<Void> change(SubscriptionNames names);
+
+  /** The change, as a participle. */
+  abstract String change();
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import io.holdfast.eventstore.Blocking;
+import io.holdfast.internal.subscription.LedgerStore.Host;
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The knowledge that the transactions of a read model on one node share. None of it is kept in a
+ * session, because a pool may give each transaction another one. Thread-safe.
+ */
+final class DatabaseFacts {
+  /**
+   * @param prefix stands before the name of a table
+   */
+  private record Schema(String name, String prefix) {}
+
+  final RestoreRule restores = new RestoreRule();
+
+  /** Whether the last session had that level by default. It affects speed only. */
+  volatile boolean isSerializable;
+
+  private volatile @Nullable Schema schema;
+  private volatile @Nullable Host host;
+
+  void attach(Host subscription) {
+    host = subscription;
+  }
+
+  boolean isClosed() {
+    Host subscription = host;
+    return subscription != null && subscription.isClosed();
+  }
+
+  /** Blocks while it asks the subscription. */
+  OptionalLong lastResume() {
+    Host subscription = host;
+    if (subscription == null) {
+      throw new OutageException("the read model has not started yet", null);
+    }
+    return Blocking.await(subscription.lastResume());
+  }
+
+  /** The schema in which the node has first found Holdfast's tables. */
+  Optional<String> schema() {
+    return Optional.ofNullable(schema).map(Schema::name);
+  }
+
+  void foundTablesIn(String name, String quote) {
+    schema = new Schema(name, quote + name.replace(quote, quote + quote) + quote + ".");
+  }
+
+  /**
+   * Adds that schema to Holdfast's tables in a statement, and to lookups in PostgreSQL's catalog.
+   */
+  String qualify(String sql) {
+    Schema found = schema;
+    return found == null
+        ? sql
+        : sql.replace(" holdfast_", " " + found.prefix + "holdfast_")
+            .replace(" 0_holdfast", " " + found.prefix + "`0_holdfast`")
+            .replace("to_regclass(", "to_regclass($schema$" + found.prefix + "$schema$ || ");
+  }
+}

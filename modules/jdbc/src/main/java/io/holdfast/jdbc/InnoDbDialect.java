@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.jdbc.RestoreRule.Tables;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part that MariaDB and MySQL share. The server itself ends the transaction of a silent node.
+ * They have no settings for one transaction, so those of the session are changed and put back.
+ *
+ * <p>The stamp of a table is the time of its creation. A dump replaces one table after the other,
+ * in the order of their names, so it may reach the application's tables before those of the ledger.
+ * An empty table with the first name shows its beginning.
+ */
+abstract class InnoDbDialect extends Dialect {
+  /** The nodes of a Galera cluster may share their id. */
+  static final String SERVER = "CRC32(CONCAT(@@global.server_id, '/', @@hostname))";
+
+  private static final String FIRST_TABLE = "#" + LedgerSchema.FIRST_TABLE;
+
+  private static final String SESSION =
+      "SELECT CONNECTION_ID(), "
+          + SERVER
+          + ", DATABASE(), @@innodb_lock_wait_timeout, @@lock_wait_timeout, @@";
+
+  private static final String SCHEMA =
+      "SELECT table_schema FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'holdfast_offsets'";
+
+  private static final String CREATION_TIMES =
+      """
+      SELECT table_name, UNIX_TIMESTAMP(create_time) FROM information_schema.tables WHERE table_schema = ?
+        AND table_name IN ('%s', 'holdfast_offsets', 'holdfast_streams', 'holdfast_batches', 'holdfast_parked')"""
+          .formatted(LedgerSchema.FIRST_TABLE);
+
+  private static final String UNFIT_TABLES =
+      """
+      SELECT CONCAT('ALTER TABLE ', name, ' ENGINE = InnoDB, CONVERT TO CHARACTER SET utf8mb4 COLLATE utf8mb4_bin',
+        IF(text_column = '', '', CONCAT(', MODIFY ', text_column, ' LONGTEXT NOT NULL')))
+      FROM (%1$s) ledger
+      WHERE name IN (SELECT table_name FROM information_schema.tables
+          WHERE table_schema = ? AND engine <> 'InnoDB')
+        OR name IN (SELECT table_name FROM information_schema.columns WHERE table_schema = ?
+          AND (column_name IN ('read_model', 'stream_key') AND collation_name RLIKE '_ci$'
+            OR column_name IN ('feed_offset', 'versions', 'encoded_stream_id')
+              AND character_maximum_length <= %2$s))
+      UNION ALL
+      SELECT CONCAT('ALTER TABLE ', name, ' ADD PRIMARY KEY (', key_columns, ')') FROM (%1$s) ledger
+      WHERE name NOT IN (SELECT table_name FROM information_schema.statistics
+        WHERE table_schema = ? AND non_unique = 0)"""
+          .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
+
+  /** Earlier releases gave the tables their keys and InnoDB, but no collation and no long types. */
+  private static final String FOREIGN_TABLES =
+      """
+      SELECT name FROM (%s) ledger
+      WHERE name NOT IN (SELECT table_name FROM information_schema.tables
+          WHERE table_schema = ? AND engine = 'InnoDB')
+        OR name NOT IN (SELECT table_name FROM information_schema.statistics
+          WHERE table_schema = ? AND non_unique = 0)"""
+          .formatted(LedgerSchema.TABLES_AS_ROWS);
+
+  /**
+   * The session before the transaction.
+   *
+   * @param limits the statement that gives it its limits back
+   */
+  record Session(long id, String server, String schema, String limits) {}
+
+  private final String silenceVariable;
+  private volatile @Nullable Session session;
+
+  InnoDbDialect(Connection connection, DatabaseFacts facts, String silenceVariable) {
+    super(connection, facts, false);
+    this.silenceVariable = silenceVariable;
+  }
+
+  final Session session() {
+    return requireNonNull(session);
+  }
+
+  private String schema() {
+    return facts.schema().orElse(session().schema);
+  }
+
+  /**
+   * At the default level, a query misses rows that were committed after the transaction's first
+   * query, and no error shows that. Gap locks would also make instances wait for each other.
+   */
+  @Override
+  final Optional<Integer> levelToReplace(Limits limits) throws SQLException {
+    int level = connection().getTransactionIsolation();
+    facts.isSerializable = level == Connection.TRANSACTION_SERIALIZABLE;
+    return level == Connection.TRANSACTION_REPEATABLE_READ
+            || (limits.readsCommitted() && level != Connection.TRANSACTION_READ_COMMITTED)
+        ? Optional.of(level)
+        : Optional.empty();
+  }
+
+  @Override
+  final void begin(String name, Limits limits) throws SQLException {
+    pipeline.query(
+        SESSION + silenceVariable,
+        List.of(),
+        row ->
+            session =
+                new Session(
+                    row.getLong(1),
+                    row.getString(2),
+                    String.valueOf(row.getString(3)),
+                    setting(row.getLong(4), row.getLong(5), row.getLong(6))));
+    int lock = Limits.seconds(limits.lock());
+    execute(setting(lock, lock, Limits.seconds(limits.silence())));
+    findSchema(SCHEMA, "`");
+  }
+
+  private String setting(long rowLock, long tableLock, long silence) {
+    return "SET innodb_lock_wait_timeout = %s, lock_wait_timeout = %s, %s = %s"
+        .formatted(rowLock, tableLock, silenceVariable, silence);
+  }
+
+  @Override
+  final void end() throws SQLException {
+    if (session != null) {
+      execute(session().limits);
+    }
+  }
+
+  @Override
+  final Optional<String> signOfLife() {
+    return Optional.of("DO 0");
+  }
+
+  @Override
+  final List<String> upgrades() throws SQLException {
+    return column(FOREIGN_TABLES, schema(), schema()).isEmpty() ? repairs() : List.of();
+  }
+
+  @Override
+  final List<String> repairs() throws SQLException {
+    return column(UNFIT_TABLES, schema(), schema(), schema());
+  }
+
+  @Override
+  final Tables tables() throws SQLException {
+    Map<String, Long> stamp = new HashMap<>();
+    pipeline.query(
+        CREATION_TIMES,
+        List.of(schema()),
+        row -> stamp.put("#" + row.getString(1), row.getLong(2)));
+    stamp.values().removeIf(time -> time == 0);
+    stamp.put(RestoreRule.SERVER, Long.valueOf(session().server));
+    return new Tables("", stamp);
+  }
+
+  @Override
+  final boolean lacksFirstTable() throws SQLException {
+    return !tables().stamp().containsKey(FIRST_TABLE);
+  }
+
+  @Override
+  final void holdFirstTable() throws SQLException {
+    if (facts.restores.trust().tables().stamp().containsKey(FIRST_TABLE)) {
+      execute("SELECT 1 FROM " + LedgerSchema.FIRST_TABLE + " WHERE 1 = 0");
+    }
+  }
+
+  /** MariaDB takes the times from files, which a copy or a change of their owner renews. */
+  @Override
+  final boolean areOlderThanServer(Tables tables) throws SQLException {
+    long now = Long.parseLong(column("SELECT UNIX_TIMESTAMP()").get(0));
+    long started = now - status(connection(), "Uptime");
+    return tables.stamp().entrySet().stream()
+        .allMatch(part -> part.getKey().equals(RestoreRule.SERVER) || part.getValue() <= started);
+  }
+
+  static long status(Connection connection, String variable) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("SHOW GLOBAL STATUS LIKE '" + variable + "'")) {
+      return row.next() ? row.getLong(2) : 0;
+    }
+  }
+}

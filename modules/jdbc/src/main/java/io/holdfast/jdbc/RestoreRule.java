@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.jdbc;
+
+import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node may use the tables that it finds. If somebody else has created them anew,
+ * a restore may still be filling the application's tables or building their keys.
+ *
+ * <p>The <i>stamp</i> of the tables says which creation they come from. A node compares it with the
+ * one that it has last trusted. The read model also stores the stamp in its rows, for nodes that
+ * start later: a dump brings the old stamp into new tables.
+ *
+ * <p>Tables with another stamp are used only when their restore has certainly ended: {@code
+ * pg_restore} was connected and has left, the server has started since their creation, or an
+ * operator has called {@code resume()} after this node first saw them. Thread-safe.
+ */
+final class RestoreRule {
+  /** The part of a stamp that names the server, if its replicas create their own tables. */
+  static final String SERVER = "#server";
+
+  /**
+   * @param token differs whenever the tables must be checked again
+   * @param stamp empty if the database cannot tell one creation from another
+   */
+  record Tables(String token, Map<String, Long> stamp) {
+    static final Tables UNSTAMPED = new Tables("", Map.of());
+
+    /**
+     * Whether these are the tables of an earlier stamp, perhaps with one more, or their replica.
+     */
+    boolean follow(Map<String, Long> earlier) {
+      Long server = earlier.get(SERVER);
+      return stamp.entrySet().containsAll(earlier.entrySet())
+          || (server != null && !server.equals(stamp.getOrDefault(SERVER, server)));
+    }
+  }
+
+  /** The questions of one transaction, whose lock keeps {@code holdfast_offsets} in place. */
+  interface Evidence {
+    Tables tables() throws SQLException;
+
+    /** The stamp in the rows of the read model; empty if there is none. */
+    Map<String, Long> storedStamp() throws SQLException;
+
+    /** Why the tables cannot work; empty if they can. */
+    Optional<OutageException> fault() throws SQLException;
+
+    boolean hasRestoreSession() throws SQLException;
+
+    boolean areOlderThanServer(Tables tables) throws SQLException;
+
+    /** Differs after each call of {@code resume()}. Empty while the subscription is paused. */
+    OptionalLong lastResume();
+  }
+
+  /** One period in which a node trusts some tables. */
+  static final class Trust {
+    private final Tables tables;
+    private volatile boolean hasVanished;
+
+    private Trust(Tables tables) {
+      this.tables = tables;
+    }
+
+    Tables tables() {
+      return tables;
+    }
+
+    /** Without a stamp, only their absence shows that tables are replaced. */
+    private boolean isLost() {
+      return hasVanished && tables.stamp.isEmpty();
+    }
+  }
+
+  /** The first look at tables that somebody else has created. */
+  private record Sighting(Map<String, Long> stamp, OptionalLong lastResume, boolean isOfTool) {}
+
+  private final Trust initial = new Trust(new Tables("none", Map.of()));
+  private volatile Trust trust = initial;
+  private volatile boolean isInDoubt;
+
+  /** Guarded by this object. */
+  private @Nullable Sighting sighting;
+
+  Trust trust() {
+    return trust;
+  }
+
+  /** Whether the tables have changed since the last call of {@link #settled}. */
+  boolean isInDoubt() {
+    return isInDoubt;
+  }
+
+  /** The stamp of the trusted tables is stored. */
+  void settled() {
+    isInDoubt = false;
+  }
+
+  void doubt() {
+    isInDoubt = true;
+  }
+
+  /**
+   * Notes that {@code holdfast_offsets} is missing.
+   *
+   * @param before the trust from before the look, because a rebuild may have created tables since
+   */
+  synchronized void vanished(Trust before) {
+    before.hasVanished = true;
+    sighting = null;
+  }
+
+  /** Fails with an {@link OutageException} unless the tables may be used. */
+  void require(Evidence evidence) throws SQLException {
+    Trust known = trust;
+    Tables found = evidence.tables();
+    if (found.equals(known.tables) && !known.isLost()) {
+      return;
+    }
+    Map<String, Long> stored = found.stamp.isEmpty() ? Map.of() : evidence.storedStamp();
+    boolean isFamiliar =
+        (!stored.isEmpty() && stored.equals(found.stamp))
+            || (found.follow(stored) && found.follow(known.tables.stamp) && !known.isLost());
+    if (!isFamiliar || known != initial) {
+      doubt();
+    }
+    // pg_restore --jobs disconnects for a moment before it adds the keys, so this order matters.
+    Optional<OutageException> fault = evidence.fault();
+    boolean hasTool = evidence.hasRestoreSession();
+    boolean hasEnded =
+        isFamiliar || hasEnded(found, hasTool, evidence) || evidence.areOlderThanServer(found);
+    requireWhole(fault, hasTool);
+    if (!hasEnded) {
+      throw new OutageException(
+          "somebody else has created Holdfast's tables anew, and a restore may still be filling other tables. When it has ended, call resume() or run 'holdfast subscriptions resume' (docs/read-models.md, \"Restores\")",
+          null);
+    } else if (!evidence.tables().equals(found)) {
+      // The last repair of a table may have ended between the two questions.
+      throw new OutageException("Holdfast's tables have changed while they were checked", null);
+    }
+    trust = new Trust(found);
+  }
+
+  /** Trusts tables without offsets, because a rebuild fills them. */
+  void adopt(Evidence evidence) throws SQLException {
+    Tables found = evidence.tables();
+    requireWhole(evidence.fault(), evidence.hasRestoreSession());
+    trust = new Trust(found);
+  }
+
+  private static void requireWhole(Optional<OutageException> fault, boolean hasTool) {
+    if (fault.isPresent() || hasTool) {
+      throw fault.orElseGet(LedgerSchema::restoring);
+    }
+  }
+
+  private boolean hasEnded(Tables found, boolean hasTool, Evidence evidence) {
+    Optional<Sighting> first = sightingOf(found);
+    OptionalLong lastResume = evidence.lastResume();
+    synchronized (this) {
+      Sighting kept = sightingOf(found).orElse(new Sighting(found.stamp, lastResume, false));
+      sighting = new Sighting(kept.stamp, kept.lastResume, kept.isOfTool || hasTool);
+    }
+    return first
+        .filter(
+            seen ->
+                seen.isOfTool || (lastResume.isPresent() && !lastResume.equals(seen.lastResume)))
+        .isPresent();
+  }
+
+  private synchronized Optional<Sighting> sightingOf(Tables found) {
+    return Optional.ofNullable(sighting).filter(seen -> seen.stamp.equals(found.stamp));
+  }
+}

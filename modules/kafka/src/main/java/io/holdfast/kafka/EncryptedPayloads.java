@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.kafka;
+
+/**
+ * The treatment of a payload that the store encrypts: for a subject, or with an {@link
+ * io.holdfast.serialization.EncryptingEventSerializer}.
+ */
+public enum EncryptedPayloads {
+  /** The event is not published. It fails, and the publisher's failure policy applies. */
+  REFUSE,
+
+  /** The event is published without data, like an erased one. */
+  LEAVE_OUT,
+
+  /** The payload is published in clear. An erasure does not reach this copy. */
+  SEND_IN_CLEAR
+}

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.BinaryNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cloudevents.SpecVersion;
+import io.cloudevents.core.data.BytesCloudEventData;
+import io.cloudevents.kafka.KafkaMessageFactory;
+import io.holdfast.eventstore.CloudEventWriter;
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.subscription.ParkEventException;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.SerializationException;
+import io.holdfast.serialization.SerializedPayload;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts events to CloudEvents in Kafka's binary mode. The store's serializer writes the data,
+ * and {@link CloudEventWriter} the attributes. Thread-safe.
+ */
+final class Records {
+  private static final String CONTENT_TYPE = "datacontenttype";
+  private static final String DATA = "data";
+  private static final String GZIP = "application/vnd.holdfast.gzip";
+  private static final Set<String> NOT_COPIED =
+      Set.of("specversion", DATA, CloudEventWriter.DATA_BASE64);
+  private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]+[/+]json\\s*(;.*)?");
+  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final CloudEventWriter WRITER = new CloudEventWriter(MAPPER);
+
+  private final String topic;
+  private final EventSerializer serializer;
+  private final EncryptedPayloads encrypted;
+
+  Records(String topic, EventSerializer serializer, EncryptedPayloads encrypted) {
+    this.topic = topic;
+    this.serializer = serializer;
+    this.encrypted = encrypted;
+  }
+
+  ProducerRecord<String, byte[]> of(StreamDomainEvent<?> event) {
+    SerializedPayload payload = inClear(event);
+    ObjectNode json = WRITER.write(forWriter(event, payload));
+    var record = KafkaMessageFactory.createWriter(topic, event.streamId()).create(SpecVersion.V1);
+    for (Map.Entry<String, JsonNode> member : json.properties()) {
+      if (!NOT_COPIED.contains(member.getKey())) {
+        record.withContextAttribute(member.getKey(), member.getValue().asText());
+      }
+    }
+    JsonNode binary = json.get(CloudEventWriter.DATA_BASE64);
+    JsonNode data = json.get(DATA);
+    if (payload == null || (binary == null && data == null)) {
+      // Null would be a tombstone, for which consumers do not call their deserializer.
+      return record.end(BytesCloudEventData.wrap(new byte[0]));
+    }
+    byte[] bytes = payload.bytes().toArrayUnsafe();
+    if (binary != null) {
+      bytes = binary.isTextual() ? Base64.getDecoder().decode(binary.asText()) : bytes;
+    } else if (!json.has(CONTENT_TYPE)) { // Only the JSON format implies it.
+      record.withContextAttribute(CONTENT_TYPE, SerializedPayload.JSON);
+    } else if (data != null
+        && data.isTextual()
+        && !JSON_TYPE.matcher(json.path(CONTENT_TYPE).asText()).matches()) {
+      bytes = data.asText().getBytes(UTF_8);
+    }
+    return record.end(BytesCloudEventData.wrap(bytes));
+  }
+
+  /** The payload without compression and encryption; {@code null} if none is published. */
+  private @Nullable SerializedPayload inClear(StreamDomainEvent<?> event) {
+    if (event.payload() instanceof ErasedPayload) {
+      return null;
+    }
+    SerializedPayload stored = serializer.serialize(event.type(), event.payload());
+    SerializedPayload plain = serializer.unwrap(event.type(), stored);
+    // Any layer but compression counts as encryption, also that of the user's own serializer.
+    boolean isPlain =
+        stored.equals(plain)
+            || (stored.mediaType().equals(GZIP)
+                && stored.parameter("content").equals(Optional.of(plain.contentType())));
+    if (isPlain && event.subject() == null) {
+      return plain;
+    }
+    return switch (encrypted) {
+      case SEND_IN_CLEAR -> plain;
+      case LEAVE_OUT -> null;
+      case REFUSE ->
+          throw unpublishable(
+              "%s is stored encrypted, and topic '%s' would have it in clear; set KafkaPublisher.encryptedPayloads to LEAVE_OUT or SEND_IN_CLEAR, or filter the event out"
+                  .formatted(name(event), topic));
+    };
+  }
+
+  /** The event with as much of its payload as decides the attributes. */
+  private static StreamDomainEvent<?> forWriter(
+      StreamDomainEvent<?> event, @Nullable SerializedPayload payload) {
+    if (payload == null) {
+      return event.withPayload(NullNode.getInstance());
+    }
+    EventMetadata metadata =
+        payload.contentType().equals(SerializedPayload.JSON)
+            ? event.metadata()
+            : event.metadata().with(CONTENT_TYPE, payload.contentType());
+    return new StreamDomainEvent<>(
+        event.id(),
+        event.streamId(),
+        event.type(),
+        event.version(),
+        event.timestamp(),
+        standIn(payload),
+        metadata,
+        event.tags());
+  }
+
+  /** Only a string or null is parsed: all other JSON leads to the same attributes. */
+  private static JsonNode standIn(SerializedPayload payload) {
+    if (!payload.isJson()) {
+      return BinaryNode.valueOf(new byte[0]);
+    }
+    byte[] bytes = payload.bytes().toArrayUnsafe();
+    try {
+      return bytes.length > 0 && (bytes[0] == '"' || bytes[0] == 'n')
+          ? MAPPER.readTree(bytes)
+          : MAPPER.createObjectNode();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The bytes of the key, the value and the headers of a record. */
+  static long size(ProducerRecord<String, byte[]> record) {
+    long bytes = record.key().getBytes(UTF_8).length;
+    for (Header header : record.headers()) {
+      bytes += header.key().length() + header.value().length;
+    }
+    return bytes + record.value().length;
+  }
+
+  static String name(StreamDomainEvent<?> event) {
+    return "event %s of stream '%s'".formatted(event.version(), event.streamId());
+  }
+
+  /**
+   * Holdfast withholds the messages of failures at a subject's payload, except for summaries.
+   *
+   * @param reason must not quote the payload
+   */
+  static ParkEventException unpublishable(String reason) {
+    return new ParkEventException(reason, SerializationException.withSummary(reason));
+  }
+}

@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.testkit;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.workflows.Input;
+import io.holdfast.workflows.Message;
+import io.holdfast.workflows.ProcessManager;
+import io.holdfast.workflows.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tests one process of a {@link ProcessManager} with examples, and without a store. Needs {@code
+ * holdfast-workflows} on the class path.
+ *
+ * <pre>{@code
+ * ProcessSpecification.of(expiry)
+ *     .given(Input.event("Booking", "17", new Placed()))
+ *     .whenTimePasses(Duration.ofMinutes(15))
+ *     .thenSends("17", new Expire());
+ * }</pre>
+ *
+ * <p>All events of an example must belong to one process. Time stands still until the example lets
+ * it pass. Events, commands and states are compared with {@code equals}. An expectation that is not
+ * met throws an {@link AssertionError} whose message shows the inputs. Immutable, so that one
+ * specification can be the start of many examples.
+ */
+public final class ProcessSpecification<S, E> {
+  private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+  private static final int MAX_UNORDERED = 7;
+  private static final int MAX_DEADLINES = 100_000;
+
+  private final ProcessManager<S, E> manager;
+  private final Instant start;
+
+  /** Each is an {@link Input}, a {@link Refused} or a {@link Duration}. */
+  private final List<Object> given;
+
+  private record Refused(Object command, CommandRefusedException reason) {}
+
+  private record Sent(String target, Object command) {
+    @Override
+    public String toString() {
+      return command + " to " + target;
+    }
+  }
+
+  private ProcessSpecification(ProcessManager<S, E> manager, Instant start, List<Object> given) {
+    this.manager = requireNonNull(manager, "manager");
+    this.start = requireNonNull(start, "start");
+    this.given = List.copyOf(given);
+  }
+
+  /** A specification that begins with a new process, at the beginning of the year 2030. */
+  public static <S, E> ProcessSpecification<S, E> of(ProcessManager<S, E> manager) {
+    return new ProcessSpecification<>(manager, START, List.of());
+  }
+
+  /** This specification, beginning at another time. */
+  public ProcessSpecification<S, E> startingAt(Instant time) {
+    return new ProcessSpecification<>(manager, time, given);
+  }
+
+  /** This specification with more inputs that the process has already taken, in order. */
+  public ProcessSpecification<S, E> given(Input... inputs) {
+    return new ProcessSpecification<>(manager, start, joined(given, List.of(inputs)));
+  }
+
+  /** This specification after some time, in which its deadlines have fired. */
+  public ProcessSpecification<S, E> givenTimePasses(Duration time) {
+    return new ProcessSpecification<>(manager, start, joined(given, List.of(time)));
+  }
+
+  /** The process takes these inputs, in order. */
+  public Then<S, E> when(Input... inputs) {
+    return new Then<>(List.of(run(List.of(inputs))));
+  }
+
+  /** Time passes. The deadlines in it fire in order, and its timed commands are sent. */
+  public Then<S, E> whenTimePasses(Duration time) {
+    return new Then<>(List.of(run(List.of(time))));
+  }
+
+  /** A decider refuses a command that the process has sent for the given inputs. */
+  public Then<S, E> whenRefused(Object command, CommandRefusedException reason) {
+    return new Then<>(List.of(run(List.of(new Refused(command, reason)))));
+  }
+
+  /**
+   * The process takes these events in each order that can occur: those of one entity keep theirs.
+   * The expectations must hold for each order.
+   *
+   * @param events at most 7
+   */
+  public Then<S, E> whenInAnyOrder(Input.Event... events) {
+    if (events.length > MAX_UNORDERED) {
+      throw new IllegalArgumentException(
+          "%s events have too many orders; give at most %s, and move the others to given"
+              .formatted(events.length, MAX_UNORDERED));
+    }
+    return new Then<>(orders(List.of(events)).map(this::run).toList());
+  }
+
+  private static Stream<List<Object>> orders(List<Input.Event> events) {
+    if (events.isEmpty()) {
+      return Stream.of(List.of());
+    }
+    Set<List<String>> entities = new HashSet<>();
+    Stream<List<Object>> all = Stream.empty();
+    for (int i = 0; i < events.size(); i++) {
+      Input.Event first = events.get(i);
+      if (entities.add(List.of(first.entityType(), first.entityId()))) {
+        List<Input.Event> rest = new ArrayList<>(events);
+        rest.remove(i);
+        all = Stream.concat(all, orders(rest).map(order -> joined(List.of(first), order)));
+      }
+    }
+    return all;
+  }
+
+  private static List<Object> joined(List<?> first, List<?> second) {
+    return Stream.<Object>concat(first.stream(), second.stream()).toList();
+  }
+
+  private Run<S, E> run(List<?> when) {
+    Run<S, E> run = new Run<>(manager, start, "given %s\nwhen %s".formatted(given, when));
+    given.forEach(run::take);
+    run.events.clear();
+    run.sentBefore = run.sent.size();
+    when.forEach(run::take);
+    return run;
+  }
+
+  /** One process that takes inputs. */
+  private static final class Run<S, E> {
+    final ProcessManager<S, E> manager;
+    final String example;
+    final List<E> events = new ArrayList<>();
+    final List<Sent> sent = new ArrayList<>();
+    final List<Message> waiting = new ArrayList<>();
+    @Nullable String processId;
+    S state;
+    Instant now;
+    int sentBefore;
+    boolean hasEnded;
+
+    Run(ProcessManager<S, E> manager, Instant start, String example) {
+      this.manager = manager;
+      this.example = example;
+      this.state = manager.initialState();
+      this.now = start;
+    }
+
+    void take(Object happening) {
+      if (happening instanceof Duration time) {
+        passTo(now.plus(time));
+      } else if (happening instanceof Refused refused) {
+        Sent command =
+            sent.stream()
+                .filter(one -> one.command().equals(refused.command()))
+                .reduce((first, later) -> later)
+                .orElseThrow(() -> failure("a command " + refused.command() + " to refuse", sent));
+        react(new Input.Refusal<>(command.target(), command.command(), refused.reason()));
+      } else if (!(happening instanceof Input.Event event) || belongsHere(event)) {
+        react((Input) happening);
+      }
+    }
+
+    private boolean belongsHere(Input.Event event) {
+      Optional<String> id = manager.processIdOf(event);
+      if (processId == null) {
+        processId = id.orElse(null);
+      } else if (id.isPresent() && !id.get().equals(processId)) {
+        throw failure("only events of process " + processId, event + " of process " + id.get());
+      }
+      return id.isPresent();
+    }
+
+    private void react(Input input) {
+      if (hasEnded) {
+        return;
+      } else if (processId == null) {
+        throw failure("an event that starts the process", input);
+      }
+      Step<S, E> step = manager.react(processId, state, input, now);
+      for (E event : step.events()) {
+        events.add(event);
+        state = manager.evolve(state, event);
+      }
+      for (Message message : step.messages()) {
+        if (message.due().isPresent()) {
+          waiting.add(message);
+        } else {
+          sent.add(new Sent(message.target().orElseThrow(), message.payload()));
+        }
+      }
+      hasEnded = step.ends();
+    }
+
+    private void passTo(Instant end) {
+      for (int fired = 0; fired < MAX_DEADLINES; fired++) {
+        waiting.sort(Comparator.comparing(message -> message.due().orElseThrow()));
+        if (waiting.isEmpty() || waiting.get(0).due().orElseThrow().isAfter(end)) {
+          now = end;
+          return;
+        }
+        Message message = waiting.remove(0);
+        now = message.due().orElseThrow();
+        message
+            .target()
+            .ifPresentOrElse(
+                target -> sent.add(new Sent(target, message.payload())),
+                () -> react(new Input.Deadline(message.payload())));
+      }
+      throw failure("at most " + MAX_DEADLINES + " deadlines", "more before " + end);
+    }
+
+    AssertionError failure(String expected, @Nullable Object found) {
+      return new AssertionError("%s\nexpected %s\nbut got %s".formatted(example, expected, found));
+    }
+  }
+
+  /** What has followed from the inputs after {@code when}. Immutable. */
+  public static final class Then<S, E> {
+    private final List<Run<S, E>> runs;
+
+    private Then(List<Run<S, E>> runs) {
+      this.runs = runs;
+    }
+
+    /** Expects exactly these events of the process itself, in order. */
+    @SafeVarargs
+    @SuppressWarnings("varargs") // The array is only read.
+    public final Then<S, E> thenEvents(E... expected) {
+      return expect("events", List.of(expected), run -> run.events);
+    }
+
+    /** Expects that an entity gets exactly these commands, in order. */
+    public Then<S, E> thenSends(String target, Object... commands) {
+      return expect(
+          "commands",
+          Stream.of(commands).map(command -> new Sent(target, command)).toList(),
+          run -> sent(run).filter(one -> one.target().equals(target)).toList());
+    }
+
+    /** Expects no command to any entity. */
+    public Then<S, E> thenSendsNothing() {
+      return expect("commands", List.of(), run -> sent(run).toList());
+    }
+
+    /** Expects this state at the end. */
+    public Then<S, E> thenState(S expected) {
+      return expect("state", expected, run -> run.state);
+    }
+
+    /** Expects that the process has ended. */
+    public Then<S, E> thenEnded() {
+      return expect("a process that has", "ended", run -> run.hasEnded ? "ended" : "one that runs");
+    }
+
+    private Stream<Sent> sent(Run<S, E> run) {
+      return run.sent.stream().skip(run.sentBefore);
+    }
+
+    private Then<S, E> expect(String what, Object expected, Function<Run<S, E>, Object> found) {
+      for (Run<S, E> run : runs) {
+        if (!Objects.equals(expected, found.apply(run))) {
+          throw run.failure(what + " " + expected, found.apply(run));
+        }
+      }
+      return this;
+    }
+  }
+}

@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static io.holdfast.eventstore.Blocking.await;
+
+import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.workflows.TimingWheel.Entry;
+import io.holdfast.workflows.TimingWheel.Page;
+import io.holdfast.workflows.TimingWheel.Ring;
+import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fires the deadlines of a {@link TimingWheel}. All that it remembers is a copy of the slots, so it
+ * may end at any moment, and several may run at once: they only repeat calls. After an exception,
+ * make a new one.
+ *
+ * <p>It looks at each slot once. Afterwards it must be told which slots have {@link #grown}, and
+ * makes no request until then, or until a deadline comes close. One thread calls {@link #turn},
+ * which blocks; the other methods are thread-safe.
+ */
+final class DeadlineRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadlineRunner.class);
+
+  static final int MAX_IN_FLIGHT = 256;
+
+  /** Under backpressure, entries are still read many at a time. */
+  private static final int MIN_ROOM = MAX_IN_FLIGHT / 8;
+
+  /** Reading this many entries in vain is cheaper than a further request. */
+  private static final int MAX_GAP = 20;
+
+  private static final long MIN_BACKOFF_MILLIS = 1_000;
+  private static final long MAX_BACKOFF_MILLIS = 300_000;
+  private static final long OVERDUE_MILLIS = 1_000;
+
+  private record Outcome(NearSlot slot, Entry entry, @Nullable Throwable failure) {}
+
+  private final TimingWheel wheel;
+  private final Function<DeadlineQueued, CompletionStage<?>> fire;
+  private final Runnable wake;
+  private final Map<String, NearSlot> near = new ConcurrentHashMap<>();
+  private final Map<String, FarSlot> far = new LinkedHashMap<>();
+  private final Set<String> grown = ConcurrentHashMap.newKeySet();
+  private final Queue<Outcome> outcomes = new ConcurrentLinkedQueue<>();
+  private int ringsSeen;
+  private int inFlight;
+
+  /**
+   * @param wake asks for a turn
+   */
+  DeadlineRunner(
+      TimingWheel wheel, Function<DeadlineQueued, CompletionStage<?>> fire, Runnable wake) {
+    this.wheel = wheel;
+    this.fire = fire;
+    this.wake = wake;
+  }
+
+  void grown(String slot) {
+    if (grown.add(slot)) {
+      wake.run();
+    }
+  }
+
+  DeadlineStatus status() {
+    long overdueBefore = wheel.nowMillis() - OVERDUE_MILLIS;
+    return near.values().stream()
+        .map(slot -> slot.count(overdueBefore))
+        .reduce(DeadlineStatus.NONE, DeadlineStatus::plus);
+  }
+
+  boolean isFiring() {
+    return inFlight > 0;
+  }
+
+  /**
+   * Does a bounded part of each kind of work, so that a large move delays no deadline for long.
+   * Returns whether there was any.
+   */
+  boolean turn() {
+    boolean worked = catchUp();
+    worked |= finish();
+    worked |= fireDue();
+    worked |= far.values().stream().anyMatch(FarSlot::move);
+    worked |= lookAtNextRing();
+    for (NearSlot slot : near.values()) {
+      slot.trim().ifPresent(before -> await(wheel.store().truncateStream(slot.streamId, before)));
+    }
+    return worked;
+  }
+
+  private boolean lookAtNextRing() {
+    if (ringsSeen == TimingWheel.RINGS.size()) {
+      return false;
+    }
+    Ring ring = TimingWheel.RINGS.get(ringsSeen++);
+    List<CompletionStage<StreamInfo>> slots =
+        IntStream.range(0, ring.slots())
+            .mapToObj(slot -> wheel.store().getStreamInfo(wheel.streamId(ring, slot)))
+            .toList();
+    for (CompletionStage<StreamInfo> slot : slots) {
+      StreamInfo stream = await(slot);
+      if (ring.isNear()) {
+        near.put(stream.streamId(), new NearSlot(stream));
+      } else {
+        far.put(stream.streamId(), new FarSlot(wheel, ring, stream));
+      }
+      if (stream.exists()) {
+        grown.add(stream.streamId());
+      }
+    }
+    return true;
+  }
+
+  /** Reads a page of each slot that has grown. A slot that is not known yet is looked at later. */
+  private boolean catchUp() {
+    List<String> slots = grown.stream().sorted().toList();
+    for (String id : slots) {
+      grown.remove(id);
+      NearSlot nearSlot = near.get(id);
+      FarSlot farSlot = far.get(id);
+      if (nearSlot != null ? catchUp(nearSlot) : farSlot != null && farSlot.catchUp()) {
+        grown.add(id);
+      }
+    }
+    return !slots.isEmpty();
+  }
+
+  private boolean catchUp(NearSlot slot) {
+    Page page = await(wheel.read(slot.streamId, slot.nextVersion(), Long.MAX_VALUE));
+    slot.add(page);
+    return page.readTo() < page.stream().version();
+  }
+
+  private boolean fireDue() {
+    boolean worked = false;
+    List<NearSlot> oldestFirst = new ArrayList<>(near.values());
+    oldestFirst.sort(Comparator.comparingLong(NearSlot::earliest));
+    for (NearSlot slot : oldestFirst) {
+      int room = MAX_IN_FLIGHT - inFlight;
+      List<Long> versions = room < MIN_ROOM ? List.of() : slot.take(wheel.nowMillis(), room);
+      if (!versions.isEmpty()) {
+        fireOrMove(slot, versions);
+        worked = true;
+      }
+    }
+    return worked;
+  }
+
+  private void fireOrMove(NearSlot slot, List<Long> versions) {
+    Map<Long, Entry> entries = read(slot, versions);
+    List<Entry> early = new ArrayList<>();
+    for (long version : versions) {
+      Entry entry = entries.get(version);
+      if (entry == null) {
+        slot.done(version);
+      } else if (entry.deadline().attemptMillis() > wheel.nowMillis()) {
+        early.add(entry);
+      } else {
+        inFlight++;
+        var unused =
+            Failures.caught(() -> fire.apply(entry.deadline()))
+                .whenComplete(
+                    (result, failure) -> {
+                      outcomes.add(new Outcome(slot, entry, failure));
+                      wake.run();
+                    });
+      }
+    }
+    await(wheel.add(early.stream().map(Entry::deadline).toList()));
+    early.forEach(entry -> slot.done(entry.version()));
+  }
+
+  /** Reads the entries with these versions, as ranges and at the same time. */
+  private Map<Long, Entry> read(NearSlot slot, List<Long> versions) {
+    record Range(long to, CompletionStage<Page> firstPage) {}
+    List<Range> ranges = new ArrayList<>();
+    long from = versions.get(0);
+    for (int i = 1; i <= versions.size(); i++) {
+      long to = versions.get(i - 1);
+      if (i == versions.size() || versions.get(i) - to > MAX_GAP) {
+        ranges.add(new Range(to, wheel.read(slot.streamId, from, to)));
+        from = i == versions.size() ? to : versions.get(i);
+      }
+    }
+    Map<Long, Entry> entries = new HashMap<>();
+    for (Range range : ranges) {
+      Page page = await(range.firstPage());
+      page.entries().forEach(entry -> entries.put(entry.version(), entry));
+      while (page.readTo() < Math.min(range.to(), page.stream().version())) {
+        page = await(wheel.read(slot.streamId, page.readTo() + 1, range.to()));
+        page.entries().forEach(entry -> entries.put(entry.version(), entry));
+      }
+    }
+    return entries;
+  }
+
+  /** A deadline that has failed goes back into the wheel, and so holds up no other. */
+  private boolean finish() {
+    List<Outcome> ended = new ArrayList<>();
+    List<DeadlineQueued> retries = new ArrayList<>();
+    for (Outcome outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
+      ended.add(outcome);
+      if (outcome.failure() != null) {
+        DeadlineQueued retry = retry(outcome.entry().deadline());
+        if (retries.isEmpty()) {
+          LOG.warn(
+              "A deadline of process '{}' in {} has failed {} times, and will be retried",
+              retry.processId(),
+              outcome.slot().streamId,
+              retry.failures(),
+              Failures.unwrap(outcome.failure()));
+        }
+        retries.add(retry);
+      }
+    }
+    await(wheel.add(retries));
+    ended.forEach(outcome -> outcome.slot().done(outcome.entry().version()));
+    inFlight -= ended.size();
+    return !ended.isEmpty();
+  }
+
+  private DeadlineQueued retry(DeadlineQueued failed) {
+    long backoff =
+        Math.min(MAX_BACKOFF_MILLIS, MIN_BACKOFF_MILLIS << Math.min(failed.failures(), 20));
+    return new DeadlineQueued(
+        failed.processId(),
+        failed.version(),
+        failed.dueMillis(),
+        Math.max(failed.dueMillis(), wheel.nowMillis() + backoff),
+        failed.failures() + 1);
+  }
+}

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static io.holdfast.eventstore.Blocking.await;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link DeadlineRunner} while this node has won the {@link Election}, and tells it from the
+ * feed which slots have grown. Thread-safe.
+ */
+final class DeadlineThread {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadlineThread.class);
+
+  /** The clock may jump, so it is looked at instead of waited for. This makes no request. */
+  private static final long LOOK_MILLIS = 50;
+
+  private static final long PAUSE_AFTER_FAILURE_MILLIS = 2_000;
+
+  /** The feed only waits if this node loses Cassandra, so the runner would not notice that. */
+  private static final long CHECK_MILLIS = 10_000;
+
+  final TimingWheel wheel;
+
+  private final ActorSystem<?> system;
+  private final String name;
+  private final Function<DeadlineQueued, CompletionStage<?>> fire;
+  private final Election election;
+  private final Thread thread;
+  private final Semaphore signals = new Semaphore(0);
+  private final Queue<CompletableFuture<Void>> idleWaiters = new ConcurrentLinkedQueue<>();
+  private final AtomicLong interruptions = new AtomicLong();
+  private volatile @Nullable DeadlineRunner runner;
+  private volatile boolean isStopped;
+
+  DeadlineThread(
+      ActorSystem<?> system,
+      EventStore store,
+      String name,
+      InstantSource clock,
+      Function<DeadlineQueued, CompletionStage<?>> fire) {
+    this.system = system;
+    this.name = name;
+    this.fire = fire;
+    this.wheel = new TimingWheel(name, store, clock, this::grown);
+    // Stores in memory have no path, and share no streams.
+    String storeId = store.config().isEmpty() ? UUID.randomUUID().toString() : store.config();
+    this.election = new Election(system, ProcessDecider.idOf(storeId, name), signals::release);
+    this.thread = new Thread(this::run, "holdfast-deadlines-" + name);
+    thread.setDaemon(true);
+  }
+
+  void start() {
+    election.open();
+    thread.start();
+  }
+
+  void stop() {
+    isStopped = true;
+    election.close();
+    signals.release();
+  }
+
+  DeadlineStatus status() {
+    DeadlineRunner present = runner;
+    DeadlineStatus own = new DeadlineStatus(0, 0, interruptions.get());
+    return present == null ? own : own.plus(present.status());
+  }
+
+  /** Completes after a turn of this node's runner that begins later, and finds nothing to do. */
+  CompletionStage<Void> idle() {
+    CompletableFuture<Void> idle = new CompletableFuture<>();
+    idleWaiters.add(idle);
+    signals.release();
+    return idle;
+  }
+
+  private void grown(String slot) {
+    DeadlineRunner present = runner;
+    if (present != null) {
+      present.grown(slot);
+    }
+  }
+
+  private void run() {
+    // A node that is no member yet knows no other candidate. If it stays unready, its runner says
+    // why.
+    await(wheel.store().ready().handle((ready, failure) -> true));
+    try {
+      election.stand();
+      while (!isStopped) {
+        if (election.isWon()) {
+          runUntilFailure();
+        } else {
+          signals.acquire();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      election.close();
+    }
+  }
+
+  private void runUntilFailure() throws InterruptedException {
+    SharedKillSwitch feedEnd = KillSwitches.shared(name);
+    try {
+      runWhileElected(feedEnd);
+      return;
+    } catch (RuntimeException | Error failure) {
+      if (isStopped) {
+        return;
+      }
+      interruptions.incrementAndGet();
+      LOG.warn(
+          "The deadlines of '{}' are interrupted; this node or another will go on", name, failure);
+    } finally {
+      runner = null;
+      feedEnd.shutdown();
+    }
+    election.withdraw();
+    TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
+    election.stand();
+  }
+
+  /** The feed begins before the runner looks at the slots, so no deadline falls between them. */
+  private void runWhileElected(SharedKillSwitch feedEnd) throws InterruptedException {
+    DeadlineRunner own = new DeadlineRunner(wheel, fire, signals::release);
+    runner = own;
+    FeedOffset now = await(wheel.store().findOffset(FeedOffset.now()));
+    CompletableFuture<Done> feed =
+        wheel
+            .store()
+            .subscribeAll(wheel.filter(), now)
+            .via(feedEnd.flow())
+            .runForeach(item -> own.grown(item.event().streamId()), system)
+            .toCompletableFuture();
+    CompletableFuture<?> check = completedFuture(now);
+    long checked = wheel.nowMillis();
+    while (!isStopped && election.isWon()) {
+      if (check.isDone()) {
+        await(check);
+        if (Math.abs(wheel.nowMillis() - checked) >= CHECK_MILLIS) {
+          checked = wheel.nowMillis();
+          check = wheel.store().ready().toCompletableFuture();
+        }
+      }
+      if (feed.isDone()) {
+        await(feed);
+        throw new IllegalStateException("the feed has ended");
+      }
+      signals.drainPermits();
+      List<CompletableFuture<Void>> waiters = List.copyOf(idleWaiters);
+      if (!own.turn()) {
+        if (!own.isFiring()) {
+          waiters.forEach(waiter -> waiter.complete(null));
+          idleWaiters.removeIf(CompletableFuture::isDone);
+        }
+        var unused = signals.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    }
+  }
+}

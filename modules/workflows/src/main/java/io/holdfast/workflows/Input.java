@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.decider.CommandRefusedException;
+
+/** Something to which a process reacts. Only tests need to make one; see {@link #event}. */
+public sealed interface Input {
+  /**
+   * An event of an entity.
+   *
+   * @param entityId the part of its stream's id after the {@code |}, or the whole id if it has none
+   */
+  record Event(String entityType, String entityId, Object payload) implements Input {
+    public Event {
+      requireNonNull(entityType, "entityType");
+      requireNonNull(entityId, "entityId");
+      requireNonNull(payload, "payload");
+    }
+  }
+
+  /** The time has come for a message that the process has {@linkplain Step#schedule scheduled}. */
+  record Deadline(Object payload) implements Input {
+    public Deadline {
+      requireNonNull(payload, "payload");
+    }
+  }
+
+  /**
+   * A decider has refused a command that the process has {@linkplain Step#send sent}.
+   *
+   * @param target the entity to which it was sent
+   */
+  record Refusal<C>(String target, C payload, CommandRefusedException reason) implements Input {
+    public Refusal {
+      requireNonNull(target, "target");
+      requireNonNull(payload, "payload");
+      requireNonNull(reason, "reason");
+    }
+  }
+
+  /** The event, the message of the deadline, or the refused command. */
+  Object payload();
+
+  /** An event of an entity, such as {@code event("Order", "17", paid)}. */
+  static Event event(String entityType, String entityId, Object payload) {
+    return new Event(entityType, entityId, payload);
+  }
+}

@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.feed.FeedOffset;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of one kind of process, as pure functions: which process an event belongs to, and what
+ * follows from its state and an input. The pattern is also known as a saga. {@link Workflows} runs
+ * it. Immutable: each method returns a new manager.
+ *
+ * <pre>{@code
+ * ProcessManager.named("Expiry")
+ *     .sends(Expire.class)
+ *     .on("Booking", Placed.class, (step, placed) ->
+ *         step.sendAfter(Duration.ofMinutes(15), step.processId(), new Expire()));
+ * }</pre>
+ *
+ * <p>The events of one stream come in order. Those of different streams, and deadlines, come in any
+ * order. A function may be called several times for one input, but only one result is stored. The
+ * functions must not block. If several fit an input, the one that was added first is used.
+ *
+ * @param <S> the type of the state, which must be immutable
+ * @param <E> the type of the process's own events
+ */
+public final class ProcessManager<S, E> {
+  /** Adds to a step what follows from an input, or returns the step as it is. */
+  @FunctionalInterface
+  public interface Reaction<S, E, T> {
+    Step<S, E> react(Step<S, E> step, T input);
+  }
+
+  private record Core<S, E>(
+      String name, S initialState, Class<E> eventType, BiFunction<S, E, S> evolve) {}
+
+  /**
+   * @param entityType empty unless the inputs are events
+   */
+  private record Rule<S, E>(
+      Class<?> kind,
+      String entityType,
+      Class<?> payloadType,
+      Function<Input.Event, @Nullable String> processId,
+      Reaction<S, E, Input> reaction) {
+    boolean fits(Input input) {
+      return kind.isInstance(input)
+          && payloadType.isInstance(input.payload())
+          && (!(input instanceof Input.Event event) || event.entityType().equals(entityType));
+    }
+  }
+
+  private final Core<S, E> core;
+  private final List<Rule<S, E>> rules;
+  private final List<Class<?>> commandTypes;
+  private final FeedOffset from;
+
+  private ProcessManager(
+      Core<S, E> core, List<Rule<S, E>> rules, List<Class<?>> commandTypes, FeedOffset from) {
+    this.core = core;
+    this.rules = rules;
+    this.commandTypes = commandTypes;
+    this.from = from;
+  }
+
+  /** A manager whose processes have no state and no events of their own. */
+  @SuppressWarnings("NullAway") // Void has no other value.
+  public static ProcessManager<Void, Void> named(String name) {
+    Core<Void, Void> core = new Core<>(checked(name), null, Void.class, (state, event) -> null);
+    return new ProcessManager<>(core, List.of(), List.of(), FeedOffset.beginning());
+  }
+
+  /**
+   * A manager whose processes have a state.
+   *
+   * @param name 1–100 characters without a {@code |}. The process {@code 17} has the stream {@code
+   *     NAME.process|17}, so the name must not change later
+   * @param evolve the state after one of the process's own events
+   */
+  public static <S, E> ProcessManager<S, E> named(
+      String name, S initialState, Class<E> eventType, BiFunction<S, E, S> evolve) {
+    Core<S, E> core =
+        new Core<>(
+            checked(name),
+            requireNonNull(initialState, "initialState"),
+            requireNonNull(eventType, "eventType"),
+            requireNonNull(evolve, "evolve"));
+    return new ProcessManager<>(core, List.of(), List.of(), FeedOffset.beginning());
+  }
+
+  private static String checked(String name) {
+    return Requirements.name("the name of a process", name);
+  }
+
+  /**
+   * Declares classes of the commands that the processes send, or sealed interfaces of them.
+   * Commands are stored until they are sent, so the store's serializer must know these classes.
+   */
+  public ProcessManager<S, E> sends(Class<?>... types) {
+    return new ProcessManager<>(
+        core, rules, Stream.concat(commandTypes.stream(), List.of(types).stream()).toList(), from);
+  }
+
+  /**
+   * Sets where the manager begins at its first start on any node, such as {@link FeedOffset#now}.
+   * By default, it gets all events that the store already has.
+   */
+  public ProcessManager<S, E> from(FeedOffset offset) {
+    return new ProcessManager<>(core, rules, commandTypes, requireNonNull(offset, "offset"));
+  }
+
+  /**
+   * Reacts to events of one type of entities. Each entity has a process with its own id.
+   *
+   * @param entityType {@code Order} for the streams {@code Order|17}. Streams without a {@code |},
+   *     such as {@code Order-17}, count, too; the id of their entity is the whole id of the stream
+   */
+  public <T> ProcessManager<S, E> on(String entityType, Class<T> type, Reaction<S, E, T> reaction) {
+    return onEvent(entityType, type, Input.Event::entityId, reaction);
+  }
+
+  /**
+   * Reacts to events that name their process.
+   *
+   * @param processId returns an id without a {@code |}; {@code null} if the event belongs to no
+   *     process. Ids are never erased, so they must not be personal
+   */
+  public <T> ProcessManager<S, E> on(
+      String entityType,
+      Class<T> type,
+      Function<T, @Nullable String> processId,
+      Reaction<S, E, T> reaction) {
+    requireNonNull(processId, "processId");
+    return onEvent(
+        entityType, type, event -> processId.apply(type.cast(event.payload())), reaction);
+  }
+
+  private <T> ProcessManager<S, E> onEvent(
+      String entityType,
+      Class<T> type,
+      Function<Input.Event, @Nullable String> processId,
+      Reaction<S, E, T> reaction) {
+    Requirements.name("the entity type", entityType);
+    return with(
+        new Rule<>(Input.Event.class, entityType, type, processId, ofPayload(type, reaction)));
+  }
+
+  /**
+   * Reacts to messages that a process has {@linkplain Step#schedule scheduled}. The store's
+   * serializer must know their classes.
+   */
+  public <T> ProcessManager<S, E> onDeadline(Class<T> type, Reaction<S, E, T> reaction) {
+    return with(
+        new Rule<>(Input.Deadline.class, "", type, event -> null, ofPayload(type, reaction)));
+  }
+
+  /**
+   * Reacts if a decider throws a {@link CommandRefusedException} for a command that a process has
+   * {@linkplain Step#send sent}, or if the command's stream is closed. Use it to compensate: a
+   * command is either accepted or refused, and never both. Without this method, a refusal is
+   * dropped.
+   */
+  @SuppressWarnings("unchecked") // The rule fits only refusals of this type.
+  public <C> ProcessManager<S, E> onRefused(
+      Class<C> type, Reaction<S, E, Input.Refusal<C>> reaction) {
+    requireNonNull(type, "type");
+    requireNonNull(reaction, "reaction");
+    Reaction<S, E, Input> typed = (step, input) -> reaction.react(step, (Input.Refusal<C>) input);
+    return with(new Rule<>(Input.Refusal.class, "", type, event -> null, typed));
+  }
+
+  private <T> Reaction<S, E, Input> ofPayload(Class<T> type, Reaction<S, E, T> reaction) {
+    requireNonNull(type, "type");
+    requireNonNull(reaction, "reaction");
+    return (step, input) -> reaction.react(step, type.cast(input.payload()));
+  }
+
+  private ProcessManager<S, E> with(Rule<S, E> rule) {
+    return new ProcessManager<>(
+        core, Stream.concat(rules.stream(), Stream.of(rule)).toList(), commandTypes, from);
+  }
+
+  /** The name, which is part of the ids of its streams. */
+  public String name() {
+    return core.name();
+  }
+
+  /** The types that the processes store, and that the store's serializer must therefore know. */
+  public Set<Class<?>> storedTypes() {
+    Set<Class<?>> types = new LinkedHashSet<>(List.of(WorkflowEvent.class, core.eventType()));
+    types.addAll(commandTypes);
+    rulesFor(Input.Deadline.class).forEach(rule -> types.add(rule.payloadType()));
+    types.remove(Void.class);
+    return types;
+  }
+
+  /** The state of a process without events. */
+  public S initialState() {
+    return core.initialState();
+  }
+
+  /** The state after one of the process's own events. */
+  public S evolve(S state, E event) {
+    return core.evolve().apply(state, event);
+  }
+
+  /** The process that an event belongs to; empty if no function reacts to it. */
+  public Optional<String> processIdOf(Input.Event event) {
+    return ruleFor(event).map(rule -> rule.processId().apply(event));
+  }
+
+  /** The step that follows from an input. Stores nothing. */
+  public Step<S, E> react(String processId, S state, Input input, Instant time) {
+    String sourceId =
+        input instanceof Input.Event event
+            ? event.entityId()
+            : input instanceof Input.Refusal<?> refusal ? refusal.target() : processId;
+    Step<S, E> step = new Step<>(new Step.Start<>(this, processId, sourceId, time, state));
+    Optional<Rule<S, E>> rule = ruleFor(input);
+    return rule.isEmpty()
+        ? step
+        : requireNonNull(
+            rule.get().reaction().react(step, input),
+            "a function of the process returned null; return the step");
+  }
+
+  private Optional<Rule<S, E>> ruleFor(Input input) {
+    return rules.stream().filter(rule -> rule.fits(input)).findFirst();
+  }
+
+  private Stream<Rule<S, E>> rulesFor(Class<?> kind) {
+    return rules.stream().filter(rule -> rule.kind().equals(kind));
+  }
+
+  FeedOffset from() {
+    return from;
+  }
+
+  Class<E> eventType() {
+    return core.eventType();
+  }
+
+  List<Class<?>> commandTypes() {
+    return commandTypes;
+  }
+
+  List<String> entityTypes() {
+    return rulesFor(Input.Event.class).map(Rule::entityType).distinct().toList();
+  }
+
+  boolean isMessage(Object payload) {
+    return isCommand(payload) || ruleFor(new Input.Deadline(payload)).isPresent();
+  }
+
+  private boolean isCommand(Object payload) {
+    return commandTypes.stream().anyMatch(type -> type.isInstance(payload));
+  }
+
+  void requireCommand(Object command) {
+    if (!isCommand(command)) {
+      throw undeclared("sends", command, "sends");
+    }
+  }
+
+  void requireDeadline(Object message) {
+    if (ruleFor(new Input.Deadline(message)).isEmpty()) {
+      throw undeclared("schedules", message, "onDeadline");
+    }
+  }
+
+  private IllegalArgumentException undeclared(String verb, Object message, String method) {
+    return new IllegalArgumentException(
+        "process '%s' %s a %s, which it has not declared; name this class in ProcessManager.%s"
+            .formatted(name(), verb, message.getClass().getName(), method));
+  }
+}

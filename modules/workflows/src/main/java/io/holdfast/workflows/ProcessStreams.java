@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.StreamClosedException;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.eventstore.decider.CommandResult;
+import io.holdfast.eventstore.decider.CommandService;
+import io.holdfast.eventstore.decider.Commands;
+import io.holdfast.workflows.ProcessDecider.Accept;
+import io.holdfast.workflows.ProcessDecider.AnsweredException;
+import io.holdfast.workflows.ProcessDecider.Take;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandQueued;
+import io.holdfast.workflows.WorkflowEvent.ProcessDeadlineSet;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The streams of one manager's processes. It gives them inputs, and delivers their messages. Each
+ * call may be repeated at any time, also by several nodes at once. Thread-safe.
+ *
+ * <p>A command id is not enough for this, because a command that is refused or has no events leaves
+ * no trace in its target. A node that was frozen could send it again after later commands, or after
+ * the process has compensated, and now with an effect. So each outcome is decided in the stream of
+ * the process: a command is accepted in a transaction with that stream, which refuses if it has an
+ * answer already. Only timed commands, which have no order and no answer, go without one.
+ */
+final class ProcessStreams {
+  private static final List<String> TRACE_ENTRIES = List.of("traceparent", "tracestate");
+
+  private final ProcessManager<?, ?> manager;
+  private final Targets targets;
+  private final InstantSource clock;
+  private final TypedStreams<Object> streams;
+  private final CommandService<ProcessDecider.Call, ?, Object> service;
+
+  /** The last transaction of each target that has one in flight. */
+  private final Map<String, CompletableFuture<?>> lastSent = new ConcurrentHashMap<>();
+
+  /**
+   * @throws IllegalArgumentException if a command of the manager could not be sent
+   */
+  ProcessStreams(
+      ProcessManager<?, ?> manager, EventStore store, Targets targets, InstantSource clock) {
+    this.manager = manager;
+    this.targets = targets;
+    this.clock = clock;
+    this.streams = store.streams(manager.name() + ".process", Object.class);
+    this.service = CommandService.of(streams, new ProcessDecider<>(manager, targets));
+    for (Class<?> type : manager.commandTypes()) {
+      // Throws if the two cannot share a transaction. Nothing is sent.
+      var unused =
+          service.command("any", new Accept("")).and(targets.serviceFor(type).command("any", type));
+    }
+  }
+
+  TypedStreams<Object> streams() {
+    return streams;
+  }
+
+  /** Gives an event to its process, if it has one. */
+  CompletionStage<?> take(StreamDomainEvent<?> event, Input.Event input) {
+    String id = ProcessDecider.idOf(event.streamId(), event.version(), event.id());
+    Optional<String> processId = manager.processIdOf(input);
+    return processId.isEmpty()
+        ? completedFuture(event)
+        : take(new Take(processId.get(), id, input, event.recordedAt()), following(event));
+  }
+
+  private CompletionStage<?> take(Take take, EventMetadata metadata) {
+    return unlessClosed(service.handleOnce(take.processId(), "input-" + take.id(), take, metadata));
+  }
+
+  /**
+   * Delivers a message, unless it is erased or deleted.
+   *
+   * @param version of the event after the message
+   */
+  CompletionStage<?> deliver(String processId, long version) {
+    ReadStreamOptions both = ReadStreamOptions.all().fromVersion(version - 1).toVersion(version);
+    return read(streams.streamId(processId), both).thenCompose(read -> deliver(processId, read));
+  }
+
+  /** A page may end after a large message. */
+  private CompletionStage<List<StreamDomainEvent<?>>> read(String id, ReadStreamOptions range) {
+    return streams
+        .store()
+        .readStream(id, range)
+        .thenCompose(
+            page ->
+                page.continueFrom().isEmpty()
+                    ? completedFuture(page.events())
+                    : read(id, range.fromVersion(page.continueFrom().getAsLong()))
+                        .thenApply(
+                            rest -> Stream.concat(page.events().stream(), rest.stream()).toList()));
+  }
+
+  private CompletionStage<?> deliver(String processId, List<StreamDomainEvent<?>> read) {
+    if (read.size() < 2 || read.get(0).payload() instanceof ErasedPayload) {
+      return completedFuture(read);
+    } else if (read.size() > 2) {
+      throw new IllegalStateException(
+          "an upcaster has split message %s of stream '%s' into %s parts; a message must stay one, so convert or drop it"
+              .formatted(read.get(0).version(), read.get(0).streamId(), read.size() - 1));
+    }
+    StreamDomainEvent<?> message = read.get(0);
+    CompletionStage<?> delivered =
+        read.get(1).payload() instanceof ProcessDeadlineSet deadline
+            ? fire(processId, deadline, message.payload(), following(message))
+            : send(
+                processId,
+                read.get(1).payloadAs(ProcessCommandQueued.class),
+                message.payload(),
+                following(message));
+    return message.subject() == null ? delivered : Failures.withheld(delivered);
+  }
+
+  private CompletionStage<?> fire(
+      String processId, ProcessDeadlineSet deadline, Object message, EventMetadata metadata) {
+    if (!deadline.target().isEmpty()) {
+      return unlessClosed(
+          targets
+              .serviceFor(message.getClass())
+              .tryHandleOnce(deadline.target(), deadline.id(), message, metadata));
+    }
+    manager.requireDeadline(message);
+    Instant due = Instant.ofEpochMilli(deadline.dueMillis());
+    return take(new Take(processId, deadline.id(), new Input.Deadline(message), due), metadata);
+  }
+
+  /** A closed stream refuses everything for ever, so a retry would be of no use. */
+  private static CompletionStage<?> unlessClosed(CompletionStage<?> call) {
+    return Failures.caught(() -> call)
+        .exceptionallyCompose(
+            failure ->
+                Failures.unwrap(failure) instanceof StreamClosedException closed
+                    ? completedFuture(closed)
+                    : failedFuture(failure));
+  }
+
+  private CompletionStage<?> send(
+      String processId, ProcessCommandQueued queued, Object command, EventMetadata metadata) {
+    Commands both =
+        service
+            .command(processId, new Accept(queued.id()))
+            .and(targets.serviceFor(command.getClass()).command(queued.target(), command))
+            .withId(queued.id())
+            .withMetadata(metadata);
+    return inTurn(queued.target(), () -> refusalOf(both, streams.streamId(processId)))
+        .thenCompose(
+            reason -> {
+              if (reason.isEmpty() || reason.get() instanceof AnsweredException) {
+                return completedFuture(reason);
+              }
+              Input refusal = new Input.Refusal<>(queued.target(), command, reason.get());
+              return Failures.caught(
+                  () -> take(new Take(processId, queued.id(), refusal, clock.instant()), metadata));
+            });
+  }
+
+  private static CompletionStage<Optional<CommandRefusedException>> refusalOf(
+      Commands both, String processStream) {
+    return both.tryHandle()
+        .thenApply(
+            result ->
+                result instanceof CommandResult.Refused<?> refused
+                    ? Optional.of(refused.reason())
+                    : Optional.<CommandRefusedException>empty())
+        .exceptionallyCompose(
+            failure ->
+                Failures.unwrap(failure) instanceof StreamClosedException closed
+                        && !closed.streamId().equals(processStream)
+                    ? completedFuture(
+                        Optional.of(
+                            new CommandRefusedException(String.valueOf(closed.getMessage()))))
+                    : failedFuture(failure));
+  }
+
+  /** Transactions pass no queue, so those of many processes with one target would only compete. */
+  private <T> CompletionStage<T> inTurn(String target, Supplier<CompletionStage<T>> transaction) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    CompletableFuture<?> before = lastSent.put(target, ended);
+    CompletableFuture<?> turn = before == null ? completedFuture(target) : before;
+    return turn.thenCompose(free -> transaction.get())
+        .whenComplete(
+            (result, failure) -> {
+              lastSent.remove(target, ended);
+              ended.complete(null);
+            });
+  }
+
+  /** Continues the conversation and the trace of an event. */
+  private static EventMetadata following(StreamDomainEvent<?> cause) {
+    EventMetadata metadata = EventMetadata.causedBy(cause);
+    for (String name : TRACE_ENTRIES) {
+      Object value = cause.metadata().entries().get(name);
+      metadata = value == null ? metadata : metadata.with(name, value);
+    }
+    return metadata;
+  }
+}

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * The waiting deadlines of one manager, in a fixed set of streams. It is a hierarchical timing
+ * wheel (Varghese and Lauck, 1987) whose slots are streams. Thread-safe.
+ *
+ * <p>The <em>near</em> ring has a slot for each of the next minutes. Each <em>far</em> ring has
+ * wider slots than the one before. A deadline in three days begins in a slot for 2.4 days. When the
+ * first deadline of that slot comes close, all move to slots for 4.8 hours, then to slots for 24
+ * minutes, and then to the near ring. Slots are truncated and used again, so their number never
+ * grows.
+ *
+ * <p>There is no cursor, and a slot stands for no time: each deadline has its own time, and is
+ * right in any slot. So a wrong clock only costs moves. One invariant keeps deadlines: <b>a slot is
+ * truncated only behind deadlines that have fired, or are stored again at a later place.</b>
+ */
+final class TimingWheel {
+  /** A deadline in a slot. */
+  record Entry(long version, DeadlineQueued deadline) {}
+
+  /**
+   * Part of a slot.
+   *
+   * @param readTo the page has all entries of its range up to this version that are still stored
+   */
+  record Page(List<Entry> entries, long readTo, StreamInfo stream) {}
+
+  /** The ids of stored streams have the numbers of rings and slots: never remove one. */
+  record Ring(int number, int slots, long widthMillis) {
+    boolean isNear() {
+      return number == 0;
+    }
+
+    boolean reaches(long timeMillis, long nowMillis) {
+      return timeMillis - nowMillis < (slots - 1) * widthMillis;
+    }
+
+    /**
+     * How long before its first deadline a far slot is emptied. The next lower ring reaches the
+     * slot's width and this time.
+     */
+    long leadMillis() {
+      return widthMillis / 8;
+    }
+  }
+
+  static final int PAGE = 1_000;
+  private static final int MAX_BATCH = 500;
+  private static final long MINUTE = 60_000;
+  static final Ring NEAR = new Ring(0, 32, MINUTE);
+  static final List<Ring> RINGS =
+      List.of(
+          NEAR,
+          new Ring(1, 16, 24 * MINUTE),
+          new Ring(2, 16, 12 * 24 * MINUTE),
+          new Ring(3, 16, 12 * 12 * 24 * MINUTE),
+          new Ring(4, 16, 12 * 12 * 12 * 24 * MINUTE));
+
+  private final TypedStreams<DeadlineQueued> slots;
+  private final InstantSource clock;
+  private final Consumer<String> grown;
+
+  /**
+   * @param grown gets the stream of each slot to which this node has added
+   */
+  TimingWheel(String name, EventStore store, InstantSource clock, Consumer<String> grown) {
+    this.slots = store.streams(name + ".deadlines", DeadlineQueued.class);
+    this.clock = clock;
+    this.grown = grown;
+  }
+
+  EventStore store() {
+    return slots.store();
+  }
+
+  FeedFilter filter() {
+    return slots.filter();
+  }
+
+  long nowMillis() {
+    return clock.millis();
+  }
+
+  String streamId(Ring ring, long slot) {
+    return slots.streamId(ring.number() + "-" + slot);
+  }
+
+  /** Stores deadlines in the slots that fit them now. After a failure, some may be stored. */
+  CompletionStage<Void> add(List<DeadlineQueued> deadlines) {
+    long now = nowMillis();
+    Map<String, List<NewEvent<?>>> bySlot = new TreeMap<>();
+    for (DeadlineQueued given : deadlines) {
+      DeadlineQueued deadline = withoutStaleBackoff(given, now);
+      long time = deadline.attemptMillis();
+      Ring ring =
+          RINGS.stream()
+              .filter(each -> each.reaches(time, now))
+              .findFirst()
+              .orElse(RINGS.get(RINGS.size() - 1));
+      String slot = streamId(ring, Math.floorMod(time / ring.widthMillis(), ring.slots()));
+      bySlot.computeIfAbsent(slot, id -> new ArrayList<>()).add(NewEvent.of(deadline));
+    }
+    return CompletableFuture.allOf(
+        bySlot.entrySet().stream()
+            .map(slot -> append(slot.getKey(), slot.getValue()).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** The limits of a batch depend on settings, so one that is rejected goes in two halves. */
+  private CompletionStage<Void> append(String slot, List<NewEvent<?>> events) {
+    if (events.size() > MAX_BATCH) {
+      return appendHalves(slot, events);
+    }
+    return store()
+        .appendBatch(AppendBatchInput.of(slot, events))
+        .thenRun(() -> grown.accept(slot))
+        .exceptionallyCompose(
+            failure ->
+                Failures.unwrap(failure) instanceof RejectedException && events.size() > 1
+                    ? appendHalves(slot, events)
+                    : failedFuture(failure));
+  }
+
+  private CompletionStage<Void> appendHalves(String slot, List<NewEvent<?>> events) {
+    int half = events.size() / 2;
+    return append(slot, events.subList(0, half))
+        .thenCompose(done -> append(slot, events.subList(half, events.size())));
+  }
+
+  /** No backoff is that long, so a clock was ahead when it was set. */
+  private static DeadlineQueued withoutStaleBackoff(DeadlineQueued deadline, long nowMillis) {
+    long due = deadline.dueMillis();
+    return NEAR.reaches(deadline.attemptMillis(), nowMillis)
+        ? deadline
+        : new DeadlineQueued(
+            deadline.processId(), deadline.version(), due, due, deadline.failures());
+  }
+
+  /** Reads the beginning of a range of versions. */
+  CompletionStage<Page> read(String slot, long from, long to) {
+    return store()
+        .readStream(slot, ReadStreamOptions.all().fromVersion(from).toVersion(to).limit(PAGE))
+        .thenApply(
+            page ->
+                new Page(
+                    page.events().stream()
+                        .map(event -> new Entry(event.version(), slots.typed(event).payload()))
+                        .toList(),
+                    page.continueFrom().orElse(Math.min(to, page.currentVersion()) + 1) - 1,
+                    page.stream()));
+  }
+}

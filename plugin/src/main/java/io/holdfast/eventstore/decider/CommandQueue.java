@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.eventstore.decider;
+
+import io.holdfast.eventstore.OverloadedException;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of one service, by stream. A stream has one {@link Group} in flight. Commands that
+ * arrive meanwhile wait, and are the next group. Thread-safe.
+ *
+ * <p>Queues on other nodes compete for the same streams. A queue that is never idle would starve
+ * them, because it always has the newest state. So a busy queue asks for the {@link StreamLock},
+ * and asks again after a few groups. A single caller looks idle between its commands, so the queue
+ * also asks after a few events.
+ */
+final class CommandQueue<S> {
+  static final int MAX_WAITING = 10_000;
+  private static final int MAX_GROUP = 1_000;
+  private static final int GROUPS_WITH_LOCK = 8;
+
+  /** A rival needs the time of two appends for an attempt, and has ten attempts. */
+  private static final int EVENTS_WITHOUT_LOCK = 8;
+
+  /** A command, and how its stream begins a group. */
+  private final class Entry {
+    final Command<S> command;
+    final Supplier<Scope<S>> begin;
+    boolean hasTimer;
+    boolean isLate;
+
+    Entry(Command<S> command, Supplier<Scope<S>> begin) {
+      this.command = command;
+      this.begin = begin;
+    }
+  }
+
+  /** Guards itself, and the waiting commands of all lines. */
+  private final Map<String, Line> lines = new HashMap<>();
+
+  void submit(String streamId, Command<S> command, Supplier<Scope<S>> begin) {
+    Entry entry = new Entry(command, begin);
+    Runnable start;
+    synchronized (lines) {
+      Line line = lines.get(streamId);
+      if (line == null) {
+        Line opened = new Line(streamId, new StreamLock(streamId, command.view()));
+        lines.put(streamId, opened);
+        start = () -> opened.run(List.of(entry));
+      } else {
+        start = line.offer(entry);
+      }
+    }
+    start.run();
+  }
+
+  /** The commands of one stream. It exists while there are some. */
+  private final class Line {
+    private final String streamId;
+    private final StreamLock lock;
+    private final Deque<Entry> waiting = new ArrayDeque<>();
+    private volatile @Nullable Group<S> running;
+    private int groupsWithLock;
+
+    Line(String streamId, StreamLock lock) {
+      this.streamId = streamId;
+      this.lock = lock;
+    }
+
+    /** Returns what the caller must do without the monitor. */
+    Runnable offer(Entry entry) {
+      Group<S> group = running;
+      if (group != null && group.isCalling()) {
+        // A decider that waits for this command would otherwise wait for itself.
+        return () -> Handling.alone(entry.command, entry.begin);
+      } else if (waiting.size() >= MAX_WAITING) {
+        String message =
+            String.format(
+                Locale.ROOT,
+                "%,d commands wait for stream '%s' on this node, which is the limit; retry with backoff, or keep fewer commands in flight",
+                MAX_WAITING,
+                streamId);
+        return () -> entry.command.reply().fail(new OverloadedException(streamId, message));
+      }
+      waiting.add(entry);
+      return () -> limitWait(entry);
+    }
+
+    private void limitWait(Entry entry) {
+      synchronized (lines) {
+        if (entry.hasTimer) {
+          return;
+        }
+        entry.hasTimer = true;
+      }
+      var unused =
+          Stages.unlessDone(
+              entry.command.reply().stage(),
+              entry.command.view().timeout(),
+              () -> expire(entry),
+              SharedThreads.workers());
+    }
+
+    /** A command of the running group expires only if it returns undecided. */
+    private void expire(Entry entry) {
+      synchronized (lines) {
+        entry.isLate = true;
+        if (!waiting.remove(entry)) {
+          return;
+        }
+      }
+      Duration timeout = entry.command.view().timeout();
+      String message =
+          String.format(
+              Locale.ROOT,
+              "a command has waited %,d ms behind others to stream '%s', which is its timeout; nothing was stored, try again",
+              timeout.toMillis(),
+              streamId);
+      entry.command.reply().fail(new UnavailableException(streamId, message));
+    }
+
+    void run(List<Entry> entries) {
+      List<Command<S>> commands = entries.stream().map(entry -> entry.command).toList();
+      Group<S> group;
+      try {
+        group = new Group<>(entries.get(0).begin.get(), commands);
+      } catch (Throwable thrown) {
+        ended(entries, Group.failed(commands, thrown), false);
+        return;
+      }
+      running = group;
+      Folding<?, ?> stream = group.scope.streams().values().iterator().next();
+      new Handling<>(
+              group,
+              Map.of(streamId, lock),
+              end -> ended(entries, end, stream.hasAppendedMultipleOf(EVENTS_WITHOUT_LOCK)))
+          .start();
+    }
+
+    private void ended(List<Entry> entries, Group.End<S> end, boolean hasManyEvents) {
+      running = null;
+      List<Entry> returned = undecided(entries, end.undecided());
+      List<Entry> late;
+      boolean isBusy;
+      synchronized (lines) {
+        for (int i = returned.size() - 1; i >= 0; i--) {
+          waiting.addFirst(returned.get(i));
+        }
+        late = returned.stream().filter(entry -> entry.isLate).toList();
+        isBusy = entries.size() > 1 || !waiting.isEmpty();
+      }
+      late.forEach(this::expire);
+      returned.forEach(this::limitWait);
+      CompletableFuture<Void> turn = CompletableFuture.completedFuture(null);
+      if (lock.isHeld()
+          ? ++groupsWithLock >= GROUPS_WITH_LOCK || lock.endsSoon()
+          : isBusy || hasManyEvents) {
+        groupsWithLock = 0;
+        turn = lock.acquire().toCompletableFuture();
+      }
+      boolean isClosed = !isBusy && turn.isDone() && close();
+      // The replies come first, so that their callers' next commands are in the next group.
+      end.replies().forEach(Runnable::run);
+      if (!isClosed) {
+        var unused = turn.thenRunAsync(this::next, SharedThreads.workers());
+      }
+    }
+
+    /** Both lists have the same order. */
+    @SuppressWarnings("ReferenceEquality")
+    private List<Entry> undecided(List<Entry> entries, List<Command<S>> commands) {
+      List<Entry> found = new ArrayList<>();
+      for (Entry entry : entries) {
+        if (found.size() < commands.size() && entry.command == commands.get(found.size())) {
+          found.add(entry);
+        }
+      }
+      return found;
+    }
+
+    /** Ends this line, unless commands wait. */
+    private boolean close() {
+      synchronized (lines) {
+        if (!waiting.isEmpty()) {
+          return false;
+        }
+        lines.remove(streamId);
+      }
+      lock.release();
+      return true;
+    }
+
+    private void next() {
+      List<Entry> entries = new ArrayList<>();
+      while (entries.isEmpty()) {
+        if (close()) {
+          return;
+        }
+        synchronized (lines) {
+          Iterator<Entry> each = waiting.iterator();
+          while (each.hasNext() && entries.size() < MAX_GROUP) {
+            Entry entry = each.next();
+            if (entries.isEmpty() || entry.command.fits(entries.get(0).command)) {
+              entries.add(entry);
+              each.remove();
+            }
+          }
+        }
+      }
+      run(entries);
+    }
+  }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.eventstore.decider;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.AppendBatchResult;
+import io.holdfast.eventstore.ConcurrencyException;
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.internal.eventstore.StreamPages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/** Reads what commands with ids have stored in one stream. */
+record EarlierCalls(EventStore store, String streamId) {
+  /** The ids of a state, with those that its snapshot lacks. */
+  CompletionStage<CommandIds> allIds(FoldedState<?> state) {
+    CommandIds known = state.commandIds();
+    long from = Math.max(Math.max(1, state.firstVersion()), state.version() - CommandIds.WINDOW);
+    return known.from() <= from
+        ? completedFuture(known)
+        : fold(from, known.from() - 1, new CommandIds(from, List.of()), CommandIds::after)
+            .thenApply(older -> older.followedBy(known));
+  }
+
+  /** The events with a command's tag. */
+  CompletionStage<List<StreamDomainEvent<?>>> find(CommandIds ids, String tag) {
+    LongSummaryStatistics versions = ids.candidates(tag);
+    if (versions.getCount() == 0) {
+      return completedFuture(List.of());
+    }
+    return fold(
+        versions.getMin(),
+        versions.getMax(),
+        new ArrayList<>(),
+        (found, page) -> {
+          page.stream().filter(event -> event.tags().contains(tag)).forEach(found::add);
+          return found;
+        });
+  }
+
+  /**
+   * What a repeat gets for the events of its first call. Erased ones are left out.
+   *
+   * @throws ConcurrencyException if they are those of a command to other streams
+   */
+  static AppendBatchResult result(
+      List<StreamDomainEvent<?>> events, String tag, Set<String> streamIds) {
+    StreamDomainEvent<?> last = events.get(events.size() - 1);
+    if (!CommandIds.hasStreams(last, tag, streamIds)) {
+      throw new ConcurrencyException(
+          last.streamId(),
+          ExpectedVersion.any(),
+          last.version(),
+          "event %s has the tag '%s' of a command to other streams than %s; give each command its own id"
+              .formatted(last.version(), tag, streamIds));
+    }
+    return new AppendBatchResult(
+        events.stream().filter(event -> !(event.payload() instanceof ErasedPayload)).toList(),
+        last.version());
+  }
+
+  private <T> CompletionStage<T> fold(
+      long from, long to, T before, BiFunction<T, List<StreamDomainEvent<?>>, T> next) {
+    ReadStreamOptions range =
+        ReadStreamOptions.all().fromVersion(from).toVersion(to).limit(Folding.PAGE_EVENTS);
+    return store
+        .readStream(streamId, range, StreamPages.PAGE_BYTES)
+        .thenCompose(
+            page -> {
+              T after = next.apply(before, page.events());
+              return page.continueFrom().isPresent()
+                  ? fold(page.continueFrom().getAsLong(), to, after, next)
+                  : completedFuture(after);
+            });
+  }
+}

@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.eventstore.decider;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.AppendBatchResult;
+import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.NewEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.StoreView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands that are decided in order, each on the state that the earlier ones have left, and whose
+ * events are one append. A transaction is a group of one command.
+ *
+ * <p>All decisions rest on the state before the group, and on each other. So none counts before the
+ * append is stored, not even a refusal. If the append fails, so do the commands that have events in
+ * it. The others stay undecided, as do those for which the group has no room.
+ */
+final class Group<S> {
+  /**
+   * How a group has ended.
+   *
+   * @param replies complete the callers' stages
+   */
+  record End<S>(List<Runnable> replies, List<Command<S>> undecided) {}
+
+  /**
+   * The decision on one command.
+   *
+   * @param events its new events by stream id; no list is empty
+   * @param results by stream id: the events of an earlier call, or none and the version
+   * @param ending passes on what the decider has thrown; {@code null} if it has not
+   */
+  private record Step<S>(
+      Command<S> command,
+      Map<String, List<NewEvent<?>>> events,
+      Map<String, AppendBatchResult> results,
+      Supplier<S> state,
+      @Nullable Runnable ending) {}
+
+  final Scope<S> scope;
+  private final List<Command<S>> commands;
+
+  /** For the first commands. */
+  private final List<Step<S>> steps = new ArrayList<>();
+
+  private int maxSteps;
+
+  /** Runs the application's functions now. */
+  private volatile @Nullable Thread deciding;
+
+  Group(Scope<S> scope, List<Command<S>> commands) {
+    this.scope = scope;
+    this.commands = commands;
+    this.maxSteps = commands.size();
+  }
+
+  Command<S> first() {
+    return commands.get(0);
+  }
+
+  /** Whether the caller is one of this group's deciders. */
+  boolean isCalling() {
+    return Thread.currentThread().equals(deciding);
+  }
+
+  List<String> tags() {
+    return commands.stream().map(Command::tag).filter(Objects::nonNull).distinct().toList();
+  }
+
+  /** Decides the commands anew. Returns whether there are events to append. */
+  boolean decide() {
+    steps.clear();
+    scope.streams().values().forEach(Folding::dropDecisions);
+    Set<String> tags = new HashSet<>();
+    deciding = Thread.currentThread();
+    try {
+      for (Command<S> command : commands.subList(0, maxSteps)) {
+        // The next group finds the events for a repeat.
+        if (tags.contains(command.tag())
+            || !(steps.isEmpty() || scope.streams().values().stream().allMatch(Folding::goesOn))) {
+          break;
+        }
+        Step<S> step = decide(command);
+        steps.add(step);
+        if (command.tag() != null && !step.events().isEmpty()) {
+          tags.add(command.tag());
+        }
+      }
+    } finally {
+      deciding = null;
+    }
+    return writers() > 0;
+  }
+
+  private Step<S> decide(Command<S> command) {
+    Map<String, AppendBatchResult> results = new HashMap<>();
+    Map<String, ? extends List<?>> decided;
+    try {
+      decided = isRepeat(command, results) ? Map.of() : scope.shown().to(command.decision());
+    } catch (Throwable thrown) {
+      return ended(command, () -> command.reply().refuse(thrown));
+    }
+    try {
+      return new Step<>(command, newEvents(command, decided), results, scope.mark().get(), null);
+    } catch (Throwable thrown) {
+      return ended(command, () -> command.reply().fail(thrown));
+    }
+  }
+
+  /** Also notes the result of each stream, as it is without new events. */
+  private boolean isRepeat(Command<S> command, Map<String, AppendBatchResult> results) {
+    String tag = command.tag();
+    boolean isRepeat = false;
+    for (var stream : scope.streams().entrySet()) {
+      AppendBatchResult result = stream.getValue().noEvents();
+      if (tag != null && !stream.getValue().earlierCall(tag).isEmpty()) {
+        isRepeat = true;
+        result =
+            EarlierCalls.result(stream.getValue().earlierCall(tag), tag, scope.streams().keySet());
+      }
+      results.put(stream.getKey(), result);
+    }
+    return isRepeat;
+  }
+
+  private Step<S> ended(Command<S> command, Runnable ending) {
+    return new Step<>(command, Map.of(), Map.of(), scope.mark().get(), ending);
+  }
+
+  private Map<String, List<NewEvent<?>>> newEvents(
+      Command<S> command, Map<String, ? extends List<?>> decided) {
+    Map<String, List<NewEvent<?>>> events = new HashMap<>();
+    Set<String> tags =
+        command.tag() == null ? Set.of() : CommandIds.tags(command.tag(), scope.streams().keySet());
+    decided.forEach(
+        (id, ofStream) -> {
+          Folding<?, ?> stream = scope.streams().get(id);
+          if (stream == null) {
+            throw new IllegalArgumentException(
+                "a decision has events for stream '%s', but depends only on %s; use one of these full ids, or add the stream"
+                    .formatted(id, scope.streams().keySet()));
+          } else if (!ofStream.isEmpty()) {
+            events.put(id, stream.decided(ofStream, command.metadata(), tags));
+          }
+        });
+    return events;
+  }
+
+  private long writers() {
+    return steps.stream().filter(step -> !step.events().isEmpty()).count();
+  }
+
+  /**
+   * Leaves the later half of the commands to the next group, unless only one has events. The store
+   * rejects a batch as a whole, for its size or for one event.
+   */
+  boolean halve() {
+    if (writers() < 2) {
+      return false;
+    }
+    maxSteps = steps.size() / 2;
+    return true;
+  }
+
+  /** Appends the events. Streams that get none are checked. */
+  CompletionStage<Map<String, AppendBatchResult>> append() {
+    List<AppendBatchInput> batches = new ArrayList<>();
+    scope
+        .streams()
+        .forEach(
+            (id, stream) ->
+                batches.add(
+                    new AppendBatchInput(
+                        id,
+                        steps.get(0).events().getOrDefault(id, List.of()),
+                        stream.unchanged())));
+    StoreView view = first().view();
+    if (batches.size() > 1) {
+      return view.store().appendAll(new AppendToStreams(batches, Map.of()));
+    }
+    AppendBatchInput batch = batches.get(0);
+    return (steps.size() == 1 ? view.store().appendBatch(batch) : appendTogether(batch))
+        .thenApply(appended -> Map.of(batch.streamId(), appended));
+  }
+
+  /** Each command's events pass its own tracing, and are then sent as one batch. */
+  private CompletionStage<AppendBatchResult> appendTogether(AppendBatchInput first) {
+    List<NewEvent<?>> all = new ArrayList<>();
+    CompletableFuture<AppendBatchResult> whole = new CompletableFuture<>();
+    StoreView.Append collect =
+        own -> {
+          int from = all.size();
+          all.addAll(own.events());
+          return whole.thenApply(stored -> part(stored, from, own.events().size()));
+        };
+    for (Step<S> step : steps) {
+      List<NewEvent<?>> own = step.events().get(first.streamId());
+      if (own != null) {
+        StoreView.Append traced = step.command().view().tracing().apply(collect);
+        var unused =
+            traced.apply(new AppendBatchInput(first.streamId(), own, first.expectedVersion()));
+      }
+    }
+    return first()
+        .view()
+        .sender()
+        .appendBatch(new AppendBatchInput(first.streamId(), all, first.expectedVersion()))
+        .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
+  }
+
+  private static AppendBatchResult part(AppendBatchResult whole, int from, int events) {
+    return new AppendBatchResult(
+        whole.events().subList(from, from + events),
+        whole.currentVersion() - (whole.events().size() - from - events));
+  }
+
+  /**
+   * Ends a group whose decisions count.
+   *
+   * @param appended the states have taken these events in
+   */
+  End<S> stored(Map<String, AppendBatchResult> appended) {
+    List<Runnable> replies = new ArrayList<>();
+    int from = 0;
+    for (Step<S> step : steps) {
+      for (var own : step.events().entrySet()) {
+        AppendBatchResult whole = requireNonNull(appended.get(own.getKey()));
+        int events = own.getValue().size();
+        step.results().put(own.getKey(), steps.size() == 1 ? whole : part(whole, from, events));
+        from += events;
+      }
+      replies.add(
+          step.ending() != null
+              ? step.ending()
+              : step.command().reply().accepting(step.state(), step.results()));
+    }
+    return new End<>(replies, commands.subList(steps.size(), commands.size()));
+  }
+
+  /** Ends a group whose append has failed. */
+  End<S> notStored(Throwable failure) {
+    End<S> end = new End<>(new ArrayList<>(), new ArrayList<>());
+    for (int i = 0; i < commands.size(); i++) {
+      Command<S> command = commands.get(i);
+      if (i < steps.size() && !steps.get(i).events().isEmpty()) {
+        end.replies().add(() -> command.reply().fail(failure));
+      } else {
+        end.undecided().add(command);
+      }
+    }
+    return end;
+  }
+
+  /** Ends commands whose streams could not be read. */
+  End<S> failed(Throwable failure) {
+    return failed(commands, failure);
+  }
+
+  static <S> End<S> failed(List<Command<S>> commands, Throwable failure) {
+    return new End<>(
+        List.of(() -> commands.forEach(command -> command.reply().fail(failure))), List.of());
+  }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.eventstore.decider;
+
+import io.holdfast.internal.entity.AdvisoryLock;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.StoreView;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** One caller's side of a stream's {@link AdvisoryLock}. Call one method after the other. */
+final class StreamLock {
+  /** After this time the caller goes on as if it had the lock. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+
+  private final String streamId;
+  private final StoreView view;
+  private final long owner = ThreadLocalRandom.current().nextLong();
+  private boolean isHeld;
+  private long version;
+  private long grantedNanos;
+
+  StreamLock(String streamId, StoreView view) {
+    this.streamId = streamId;
+    this.view = view;
+  }
+
+  boolean isHeld() {
+    return isHeld;
+  }
+
+  /** A version that the stream had reached when the lock was granted; 0 if none is known. */
+  long version() {
+    return version;
+  }
+
+  /** Waits for the lock, behind all who wait already. Never fails. */
+  CompletionStage<Void> acquire() {
+    return send(true)
+        .thenAccept(
+            reached -> {
+              version = reached;
+              grantedNanos = System.nanoTime();
+            });
+  }
+
+  /**
+   * Whether the lock is held, and cannot have been given to another. The actor would not say so.
+   */
+  boolean isLeased() {
+    return isHeld && System.nanoTime() - grantedNanos < AdvisoryLock.LEASE.toNanos();
+  }
+
+  /** Whether a further append might outlast the lease, and then compete with the next holder. */
+  boolean endsSoon() {
+    return System.nanoTime() - grantedNanos > AdvisoryLock.LEASE.toNanos() / 2;
+  }
+
+  void release() {
+    if (isHeld) {
+      var unused = send(false);
+    }
+  }
+
+  private CompletionStage<Long> send(boolean wanted) {
+    Streams streams = view.streams();
+    isHeld = wanted;
+    Duration timeout = view.timeout().compareTo(MAX_WAIT) < 0 ? view.timeout() : MAX_WAIT;
+    return streams == null
+        ? CompletableFuture.completedFuture(0L)
+        : streams.lock(streamId, owner, wanted, timeout);
+  }
+}

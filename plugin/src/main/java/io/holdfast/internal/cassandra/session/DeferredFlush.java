@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.session;
+
+import com.datastax.oss.driver.internal.core.channel.WriteCoalescer;
+import io.holdfast.internal.DeferredActions;
+import io.netty.channel.Channel;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Sends the requests of {@linkplain DeferredActions steps that happen together} in one packet. If
+ * the first one left alone, Cassandra would often begin a sync before the others arrive.
+ */
+record DeferredFlush(Channel channel) implements Runnable {
+  /** The driver already joins the requests that a connection's own thread makes. */
+  static WriteCoalescer around(WriteCoalescer driver) {
+    return (channel, request) -> {
+      if (!DeferredActions.areCollected() || channel.eventLoop().inEventLoop()) {
+        return driver.writeAndFlush(channel, request);
+      }
+      DeferredActions.defer(new DeferredFlush(channel));
+      return channel.write(request);
+    };
+  }
+
+  @Override
+  public void run() {
+    try {
+      // The second turn lets a busy connection first take the requests that have come meanwhile.
+      channel.eventLoop().execute(() -> channel.eventLoop().execute(channel::flush));
+    } catch (RejectedExecutionException closed) {
+      // The session has failed its requests.
+    }
+  }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.entity;
+
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.query.StreamReader;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Fails the answers that have not come when the actor system ends. The timers that would otherwise
+ * fail them end with the system. Thread-safe.
+ */
+final class SystemEnd implements StreamReader.End {
+  /** For each missing answer, an action that fails it. */
+  private final Set<Runnable> missing = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean hasCome;
+
+  /**
+   * @param first runs before the answers fail
+   */
+  void await(ActorSystem<?> system, Runnable first) {
+    system
+        .getWhenTerminated()
+        .whenCompleteAsync(
+            (done, failure) -> {
+              hasCome = true;
+              first.run();
+              missing.forEach(Runnable::run);
+            },
+            SharedThreads.workers());
+  }
+
+  boolean hasCome() {
+    return hasCome;
+  }
+
+  @Override
+  public <T> CompletableFuture<T> guard(CompletableFuture<T> answer) {
+    Runnable fail =
+        () ->
+            answer.completeExceptionally(
+                new IllegalStateException("the actor system has ended before an answer came"));
+    missing.add(fail);
+    if (hasCome) {
+      fail.run();
+    }
+    return answer.whenComplete((done, failure) -> missing.remove(fail));
+  }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.AppendBatchResult;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.internal.entity.Streams;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view of a store as one caller has it, taken apart so that the appends of several callers can
+ * become one. Each caller keeps its timeout and its span.
+ *
+ * @param store serves the caller on any thread
+ * @param sender the store without the caller's tracing
+ * @param tracing adds that tracing to an append
+ * @param timeout of an append
+ * @param streams {@code null} behind a decorator of the application
+ */
+public record StoreView(
+    EventStore store,
+    EventStore sender,
+    UnaryOperator<Append> tracing,
+    Duration timeout,
+    @Nullable Streams streams) {
+  /** The default of {@code append-timeout}, for stores that do not tell theirs. */
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Map<Class<?>, Function<EventStore, StoreView>> DECORATORS =
+      new ConcurrentHashMap<>();
+
+  /** Sends an append. */
+  public interface Append extends Function<AppendBatchInput, CompletionStage<AppendBatchResult>> {}
+
+  /** Lets one of Holdfast's decorators give its view, without a method in the public API. */
+  public static <T extends EventStore> void register(Class<T> type, Function<T, StoreView> view) {
+    DECORATORS.put(type, store -> view.apply(type.cast(store)));
+  }
+
+  /** The view that the calling thread has. */
+  public static StoreView of(EventStore store) {
+    if (store instanceof StreamEventStore own) {
+      return own.view();
+    }
+    Function<EventStore, StoreView> decorator = DECORATORS.get(store.getClass());
+    return decorator != null
+        ? decorator.apply(store)
+        : new StoreView(store, store, UnaryOperator.identity(), DEFAULT_TIMEOUT, null);
+  }
+
+  /** Whether it makes no difference which of the two senders sends an append. */
+  @SuppressWarnings("ReferenceEquality") // The views of a decorator may be equal, and yet differ.
+  public boolean sendsLike(StoreView other) {
+    return sender == other.sender
+        || (streams != null && streams == other.streams && timeout.equals(other.timeout));
+  }
+}

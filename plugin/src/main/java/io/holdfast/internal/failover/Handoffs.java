@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.failover;
+
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.failover.OpenRequests.Request;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.AbstractActorWithTimers;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.sharding.ShardRegion.StartEntity;
+import org.apache.pekko.cluster.sharding.ShardRegion.StartEntityAck;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
+import org.apache.pekko.pattern.Patterns;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fails the requests that Cluster Sharding {@linkplain ShardStay may have lost} in a hand-off, so
+ * that their callers retry them. When this node's region has ended, requests go through that of
+ * another node. All probes are Pekko's own, so nodes of any release answer. Thread-safe.
+ */
+public final class Handoffs {
+  private static final Duration TICK = Duration.ofMillis(100);
+  private static final String STEP_TIMEOUT = "pekko.cluster.sharding.updating-state-timeout";
+
+  private enum Tick implements NoSerializationVerificationNeeded {
+    INSTANCE
+  }
+
+  private final Failover failover;
+  private final ExtendedActorSystem system;
+  private final ActorRef ownRegion;
+  private final Map<String, ShardStay> stays = new ConcurrentHashMap<>();
+  private final ActorRef watcher;
+  private volatile boolean hasRegion = true;
+
+  public Handoffs(Failover failover, ActorRef region) {
+    this.failover = failover;
+    this.system = failover.system;
+    this.ownRegion = region;
+    this.watcher =
+        system.systemActorOf(
+            Props.create(Watcher.class, () -> new Watcher())
+                .withDispatcher("pekko.actor.internal-dispatcher"),
+            failover.settings.handoffsName());
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseServiceStop(),
+            failover.settings.handoffsName(),
+            this::giveShardsAway);
+  }
+
+  /**
+   * Must be called right before each message of a request. Returns the region that takes it.
+   *
+   * @param maxSilence after which a shard that answers no probe fails the request, because the
+   *     hand-off may wait for its caller; {@code null} to wait for the shard
+   */
+  public org.apache.pekko.actor.typed.ActorRef<ShardingEnvelope<Object>> regionFor(
+      Request request, @Nullable Duration maxSilence) {
+    ShardStay stay = stayOf(request.streamId());
+    request.sent = new ShardStay.Sent(stay, System.nanoTime(), maxSilence);
+    return Adapter.toTyped((ActorRef) stay.region);
+  }
+
+  /** The region of a host that stays in the cluster; {@code null} if there is none. */
+  public @Nullable ActorRef otherRegion() {
+    String path = failover.settings.pathOfRegion(failover.guardian);
+    return hosts().stream()
+        .filter(host -> !host.address().equals(Cluster.get(system).selfAddress()))
+        .findFirst()
+        .map(host -> system.provider().resolveActorRef(host.address() + path))
+        .orElse(null);
+  }
+
+  private List<Member> hosts() {
+    Cluster cluster = Cluster.get(system);
+    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+        .filter(member -> member.status().equals(MemberStatus.up()))
+        .filter(member -> member.dataCenter().equals(cluster.selfDataCenter()))
+        .filter(member -> failover.role.isEmpty() || member.hasRole(failover.role))
+        .filter(member -> !cluster.state().unreachable().contains(member))
+        .toList();
+  }
+
+  /**
+   * Has the coordinator {@linkplain ReadyAllocation#nextStep empty} this node's region. Ends early
+   * if a step gets no answer, as from an earlier release. The region then gives up the rest at
+   * once.
+   */
+  private CompletionStage<Done> giveShardsAway() {
+    List<Member> hosts = hosts();
+    if (hosts.size() < 2 || !hosts.contains(Cluster.get(system).selfMember())) {
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
+    Member oldest = Collections.min(hosts, Member.ageOrdering());
+    String path = oldest.address() + "/system/" + failover.settings.readinessName();
+    Duration timeout = system.settings().config().getDuration(STEP_TIMEOUT);
+    CompletionStage<Object> step = Patterns.ask(system.actorSelection(path), ownRegion, timeout);
+    return Stages.on(system.dispatcher(), step)
+        .handle((goesOn, failure) -> Boolean.TRUE.equals(goesOn))
+        .thenCompose(
+            goesOn ->
+                goesOn ? giveShardsAway() : CompletableFuture.completedFuture(Done.getInstance()));
+  }
+
+  private ShardStay stayOf(String streamId) {
+    ActorRef other = hasRegion ? null : otherRegion();
+    ActorRef region = other == null ? ownRegion : other;
+    String shard = failover.settings.shardOf(streamId);
+    ShardStay known = stays.get(shard);
+    if (known != null && known.region.equals(region)) {
+      return known;
+    }
+    return stays.compute(
+        shard,
+        (id, stay) -> {
+          if (stay != null && stay.region.equals(region)) {
+            return stay;
+          }
+          // The shard answers. It starts the actor that the request needs anyway.
+          region.tell(new ShardingEnvelope<>(streamId, new StartEntity(streamId)), watcher);
+          return new ShardStay(region, System.nanoTime());
+        });
+  }
+
+  private final class Watcher extends AbstractActorWithTimers {
+    @Override
+    public void preStart() {
+      getContext().watch(ownRegion);
+      getTimers().startTimerWithFixedDelay(Tick.INSTANCE, Tick.INSTANCE, TICK);
+    }
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder()
+          .matchEquals(Tick.INSTANCE, tick -> onTick())
+          .match(StartEntityAck.class, ack -> onFirstAnswer(ack.shardId(), getSender()))
+          .match(ActorIdentity.class, this::onFurtherAnswer)
+          .match(Terminated.class, ended -> onEnd(ended.getActor()))
+          .build();
+    }
+
+    /**
+     * A node that shuts down reports the end of none of its actors. So the region would ask a
+     * coordinator that has moved until its node is removed, seconds after its exit.
+     */
+    private void onTick() {
+      Cluster cluster = Cluster.get(system);
+      for (Member member : cluster.state().getMembers()) {
+        if (hasRegion
+            && member.status().equals(MemberStatus.exiting())
+            && !member.address().equals(cluster.selfAddress())) {
+          Member removed = member.copy(MemberStatus.removed());
+          ownRegion.tell(new MemberRemoved(removed, member.status()), getSelf());
+        }
+      }
+      failover.requests().forEach(this::check);
+    }
+
+    private void check(Request request) {
+      ShardStay.Sent sent = request.sent;
+      if (sent == null) {
+        return;
+      }
+      ShardStay stay = stayOf(request.streamId());
+      ShardStay.Step step = stay.next(sent, System.nanoTime());
+      if (step == ShardStay.Step.PROBE) {
+        // An actor that only StartEntity has started would never be evicted.
+        String name = failover.settings.shardOf(request.streamId()) + " " + stay.beganNanos;
+        ((ActorRef) stay.region)
+            .tell(new ShardingEnvelope<>(request.streamId(), new Identify(name)), getSelf());
+      } else if (step == ShardStay.Step.GIVE_UP) {
+        request.sent = null;
+        system.dispatcher().execute(() -> request.fail(new ReroutedException(request.streamId())));
+      }
+    }
+
+    /** Unlike {@code get}, this waits for a stay whose first probe is just being sent. */
+    private void onFirstAnswer(String shard, ActorRef actor) {
+      ShardStay stay = stays.compute(shard, (id, known) -> known);
+      if (stay != null) {
+        stay.found(actor, actor.path().address(), System.nanoTime());
+        getContext().watch(actor);
+      }
+    }
+
+    private void onFurtherAnswer(ActorIdentity answer) {
+      String name = (String) answer.correlationId();
+      String shard = name.substring(0, name.indexOf(' '));
+      ShardStay stay = stays.get(shard);
+      ActorRef actor = answer.getActorRef().orElse(null); // Absent if it has just stopped.
+      if (stay != null
+          && actor != null
+          && name.equals(shard + " " + stay.beganNanos)
+          && stay.endsWithAnswerOf(actor.path().address())) {
+        stays.remove(shard, stay);
+      }
+    }
+
+    private void onEnd(ActorRef actor) {
+      if (actor.equals(ownRegion)) {
+        hasRegion = false;
+      } else {
+        stays.values().removeIf(stay -> stay.endsWith(actor));
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.query;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.Feed;
+import io.holdfast.internal.feed.FeedRow;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.ActorSystem;
+
+/**
+ * Finds the filters that name an entity type or a category of which a reader {@linkplain
+ * RowEvents#takes takes} no row. Only rows tell who has written them. So it remembers what the
+ * readers of this node have met, and otherwise looks at the latest events. Thread-safe.
+ */
+final class BlindSpots {
+  private static final int LATEST_EVENTS = 100;
+
+  private final ActorSystem system;
+  private final Feed feed;
+  private final RowEvents events;
+
+  /** For the names in a filter that has matched rows: whether one of these rows was taken. */
+  private final Map<Set<String>, Boolean> taken = new ConcurrentHashMap<>();
+
+  BlindSpots(ActorSystem system, Feed feed, RowEvents events) {
+    this.system = system;
+    this.feed = feed;
+    this.events = events;
+  }
+
+  private static Set<String> namesIn(FeedFilter filter) {
+    Set<String> names = new TreeSet<>(filter.conditions().getOrDefault("entityType", Set.of()));
+    names.addAll(filter.conditions().getOrDefault("category", Set.of()));
+    return names;
+  }
+
+  /** Tells whether a row of a filter is taken, and remembers that. */
+  Predicate<FeedRow> taking(FeedFilter filter) {
+    Set<String> names = namesIn(filter);
+    if (names.isEmpty() || taken.getOrDefault(names, false)) {
+      return item -> events.takes(item.row());
+    }
+    return item -> {
+      boolean takes = events.takes(item.row());
+      if (!taken.getOrDefault(names, false)) {
+        taken.merge(names, takes, Boolean::logicalOr);
+      }
+      return takes;
+    };
+  }
+
+  /** See {@link StoredStreams#blindSpot}. */
+  CompletionStage<Optional<String>> find(FeedFilter filter) {
+    Set<String> names = namesIn(filter);
+    if (names.isEmpty() || taken.getOrDefault(names, false)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    FeedFilter any = filter.anyEventType();
+    return feed.findLatest(any, Instant.MAX, LATEST_EVENTS)
+        .thenApply(time -> time.map(FeedOffset::since).orElse(FeedOffset.beginning()))
+        .thenCompose(
+            from ->
+                Stages.on(
+                    system.dispatcher(),
+                    feed.current(any, from).filter(taking(any)::test).take(1).run(system)))
+        .thenApply(
+            done ->
+                taken.getOrDefault(names, true)
+                    ? Optional.empty()
+                    : Optional.of(
+                        "it gets no events of %s, because each was %s. Change its name then, so that it begins anew"
+                            .formatted(names, events.others())));
+  }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.query;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.EventRow.ActorEvent;
+import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
+import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.serialization.EventData;
+import io.holdfast.serialization.RecordedEvent;
+import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.serialization.TypedPayload;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts rows to events. An event store and persistent actors share the tables, and a reader
+ * takes only the rows of one of them.
+ *
+ * @param actors deserializes the event of an actor; {@code null} for a reader of an event store
+ */
+record RowEvents(@Nullable Function<EventRow, CompletableFuture<List<TypedPayload>>> actors) {
+  static RowEvents ofActors(EventEnvelopes pekko, BiFunction<Object, String, List<?>> adapter) {
+    return new RowEvents(
+        row ->
+            pekko
+                .events(row)
+                .thenApply(
+                    events ->
+                        events.stream()
+                            .<Object>flatMap(event -> adapter.apply(event, row.manifest()).stream())
+                            .map(event -> new TypedPayload(row.type(), event))
+                            .toList()));
+  }
+
+  boolean takes(EventRow row) {
+    return (row.content() instanceof StreamEvent) == (actors == null);
+  }
+
+  /** Says who has written the rows that the reader does not take, and how to read them. */
+  String others() {
+    return actors == null
+        ? "written by a persistent actor of its own, not by an event store; read such events with ActorEvents.of(system), and give streams other ids than persistent actors"
+        : "written by an event store, not by a persistent actor; read such events with the EventStore in place of ActorEvents";
+  }
+
+  VersionedEvent of(EventRow row) {
+    if (actors == null && row.content() instanceof StreamEvent stream) {
+      return new VersionedEvent(
+          row.sequenceNr(),
+          new RecordedEvent(stream.data(), row.timestampMillis(), stream.transaction()));
+    } else if (actors != null && row.content() instanceof ActorEvent actor) {
+      // Applications store these ids: never change how they are made.
+      UUID id =
+          UUID.nameUUIDFromBytes((row.sequenceNr() + ":" + row.persistenceId()).getBytes(UTF_8));
+      SerializedPayload payload =
+          new SerializedPayload("application/octet-stream", actor.event().bytes());
+      EventData data = new EventData(id.toString(), row.type(), payload, null, row.tags());
+      return new VersionedEvent(
+          row.sequenceNr(), new RecordedEvent(data, row.timestampMillis()), actors.apply(row));
+    }
+    throw new IllegalArgumentException(
+        "event %s of '%s' was %s".formatted(row.sequenceNr(), row.persistenceId(), others()));
+  }
+}
