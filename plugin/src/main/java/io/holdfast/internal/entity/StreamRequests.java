@@ -337,7 +337,7 @@ final class StreamRequests {
                 if (result.isSuccess()) {
                   onReply.accept(result.get());
                 } else {
-                  request.fail(result.failed().get());
+                  handoffs.fail(request, result.failed().get());
                 }
               });
           return null;

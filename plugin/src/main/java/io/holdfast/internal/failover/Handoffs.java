@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.failover;
 
+import static io.holdfast.internal.pekko.EndedActors.hasEnded;
+
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.failover.OpenRequests.Request;
 import java.time.Duration;
@@ -50,7 +52,6 @@ public final class Handoffs {
   private final ActorRef ownRegion;
   private final Map<String, ShardStay> stays = new ConcurrentHashMap<>();
   private final ActorRef watcher;
-  private volatile boolean hasRegion = true;
 
   public Handoffs(Failover failover, ActorRef region) {
     this.failover = failover;
@@ -79,6 +80,17 @@ public final class Handoffs {
     ShardStay stay = stayOf(request.streamId());
     request.sent = new ShardStay.Sent(stay, System.nanoTime(), maxSilence);
     return Adapter.toTyped((ActorRef) stay.region);
+  }
+
+  /**
+   * Fails a request whose ask has failed. Pekko fails an ask at once if the region has just ended.
+   * Like any message that a hand-off loses, it should be retried on the new route.
+   */
+  public void fail(Request request, Throwable failure) {
+    ShardStay.Sent sent = request.sent;
+    boolean hasNewRoute =
+        sent != null && hasEnded((ActorRef) sent.stay().region) && otherRegion() != null;
+    request.fail(hasNewRoute ? new ReroutedException(request.streamId()) : failure);
   }
 
   /** The region of a host that stays in the cluster; {@code null} if there is none. */
@@ -123,7 +135,7 @@ public final class Handoffs {
   }
 
   private ShardStay stayOf(String streamId) {
-    ActorRef other = hasRegion ? null : otherRegion();
+    ActorRef other = hasEnded(ownRegion) ? otherRegion() : null;
     ActorRef region = other == null ? ownRegion : other;
     String shard = failover.settings.shardOf(streamId);
     ShardStay known = stays.get(shard);
@@ -145,7 +157,6 @@ public final class Handoffs {
   private final class Watcher extends AbstractActorWithTimers {
     @Override
     public void preStart() {
-      getContext().watch(ownRegion);
       getTimers().startTimerWithFixedDelay(Tick.INSTANCE, Tick.INSTANCE, TICK);
     }
 
@@ -166,7 +177,7 @@ public final class Handoffs {
     private void onTick() {
       Cluster cluster = Cluster.get(system);
       for (Member member : cluster.state().getMembers()) {
-        if (hasRegion
+        if (!hasEnded(ownRegion)
             && member.status().equals(MemberStatus.exiting())
             && !member.address().equals(cluster.selfAddress())) {
           Member removed = member.copy(MemberStatus.removed());
@@ -217,11 +228,7 @@ public final class Handoffs {
     }
 
     private void onEnd(ActorRef actor) {
-      if (actor.equals(ownRegion)) {
-        hasRegion = false;
-      } else {
-        stays.values().removeIf(stay -> stay.endsWith(actor));
-      }
+      stays.values().removeIf(stay -> stay.endsWith(actor));
     }
   }
 }

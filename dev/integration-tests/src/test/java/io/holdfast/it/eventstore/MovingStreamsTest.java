@@ -46,16 +46,19 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.Dropped;
 import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.util.ByteString;
@@ -267,6 +270,10 @@ class MovingStreamsTest {
         Patterns.ask(node.system().classicSystem().actorSelection(path), question, Patience.LIMIT));
   }
 
+  private static ActorRef actor(Node node, String path) {
+    return ((ActorIdentity) ask(node, path, new Identify(0))).getActorRef().orElseThrow();
+  }
+
   private static Set<String> shardsOn(Node node) {
     Object stats = ask(node, REGION, ShardRegion.getRegionStatsInstance());
     return ((ShardRegion.ShardRegionStats) stats).getStats().keySet();
@@ -346,10 +353,11 @@ class MovingStreamsTest {
     AtomicInteger ended = new AtomicInteger(streams.size() - moving.size());
     List<CompletionStage<Integer>> homeless = new ArrayList<>();
     for (String shard : moving) {
-      var actor = (ActorIdentity) ask(leaver, REGION + "/" + shard, new Identify(0));
+
       homeless.add(
           // This only watches the actor, because Identify does not stop it.
-          Patterns.gracefulStop(actor.getActorRef().orElseThrow(), Patience.LIMIT, new Identify(0))
+          Patterns.gracefulStop(
+                  actor(leaver, REGION + "/" + shard), Patience.LIMIT, new Identify(0))
               .thenApply(end -> ended.incrementAndGet() - shardsOn(stayer).size()));
     }
 
@@ -393,6 +401,32 @@ class MovingStreamsTest {
       host.leave();
       stop();
     }
+  }
+
+  /** A busy node may make a call before it has taken note of the end of its region. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionGoesThroughAnotherNodeAsSoonAsTheRegionHasEnded(boolean isMessage) {
+    start(NO_ORDINARY_RETRIES);
+    Node leaver = start(NO_ORDINARY_RETRIES);
+    await()
+        .until(() -> Cluster.get(leaver.system()).selfMember().status().equals(MemberStatus.up()));
+    get(transfer(leaver.store(), "Shared|1", "Other|1"));
+    var watcher = (InternalActorRef) actor(leaver, "/system/holdfast-handoffs-holdfast-stream");
+    watcher.suspend();
+    try {
+      get(
+          Patterns.gracefulStop(
+              actor(leaver, REGION), Patience.LIMIT, ShardRegion.gracefulShutdownInstance()));
+      CompletionStage<?> transfer =
+          isMessage
+              ? transferByMessage(leaver.system(), "Shared|1", "Other|1")
+              : transfer(leaver.store(), "Shared|1", "Other|1");
+      get(transfer);
+    } finally {
+      watcher.resume(null);
+    }
+    assertNoCallHasSuffered();
   }
 
   @Test
