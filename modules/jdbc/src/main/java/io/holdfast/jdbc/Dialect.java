@@ -9,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
 
@@ -110,6 +111,13 @@ class Dialect {
 
   /** Keeps a restore from dropping that table until the transaction has ended. */
   void holdFirstTable() throws SQLException {}
+
+  /** The part of the stamp that is stored in that table; empty if there is none. */
+  Map<String, Long> stampInFirstTable() throws SQLException {
+    return Map.of();
+  }
+
+  void storeInFirstTable(Map<String, Long> stamp) throws SQLException {}
 
   /** Whether a tool for restores is connected to the database. */
   boolean hasRestoreSession() throws SQLException {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The stamp of a table is the time of its creation. A dump replaces one table after the other,
  * in the order of their names, so it may reach the application's tables before those of the ledger.
- * An empty table with the first name shows its beginning.
+ * A table with the first name shows its beginning. That table also stores its own stamp, because
+ * {@code holdfast_streams} is empty for a moment when the dump reaches it.
  */
 abstract class InnoDbDialect extends Dialect {
   /** The nodes of a Galera cluster may share their id. */
@@ -171,6 +172,32 @@ abstract class InnoDbDialect extends Dialect {
   final void holdFirstTable() throws SQLException {
     if (facts.restores.trust().tables().stamp().containsKey(FIRST_TABLE)) {
       execute("SELECT 1 FROM " + LedgerSchema.FIRST_TABLE + " WHERE 1 = 0");
+    }
+  }
+
+  @Override
+  final Map<String, Long> stampInFirstTable() throws SQLException {
+    Map<String, Long> stamp = new HashMap<>();
+    if (!lacksFirstTable()) {
+      pipeline.query(
+          "SELECT server_hash, created_at FROM " + LedgerSchema.FIRST_TABLE,
+          List.of(),
+          row ->
+              stamp.putAll(
+                  Map.of(RestoreRule.SERVER, row.getLong(1), FIRST_TABLE, row.getLong(2))));
+    }
+    return stamp;
+  }
+
+  @Override
+  final void storeInFirstTable(Map<String, Long> stamp) throws SQLException {
+    Long created = stamp.get(FIRST_TABLE);
+    if (created != null) {
+      Long server = requireNonNull(stamp.get(RestoreRule.SERVER));
+      pipeline.update(
+          "INSERT INTO %s VALUES (1, ?, ?) ON DUPLICATE KEY UPDATE server_hash = ?, created_at = ?"
+              .formatted(LedgerSchema.FIRST_TABLE),
+          List.of(server, created, server, created));
     }
   }
 

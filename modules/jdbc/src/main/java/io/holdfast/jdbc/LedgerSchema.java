@@ -13,7 +13,9 @@ final class LedgerSchema {
   static final String FIRST_TABLE = "0_holdfast";
 
   static final String CREATE_FIRST_TABLE =
-      "CREATE TABLE IF NOT EXISTS " + FIRST_TABLE + " (id INT PRIMARY KEY) ENGINE = InnoDB";
+      "CREATE TABLE IF NOT EXISTS "
+          + FIRST_TABLE
+          + " (id INT PRIMARY KEY, server_hash BIGINT NOT NULL, created_at BIGINT NOT NULL) ENGINE = InnoDB";
 
   // With the name first in the key of holdfast_streams, a planner without statistics reads all rows
   // of the name. MariaDB and MySQL read the comments that begin with "!" as part of the statement.

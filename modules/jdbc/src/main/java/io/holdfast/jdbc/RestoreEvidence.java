@@ -40,6 +40,11 @@ record RestoreEvidence(Ledger ledger) implements RestoreRule.Evidence {
     return stamp;
   }
 
+  @Override
+  public Map<String, Long> sharedStamp() throws SQLException {
+    return ledger.dialect().stampInFirstTable();
+  }
+
   /** Stores the stamp of the tables, which the rule must have allowed in this transaction. */
   void storeStamp() throws SQLException {
     Map<String, Long> stamp = ledger.dialect().facts.restores.trust().tables().stamp();
@@ -49,6 +54,7 @@ record RestoreEvidence(Ledger ledger) implements RestoreRule.Evidence {
       stored.keySet().forEach(key -> rows.put(key, REMOVED));
       rows.putAll(stamp);
       ledger.storeSharedVersions(rows);
+      ledger.dialect().storeInFirstTable(stamp);
     }
   }
 

@@ -48,6 +48,9 @@ final class RestoreRule {
     /** The stamp in the rows of the read model; empty if there is none. */
     Map<String, Long> storedStamp() throws SQLException;
 
+    /** The part of the stamp that any read model has last stored in another table; may be empty. */
+    Map<String, Long> sharedStamp() throws SQLException;
+
     /** Why the tables cannot work; empty if they can. */
     Optional<OutageException> fault() throws SQLException;
 
@@ -126,7 +129,9 @@ final class RestoreRule {
     Map<String, Long> stored = found.stamp.isEmpty() ? Map.of() : evidence.storedStamp();
     boolean isFamiliar =
         (!stored.isEmpty() && stored.equals(found.stamp))
-            || (found.follow(stored) && found.follow(known.tables.stamp) && !known.isLost());
+            || (found.follow(stored.isEmpty() ? evidence.sharedStamp() : stored)
+                && found.follow(known.tables.stamp)
+                && !known.isLost());
     if (!isFamiliar || known != initial) {
       doubt();
     }

@@ -27,6 +27,7 @@ final class RestoreHistory implements RestoreRule.Evidence {
   enum PlantedBug {
     TAKES_KEYS_FOR_THE_END(Rule.WAITS_FOR_RESTORE),
     STORES_NO_STAMP(Rule.WAITS_FOR_RESTORE),
+    STORES_STAMP_IN_ONE_TABLE(Rule.WAITS_FOR_RESTORE),
     HAS_NO_FIRST_TABLE(Rule.WAITS_FOR_RESTORE),
     TAKES_PAUSE_FOR_RESUME(Rule.WAITS_FOR_RESTORE),
     IGNORES_KEYS(Rule.WAITS_FOR_RESTORE),
@@ -58,6 +59,7 @@ final class RestoreHistory implements RestoreRule.Evidence {
   private long server = 1;
   private long serverStart;
   private Map<String, Long> stored = Map.of();
+  private Map<String, Long> shared = Map.of();
   private Map<String, Long> dumped = Map.of();
   private boolean hasKeys = true;
   private boolean hasTool;
@@ -170,11 +172,17 @@ final class RestoreHistory implements RestoreRule.Evidence {
         script.add(
             () -> {
               create(table);
-              stored = table.equals("holdfast_streams") ? rows : stored;
+              fill(table, Map.of());
             });
+        script.add(() -> fill(table, rows));
       }
     }
     goOnRestoring();
+  }
+
+  private void fill(String table, Map<String, Long> rows) {
+    stored = table.equals("holdfast_streams") ? rows : stored;
+    shared = table.equals("0_holdfast") ? rows : shared;
   }
 
   private void transact(int node) throws SQLException {
@@ -182,6 +190,7 @@ final class RestoreHistory implements RestoreRule.Evidence {
       nodes[node].require(this);
       require(script.isEmpty(), Rule.WAITS_FOR_RESTORE);
       stored = nodes[node].trust().tables().stamp();
+      shared = stored;
       awaitsResume = false;
     } catch (OutageException waits) {
       require(awaitsResume, Rule.GOES_ON);
@@ -221,6 +230,13 @@ final class RestoreHistory implements RestoreRule.Evidence {
   @Override
   public Map<String, Long> storedStamp() {
     return answer(has(PlantedBug.STORES_NO_STAMP) ? Map.of() : stored);
+  }
+
+  @Override
+  public Map<String, Long> sharedStamp() {
+    Map<String, Long> part = new HashMap<>(shared);
+    part.keySet().retainAll(List.of("0_holdfast", RestoreRule.SERVER));
+    return answer(has(PlantedBug.STORES_STAMP_IN_ONE_TABLE) ? Map.of() : part);
   }
 
   @Override

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs the {@link RestoreRule} of three nodes against scripts of PostgreSQL and of InnoDB, step by
  * step. Nodes are replaced, the server restarts and fails over, and an operator pauses and resumes.
  *
- * <p>Each dump is from the server that it is loaded into, and InnoDB replaces a table with its rows
- * in one step. The tests on real servers cover the queries behind the answers, and their locks.
+ * <p>Each dump is from the server that it is loaded into. The tests on real servers cover the
+ * queries behind the answers, and their locks.
  */
 class RestoreSimulationTest {
   private static final long FIRST = Long.getLong("holdfast.test.first-seed", 1);

@@ -185,6 +185,22 @@ abstract class InnoDbContract extends InMemoryStoreContract {
     assertComplete(model);
   }
 
+  /** A script creates a table, and fills it with a later statement. */
+  @Test
+  void aNewNodeWaitsWhileTheTableWithItsStampIsStillEmpty() {
+    startWithTotals();
+    List<Runnable> script = dump();
+    script.subList(0, script.size() - 1).forEach(Runnable::run);
+    log.execute("DELETE FROM holdfast_streams");
+
+    JdbcReadModel model = startOnNewNode();
+    append("a", new Booked(2));
+
+    await().until(() -> calls.get() > 1 || status(model).attempts() > 1);
+    assertThat(calls).hasValue(1);
+    awaitError(model, "anew", "resume()");
+  }
+
   JdbcReadModel startOnNewNode() {
     replaceNode("");
     builder = JdbcReadModel.builder(pool, name);
