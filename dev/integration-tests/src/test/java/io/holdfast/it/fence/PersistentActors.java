@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
@@ -24,8 +25,11 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * an actor that failed to persist several events waits until one more message comes.)
  */
 final class PersistentActors implements Contender {
+  private record Actor(
+      ActorRef<TextActor.Command> ref, CompletionStage<Throwable> failedRecovery) {}
+
   private final ActorSystem system;
-  private final Map<String, ActorRef<TextActor.Command>> actors = new ConcurrentHashMap<>();
+  private final Map<String, Actor> actors = new ConcurrentHashMap<>();
 
   private PersistentActors(ActorSystem system) {
     this.system = system;
@@ -41,30 +45,34 @@ final class PersistentActors implements Contender {
                 new JournalSetup(clock))));
   }
 
-  private ActorRef<TextActor.Command> actor(String stream) {
-    return actors.computeIfAbsent(
-        stream, id -> Adapter.spawnAnonymous(system, TextActor.create(id)));
+  private Actor spawn(String stream) {
+    CompletableFuture<Throwable> failed = new CompletableFuture<>();
+    return new Actor(
+        Adapter.spawnAnonymous(system, TextActor.create(stream, failed::complete)), failed);
+  }
+
+  private <T> CompletableFuture<T> ask(
+      String stream, Function<CompletableFuture<T>, TextActor.Command> command) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    Actor actor = actors.computeIfAbsent(stream, this::spawn);
+    actor.failedRecovery().thenAccept(answer::completeExceptionally);
+    actor.ref().tell(command.apply(answer));
+    return answer.whenComplete(
+        (result, failure) -> {
+          if (failure != null) {
+            actors.remove(stream, actor);
+          }
+        });
   }
 
   @Override
   public CompletionStage<Answer> append(String stream, List<String> texts) {
-    CompletableFuture<Long> stored = new CompletableFuture<>();
-    ActorRef<TextActor.Command> actor = actor(stream);
-    actor.tell(new TextActor.Append(texts, stored));
-    return Answer.of(
-        stored.whenComplete(
-            (lastSequenceNr, failure) -> {
-              if (failure != null) {
-                actors.remove(stream, actor);
-              }
-            }));
+    return Answer.of(ask(stream, stored -> new TextActor.Append(texts, stored)));
   }
 
   @Override
   public CompletionStage<List<String>> read(String stream) {
-    CompletableFuture<List<String>> answer = new CompletableFuture<>();
-    actor(stream).tell(new TextActor.Read(answer));
-    return answer;
+    return ask(stream, TextActor.Read::new);
   }
 
   @Override
