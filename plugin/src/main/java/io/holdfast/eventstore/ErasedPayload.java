@@ -8,7 +8,9 @@ import static java.util.Objects.requireNonNull;
  * original payload any more. The event keeps its place, id, type, time, metadata and tags.
  *
  * <p>Wherever events have a type of the application, as in {@link TypedStreams} and deciders, an
- * erased event is left out, like a deleted one.
+ * erased event is left out, like a deleted one. A decider can {@linkplain
+ * io.holdfast.eventstore.decider.Decider#evolveErased fold it by its type}. An event with a
+ * {@linkplain EventStoreBuilder#redaction redacted form} has that as its payload instead.
  *
  * @param subject the id of the subject
  */

@@ -41,6 +41,13 @@ public record EventMetadata(
   public static final String CAUSATION_ID = "causationId";
   public static final String CORRELATION_ID = "correlationId";
   public static final String USER_ID = "userId";
+
+  /**
+   * Reads add this entry to a {@linkplain StreamDomainEvent#isRedacted redacted} event, with its
+   * subject as the value.
+   */
+  public static final String REDACTED = "holdfastredacted";
+
   private static final Set<String> TAKEN = Set.of(CAUSATION_ID, CORRELATION_ID, USER_ID);
   private static final Set<Class<?>> NUMBERS =
       Set.of(

@@ -45,6 +45,21 @@ public interface EventStoreBuilder {
   EventStoreBuilder encryption(
       MasterKey masterKey, BiFunction<String, Object, Optional<String>> subjectOf);
 
+  /**
+   * Lets events outlive their personal data. The redacted form of a payload is stored unencrypted,
+   * beside its ciphertext. After the erasure, all readers get that form as an ordinary event, which
+   * is {@linkplain StreamDomainEvent#isRedacted marked}. Events that are stored already stay as
+   * they are. Needs {@link #encryption}. Releases without this method cannot read such events.
+   *
+   * @param redact gets the logical type name and the payload of each event that has a subject. It
+   *     returns a new object of the same event type without the personal data, or nothing to erase
+   *     the whole payload. It must be thread-safe and must not block. An exception rejects the
+   *     append
+   */
+  default EventStoreBuilder redaction(BiFunction<String, Object, Optional<?>> redact) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not pass redaction on");
+  }
+
   /** Replaces the generator of ids for events that have none. The default is random UUIDs. */
   EventStoreBuilder idGenerator(IdGenerator idGenerator);
 

@@ -95,6 +95,14 @@ public record StreamDomainEvent<T>(
     return PartIds.partOf(id, streamId, version);
   }
 
+  /**
+   * Whether the subject was erased, and the payload is the event's {@linkplain
+   * EventStoreBuilder#redaction redacted form}.
+   */
+  public boolean isRedacted() {
+    return subject != null && subject.equals(metadata.entries().get(EventMetadata.REDACTED));
+  }
+
   /** When the event was recorded, by the clock of the node that recorded it. */
   public Instant recordedAt() {
     return Instant.ofEpochMilli(timestamp);

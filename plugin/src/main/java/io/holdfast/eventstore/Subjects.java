@@ -11,7 +11,9 @@ import java.util.concurrent.CompletionStage;
 public interface Subjects {
   /**
    * Erases a subject: destroys the key, so that the subject's payloads can never be read again.
-   * They are read as {@link ErasedPayload} from then on. Streams and versions stay as they are.
+   * They are read as {@link ErasedPayload} from then on, or in their {@linkplain
+   * EventStoreBuilder#redaction redacted form}. Streams and versions stay as they are. Durable
+   * subscriptions run their {@link io.holdfast.eventstore.subscription.ErasureHandler}s.
    *
    * <p>When the stage completes, the erasure is stored. This store honours it immediately, and
    * those of other nodes within {@code holdfast.event-store.key-cache-time} (30 s by default). A
@@ -24,7 +26,7 @@ public interface Subjects {
    *
    * @return whether the subject ever had a key. If not, no payload was encrypted for it, and
    *     perhaps its id is wrong. Fails with {@link UnknownOutcomeException} if the key may still be
-   *     there: then erase the subject again
+   *     there, or subscriptions may not learn of the erasure: then erase the subject again
    */
   CompletionStage<Boolean> erase(String subject);
 

@@ -19,4 +19,5 @@ record Definition(
     DurableSubscriptionBuilder subscription,
     EventStore store,
     Class<?> payloadType,
-    JdbcHandler<List<StreamDomainEvent<?>>> handler) {}
+    JdbcHandler<List<StreamDomainEvent<?>>> handler,
+    Optional<JdbcHandler<String>> onErased) {}

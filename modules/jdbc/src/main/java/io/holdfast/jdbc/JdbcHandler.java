@@ -7,7 +7,7 @@ import java.sql.Connection;
  * Changes the tables of a {@link JdbcReadModel}. It may block. Several instances call it
  * concurrently, for different streams.
  *
- * @param <T> an event, or a list of events
+ * @param <T> an event, a list of events, or the id of an erased subject
  */
 @FunctionalInterface
 public interface JdbcHandler<T> {

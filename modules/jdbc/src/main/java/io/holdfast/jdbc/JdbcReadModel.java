@@ -160,6 +160,9 @@ public final class JdbcReadModel {
     Database database = new Database(definition, runner, binding, memory);
     LedgerTransactions transactions = new LedgerTransactions(definition, database, memory);
     ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    if (definition.onErased().isPresent()) {
+      definition.subscription().onErasedInTransaction(transactions::erase);
+    }
     started =
         new Started(
             definition

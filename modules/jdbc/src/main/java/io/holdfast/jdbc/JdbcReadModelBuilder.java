@@ -27,6 +27,7 @@ public final class JdbcReadModelBuilder {
   private int batchSize = 1_000;
   private Optional<Duration> handlerTimeout = Optional.empty();
   private boolean createsTables = true;
+  private Optional<JdbcHandler<String>> onErased = Optional.empty();
 
   JdbcReadModelBuilder(DataSource dataSource, String name) {
     this.dataSource = dataSource;
@@ -105,6 +106,20 @@ public final class JdbcReadModelBuilder {
   }
 
   /**
+   * Sets the callback that removes the data of an erased subject from the tables. It gets the
+   * subject's id, after the last event of that subject that can take effect in clear. It must be
+   * idempotent: each instance runs it for each subject, and again after a restore, a rebuild or a
+   * rescale. A failure is retried without a limit. {@link DurableSubscription#awaitCaughtUp} waits
+   * for it.
+   *
+   * <p>The start throws an {@link IllegalStateException} if the store has no encryption.
+   */
+  public JdbcReadModelBuilder onErased(JdbcHandler<String> callback) {
+    this.onErased = Optional.of(requireNonNull(callback, "callback"));
+    return this;
+  }
+
+  /**
    * Defines a read model of one type of entities. The handler does not get {@linkplain
    * ErasedPayload erased} events.
    */
@@ -165,7 +180,8 @@ public final class JdbcReadModelBuilder {
             subscription().filter(filter),
             requireNonNull(store, "store"),
             payloadType,
-            requireNonNull(handler, "handler"));
+            requireNonNull(handler, "handler"),
+            onErased);
     subscription = null;
     return new JdbcReadModel(definition);
   }

@@ -105,6 +105,22 @@ final class LedgerTransactions implements LedgerStore {
     return DONE;
   }
 
+  /** Runs the callback for an erasure as a batch. */
+  CompletionStage<?> erase(String subject, OffsetChange change) throws Exception {
+    JdbcWork callback =
+        connection -> definition.onErased().orElseThrow().handle(connection, subject);
+    giveWayToRetry(change.instance());
+    LostRaceException.retrying(
+        () ->
+            database.batch(
+                change, shareOf(change).instances(), transaction -> transaction.call(callback)));
+    return DONE;
+  }
+
+  private void requireUnerased(List<FeedEvent> parts) {
+    Blocking.await(requireNonNull(attached).requireUnerased(parts));
+  }
+
   private void giveWayToRetry(int instance) throws InterruptedException {
     CountDownLatch retry = retries.remove(instance);
     if (retry != null) {
@@ -183,6 +199,7 @@ final class LedgerTransactions implements LedgerStore {
     database.exclusively(
         transaction -> {
           Ledger ledger = transaction.ledger();
+          requireUnerased(parts);
           Versions versions = Versions.unpacked(ledger, Ledger.Share.ALL);
           new Effects(transaction, versions, true, definition.handler())
               .replay(stream, version, parts);
@@ -213,6 +230,7 @@ final class LedgerTransactions implements LedgerStore {
                     .filter(change -> shareOf(change).equals(share));
             hasOffset.set(same.isPresent());
             if (same.isPresent()) {
+              requireUnerased(parts);
               transaction.advance(same.get());
               work.run(transaction);
             }

@@ -94,7 +94,7 @@ final class Records {
         stored.equals(plain)
             || (stored.mediaType().equals(GZIP)
                 && stored.parameter("content").equals(Optional.of(plain.contentType())));
-    if (isPlain && event.subject() == null) {
+    if (isPlain && (event.subject() == null || event.isRedacted())) {
       return plain;
     }
     return switch (encrypted) {

@@ -17,6 +17,7 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
@@ -386,13 +387,12 @@ class KafkaPublisherTest {
     return Optional.of("ada").filter(name -> payload.equals(new Noted(SECRET)));
   }
 
-  private EventStore storeWithSubjects() throws Exception {
+  private EventStoreBuilder withSubjects() throws Exception {
     Path key = folder.resolve("key");
     Files.writeString(key, Base64.getEncoder().encodeToString(new byte[32]));
     return InMemoryEventStore.builder()
         .serializer(JSON)
-        .encryption(MasterKey.ofFile(key), (type, payload) -> owner(payload))
-        .start();
+        .encryption(MasterKey.ofFile(key), (type, payload) -> owner(payload));
   }
 
   private static EventStore storeWithOwnKeys() {
@@ -416,7 +416,7 @@ class KafkaPublisherTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void sendsAnEncryptedPayloadInClearOnlyIfItIsToldTo(boolean hasSubject) throws Exception {
-    store = hasSubject ? storeWithSubjects() : storeWithOwnKeys();
+    store = hasSubject ? withSubjects().start() : storeWithOwnKeys();
     append("a", "1", "open");
     append("a", "2", SECRET);
     Topic refusing = Topic.create(broker, 1);
@@ -440,7 +440,7 @@ class KafkaPublisherTest {
 
   @Test
   void publishesAnErasedEventWithoutData() throws Exception {
-    store = storeWithSubjects();
+    store = withSubjects().start();
     append("a", "1", SECRET);
     get(store.subjects().erase("ada"));
     Topic topic = Topic.create(broker, 1);
@@ -450,5 +450,19 @@ class KafkaPublisherTest {
     CloudEvent event = topic.events().get("a").get(0);
     assertThat(event.getType()).isEqualTo("Noted");
     assertThat(event.getData()).isNull();
+  }
+
+  @Test
+  void publishesTheRedactedFormOfAnErasedEvent() throws Exception {
+    store = withSubjects().redaction((type, payload) -> Optional.of(new Noted("gone"))).start();
+    append("a", "1", SECRET);
+    get(store.subjects().erase("ada"));
+    Topic topic = Topic.create(broker, 1);
+
+    publishAll(topic, topic.publisher());
+
+    CloudEvent event = topic.events().get("a").get(0);
+    assertThat(data(event)).isEqualTo("{\"text\":\"gone\"}");
+    assertThat(event.getExtension("holdfastredacted")).isEqualTo("ada");
   }
 }

@@ -45,7 +45,8 @@ final class InMemorySubjectKeys implements SubjectKeyStore {
 
   @Override
   public CompletionStage<Boolean> replace(StoredKey former, ByteString encrypted) {
-    StoredKey replaced = new StoredKey(former.subject(), encrypted, former.createdAt(), null);
+    StoredKey replaced =
+        new StoredKey(former.subject(), encrypted, former.createdAt(), former.erasedAt());
     return completedFuture(keys.replace(former.subject(), former, replaced));
   }
 

@@ -405,8 +405,7 @@ public final class CommandService<C, S, E> {
   }
 
   /** Decides every command on the same states, but no event ever follows. */
-  private record Loading<S, E>(WholeStream<?, S, E> wholeStream)
-      implements ModelDecider<Object, S, E> {
+  record Loading<S, E>(WholeStream<?, S, E> wholeStream) implements ModelDecider<Object, S, E> {
     @Override
     public DecisionModel<S> model(Object command) {
       return wholeStream.modelFrom(wholeStream.decider().initialState());

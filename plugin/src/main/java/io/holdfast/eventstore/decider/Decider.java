@@ -39,6 +39,18 @@ public interface Decider<C, S, E> {
    */
   S evolve(S state, E event);
 
+  /**
+   * The state after an event that was erased and has no {@linkplain
+   * io.holdfast.eventstore.EventStoreBuilder#redaction redacted form}. By default it is left out.
+   *
+   * @param type the event's stored type, because no upcaster can run
+   * @throws CommandRefusedException if no decision is possible without the event. All new commands
+   *     to the stream then get this refusal. The state can still be loaded, without the event
+   */
+  default S evolveErased(S state, String type) {
+    return state;
+  }
+
   /** Says that the state is immutable, or how it is copied. Always the same. */
   default StatePolicy<S> statePolicy() {
     return StatePolicy.undeclared();

@@ -9,9 +9,11 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The events on which a decision depends, and the state that they lead to. Small models are
@@ -52,6 +54,18 @@ public abstract class DecisionModel<S> {
       S initialState,
       BiFunction<S, P, S> evolve,
       StatePolicy<S> policy) {
+    return of(query, payloadType, initialState, evolve, policy, (state, type) -> state);
+  }
+
+  /** The same with a function like {@link Decider#evolveErased}, for erased events that match. */
+  public static <S, P> DecisionModel<S> of(
+      EventQuery query,
+      Class<P> payloadType,
+      S initialState,
+      BiFunction<S, P, S> evolve,
+      StatePolicy<S> policy,
+      BiFunction<S, String, S> evolveErased) {
+    requireNonNull(evolveErased, "evolveErased");
     requireNonNull(query, "query");
     requireNonNull(payloadType, "payloadType");
     requireNonNull(initialState, "initialState");
@@ -61,12 +75,17 @@ public abstract class DecisionModel<S> {
         query,
         payloadType,
         HeldState.of(initialState, policy, () -> initialState, evolve.getClass(), payloadType),
-        evolve);
+        evolve,
+        evolveErased);
   }
 
   static <S, P> DecisionModel<S> holding(
-      EventQuery query, Class<P> payloadType, HeldState<S> state, BiFunction<S, P, S> evolve) {
-    return new Part<>(query, payloadType, state, evolve);
+      EventQuery query,
+      Class<P> payloadType,
+      HeldState<S> state,
+      BiFunction<S, P, S> evolve,
+      BiFunction<S, String, S> evolveErased) {
+    return new Part<>(query, payloadType, state, evolve, evolveErased, Optional.empty());
   }
 
   /**
@@ -85,11 +104,17 @@ public abstract class DecisionModel<S> {
   /** The state after the events so far. */
   public abstract S state();
 
-  /** The model after a further event, which is ignored if it does not match or is erased. */
+  /**
+   * The model after a further event, which is ignored if it does not match. By default, so is an
+   * erased one.
+   */
   public abstract DecisionModel<S> after(StreamDomainEvent<?> event);
 
   /** Shows the state to a function. Its changes to the state do not last. */
   abstract <V> V show(Function<S, V> function);
+
+  /** The refusal of all commands, if the state lacks an erased event that it needs. */
+  abstract Optional<CommandRefusedException> refusal();
 
   /** Whether the states of all parts pass a test. */
   abstract boolean all(Predicate<HeldState<?>> test);
@@ -105,12 +130,27 @@ public abstract class DecisionModel<S> {
     private final Class<P> payloadType;
     private final HeldState<S> state;
     private final BiFunction<S, P, S> evolve;
+    private final BiFunction<S, String, S> evolveErased;
+    private final Optional<CommandRefusedException> refusal;
 
-    Part(EventQuery query, Class<P> payloadType, HeldState<S> state, BiFunction<S, P, S> evolve) {
+    Part(
+        EventQuery query,
+        Class<P> payloadType,
+        HeldState<S> state,
+        BiFunction<S, P, S> evolve,
+        BiFunction<S, String, S> evolveErased,
+        Optional<CommandRefusedException> refusal) {
       this.query = query;
       this.payloadType = payloadType;
       this.state = state;
       this.evolve = evolve;
+      this.evolveErased = evolveErased;
+      this.refusal = refusal;
+    }
+
+    @Override
+    Optional<CommandRefusedException> refusal() {
+      return refusal;
     }
 
     @Override
@@ -136,19 +176,40 @@ public abstract class DecisionModel<S> {
     @Override
     public DecisionModel<S> after(StreamDomainEvent<?> event) {
       Part<S, P> next = afterAll(List.of(event));
-      return next.equals(this) ? this : with(next.state.asConstant());
+      return next.equals(this) ? this : next.with(next.state.asConstant());
     }
 
     @Override
     Part<S, P> afterAll(List<StreamDomainEvent<?>> events) {
-      List<P> payloads = new ArrayList<>(events.size());
+      List<CommandRefusedException> refusals = new ArrayList<>(refusal.stream().toList());
+      List<UnaryOperator<S>> steps = new ArrayList<>(events.size());
       for (StreamDomainEvent<?> event : events) {
-        if (query.matches(event.type(), event.tags())
-            && !(event.payload() instanceof ErasedPayload)) {
-          payloads.add(event.payloadAs(payloadType));
+        if (query.matches(event.type(), event.tags())) {
+          steps.add(step(event, refusals));
         }
       }
-      return payloads.isEmpty() ? this : with(state.after(payloads, evolve));
+      if (steps.isEmpty()) {
+        return this;
+      }
+      HeldState<S> next = state.after(steps, (before, step) -> step.apply(before));
+      return new Part<>(
+          query, payloadType, next, evolve, evolveErased, refusals.stream().findFirst());
+    }
+
+    private UnaryOperator<S> step(
+        StreamDomainEvent<?> event, List<CommandRefusedException> refusals) {
+      if (!(event.payload() instanceof ErasedPayload)) {
+        P payload = event.payloadAs(payloadType);
+        return before -> evolve.apply(before, payload);
+      }
+      return before -> {
+        try {
+          return evolveErased.apply(before, event.type());
+        } catch (CommandRefusedException refused) {
+          refusals.add(refused);
+          return before;
+        }
+      };
     }
 
     @Override
@@ -159,7 +220,7 @@ public abstract class DecisionModel<S> {
     }
 
     private Part<S, P> with(HeldState<S> next) {
-      return new Part<>(query, payloadType, next, evolve);
+      return new Part<>(query, payloadType, next, evolve, evolveErased, refusal);
     }
   }
 
@@ -172,6 +233,11 @@ public abstract class DecisionModel<S> {
       this.one = one;
       this.other = other;
       this.join = join;
+    }
+
+    @Override
+    Optional<CommandRefusedException> refusal() {
+      return one.refusal().or(other::refusal);
     }
 
     @Override

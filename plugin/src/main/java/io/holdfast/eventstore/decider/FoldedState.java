@@ -152,6 +152,7 @@ record FoldedState<S>(
     String subject = event.subject();
     if (subject == null
         || event.payload() instanceof ErasedPayload
+        || event.isRedacted()
         || known.size() >= SEVERAL
         || known.contains(subject)) {
       return known;

@@ -10,8 +10,10 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
+import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.eventstore.StreamPages;
 import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.ArrayList;
@@ -96,6 +98,10 @@ final class Folding<S, E> {
 
   /** Shows the state to a decision. Its changes to the state do not last. */
   <R> R show(Function<S, R> decision) {
+    Optional<CommandRefusedException> refusal = model().refusal();
+    if (refusal.isPresent() && !(service.decider instanceof CommandService.Loading<?, ?>)) {
+      throw refusal.get();
+    }
     return model().show(decision);
   }
 
@@ -294,6 +300,17 @@ final class Folding<S, E> {
     }
     decidedEvents += batch.size();
     return batch;
+  }
+
+  /** The store of its first stream writes all events of a transaction. */
+  void requireEncryptedBy(StoreView writer, List<NewEvent<?>> events) {
+    StoreView own = StoreView.of(store);
+    if (events.stream().anyMatch(event -> own.aloneEncrypts(event, writer))) {
+      throw new RejectedException(
+          streamId,
+          "an event of stream '%s' has a subject, but the store of the transaction's first stream would not encrypt it; create the services on the same store"
+              .formatted(streamId));
+    }
   }
 
   /** The result of a decision without events. */

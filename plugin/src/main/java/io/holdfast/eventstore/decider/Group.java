@@ -154,7 +154,11 @@ final class Group<S> {
                 "a decision has events for stream '%s', but depends only on %s; use one of these full ids, or add the stream"
                     .formatted(id, scope.streams().keySet()));
           } else if (!ofStream.isEmpty()) {
-            events.put(id, stream.decided(ofStream, command.metadata(), tags));
+            List<NewEvent<?>> batch = stream.decided(ofStream, command.metadata(), tags);
+            if (scope.streams().size() > 1) {
+              stream.requireEncryptedBy(command.view(), batch);
+            }
+            events.put(id, batch);
           }
         });
     return events;

@@ -90,7 +90,8 @@ final class SnapshotKeeper<S> {
 
   /**
    * Saves a state if a snapshot is due. If it has data of a subject, it is encrypted with the
-   * subject's key. A state with data of several subjects is not saved.
+   * subject's key. A state with data of several subjects is not saved. Nor is one that refuses all
+   * commands, because a snapshot would hide the erased event.
    *
    * @param eventsBefore the number of events after which this method had its last chance
    * @return whether the state is being saved
@@ -99,6 +100,7 @@ final class SnapshotKeeper<S> {
     boolean isDue = state.events() / options.interval() > eventsBefore / options.interval();
     if (!isDue
         || state.hasSeveralSubjects()
+        || state.model().refusal().isPresent()
         || saving.size() >= MAX_SAVES
         || !saving.add(streamId)) {
       return false;

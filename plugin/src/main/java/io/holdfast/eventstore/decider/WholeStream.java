@@ -28,7 +28,8 @@ record WholeStream<C, S, E>(Decider<C, S, E> decider, Class<E> eventType)
         eventType,
         HeldState.of(
             state, decider.statePolicy(), decider::initialState, decider.getClass(), eventType),
-        decider::evolve);
+        decider::evolve,
+        decider::evolveErased);
   }
 
   @Override

@@ -211,7 +211,9 @@ public final class DurableSubscription {
   /**
    * Completes when the subscription has handled all events that match its filter and were stored
    * when this method was called, wherever its instances run. A parked event counts as handled; see
-   * {@link #parked}. The call may also wait for events that are stored after it.
+   * {@link #parked}. The call may also wait for events that are stored after it. If the
+   * subscription has {@link DurableSubscriptionBuilder#onErased(ErasureHandler) onErased}, the call
+   * also waits until all instances have run that for all earlier erasures.
    *
    * <p>Use it before a read model that was built anew replaces another one, and in tests. For the
    * events of one append, {@link #awaitHandled} costs less.

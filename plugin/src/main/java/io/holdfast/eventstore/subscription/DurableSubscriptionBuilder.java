@@ -11,9 +11,11 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.subscription.ErasureHandling;
 import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.EventHandling;
 import io.holdfast.internal.subscription.HandlerCalls;
+import io.holdfast.internal.subscription.LedgerStore;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
 import java.time.Duration;
 import java.util.Locale;
@@ -35,6 +37,8 @@ public final class DurableSubscriptionBuilder {
   private int instances = 1;
   private FailurePolicy policy = FailurePolicy.parkEvent();
   private Optional<Duration> handlerTimeout = Optional.empty();
+  private Optional<ErasureHandling.Callback> onErased = Optional.empty();
+  private boolean erasesInTransactions;
 
   DurableSubscriptionBuilder(String name) {
     requireNonNull(name, "name");
@@ -106,6 +110,47 @@ public final class DurableSubscriptionBuilder {
     }
     this.handlerTimeout = Optional.of(timeout);
     return this;
+  }
+
+  /**
+   * Sets the callback for erasures, for a handler without transactions. It runs at least once after
+   * the last call in which the handler gets an event of the subject in clear. It waits while the
+   * subscription is paused. The first start, a reset and a rescale run it for all earlier erasures.
+   *
+   * <p>The start throws an {@link IllegalStateException} if the store has no encryption.
+   */
+  public DurableSubscriptionBuilder onErased(ErasureHandler callback) {
+    requireNonNull(callback, "callback");
+    onErased = Optional.of((subject, offset) -> callback.onErased(subject));
+    erasesInTransactions = false;
+    return this;
+  }
+
+  /**
+   * Like {@link #onErased}, for {@link #startInTransactions}. No transaction with an event of the
+   * subject in clear commits after the last callback. A restore of the handler's database repeats
+   * the callbacks that it has undone. The handler must {@linkplain
+   * TransactionalFeedHandler#allowsOffsetsInReplays allow offsets in replays}.
+   */
+  public DurableSubscriptionBuilder onErasedInTransaction(ErasureHandler.Transactional callback) {
+    requireNonNull(callback, "callback");
+    onErased = Optional.of((subject, offset) -> callback.onErased(subject, offset.orElseThrow()));
+    erasesInTransactions = true;
+    return this;
+  }
+
+  private void requireFittingCallback(Optional<TransactionalFeedHandler> handler) {
+    if (erasesInTransactions != handler.isPresent()) {
+      throw new IllegalStateException(
+          "subscription '%s': use onErasedInTransaction with startInTransactions, and onErased with any other start"
+              .formatted(name));
+    } else if (!handler
+        .map(own -> own instanceof LedgerStore || own.allowsOffsetsInReplays())
+        .orElse(true)) {
+      throw new IllegalStateException(
+          "subscription '%s': a replay without an offset could bring erased data back; return true from the handler's allowsOffsetsInReplays()"
+              .formatted(name));
+    }
   }
 
   static int checkedInstances(String name, int instances) {
@@ -210,6 +255,7 @@ public final class DurableSubscriptionBuilder {
       ActorSystem<?> system, EventStore store, EventHandling handling) {
     requireNonNull(system, "system");
     requireNonNull(store, "store");
+    onErased.ifPresent(any -> requireFittingCallback(handling.transactional()));
     return new DurableSubscription(
         SubscriptionControl.start(
             system,
@@ -217,9 +263,11 @@ public final class DurableSubscriptionBuilder {
                 name,
                 instances,
                 filter,
-                handling.with(
-                    policy,
-                    new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout)),
+                handling
+                    .withErasures(onErased.map(callback -> ErasureHandling.of(store, callback)))
+                    .with(
+                        policy,
+                        new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout)),
                 store),
             from));
   }

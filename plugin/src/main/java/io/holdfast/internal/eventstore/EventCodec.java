@@ -12,6 +12,8 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
+import io.holdfast.internal.eventstore.encryption.SubjectSerializer;
+import io.holdfast.internal.eventstore.encryption.WithholdingSerializer;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import io.holdfast.internal.serialization.SubjectPayloads;
@@ -24,6 +26,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +133,13 @@ record EventCodec(
                         .formatted(payload.getClass().getName())));
   }
 
+  /** The subject for whom an event would be encrypted. */
+  Optional<String> subjectOf(NewEvent<?> event) {
+    return serializer instanceof WithholdingSerializer subjects
+        ? subjects.subjectOf(typeOf(event), event.payload())
+        : Optional.empty();
+  }
+
   /** Whether it can decode any event without {@link #toDecode}. */
   boolean isReady() {
     return encryption == null && !(serializer instanceof ActorPayloads);
@@ -164,6 +174,12 @@ record EventCodec(
     EventData data = versioned.event().data();
     try {
       EventMetadata metadata = MetadataJson.read(data.metadata());
+      String subject = SubjectPayloads.subjectOf(data.payload());
+      if (subject != null
+          && serializer instanceof SubjectSerializer keys
+          && keys.redacts(subject, data.payload())) {
+        metadata = metadata.with(EventMetadata.REDACTED, subject);
+      }
       CompletableFuture<List<TypedPayload>> ofActor = versioned.payloads();
       List<TypedPayload> payloads =
           ofActor != null
@@ -182,7 +198,7 @@ record EventCodec(
                 metadata,
                 data.tags(),
                 versioned.event().transactionId(),
-                SubjectPayloads.subjectOf(data.payload())));
+                subject));
       }
       return events;
     } catch (Exception e) { // a serializer may throw any exception

@@ -77,9 +77,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
       StreamSnapshot<?> snapshot, TypedPayload state) {
     SubjectEncryption encryption = codec.encryption();
     if (encryption != null) {
-      return snapshot.subject() == null
-          ? encryption.toWrite(List.of(state))
-          : encryption.toWrite(state, snapshot.subject());
+      return encryption.toWrite(state, snapshot.subject());
     } else if (snapshot.subject() != null) {
       throw new IllegalArgumentException(
           "it has the subject '%s', and this store encrypts nothing for subjects"

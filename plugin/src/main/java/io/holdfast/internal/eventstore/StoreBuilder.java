@@ -47,6 +47,7 @@ public final class StoreBuilder implements EventStoreBuilder {
   private IdGenerator idGenerator = IdGenerator.randomUuid();
   private @Nullable InstantSource clock;
   private @Nullable MasterKey masterKey;
+  private @Nullable BiFunction<String, Object, Optional<?>> redaction;
   private BiFunction<String, Object, Optional<String>> subjectOf =
       (type, payload) -> Optional.empty();
 
@@ -145,6 +146,12 @@ public final class StoreBuilder implements EventStoreBuilder {
     return this;
   }
 
+  @Override
+  public StoreBuilder redaction(BiFunction<String, Object, Optional<?>> redact) {
+    this.redaction = requireNonNull(redact, "redact");
+    return this;
+  }
+
   /** A clock that tells no time, such as a mock, would fail each stream when it is used. */
   private static void check(InstantSource clock) {
     try {
@@ -158,6 +165,10 @@ public final class StoreBuilder implements EventStoreBuilder {
 
   @Override
   public EventStore start() {
+    if (redaction != null && masterKey == null) {
+      throw new IllegalStateException(
+          "redaction is set, but nothing is encrypted, so nothing could be erased: also call encryption");
+    }
     if (clock != null) {
       check(clock);
     }
@@ -179,6 +190,13 @@ public final class StoreBuilder implements EventStoreBuilder {
     WithholdingSerializer plain = new WithholdingSerializer(serializer, subjectOf);
     SubjectKeys keys = new SubjectKeys(streams, masterKey, all.keyCacheTime());
     return new EventCodec(
-        plain, idGenerator, new SubjectEncryption(plain, plain::subjectOf, keys, all.limits()));
+        plain,
+        idGenerator,
+        new SubjectEncryption(
+            plain,
+            plain::subjectOf,
+            redaction == null ? (type, payload) -> Optional.empty() : redaction,
+            keys,
+            all.limits()));
   }
 }

@@ -14,7 +14,7 @@ import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import java.util.concurrent.CompletionStage;
 
 /** Erases subjects, and encrypts their keys again. */
-record StoreSubjects(SubjectEncryption encryption, StreamLimits limits, TimeLimit time)
+public record StoreSubjects(SubjectEncryption encryption, StreamLimits limits, TimeLimit time)
     implements Subjects {
   @Override
   public CompletionStage<Boolean> erase(String subject) {

@@ -4,6 +4,7 @@ package io.holdfast.internal.eventstore;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.internal.entity.Streams;
 import java.time.Duration;
 import java.util.Map;
@@ -59,5 +60,15 @@ public record StoreView(
   public boolean sendsLike(StoreView other) {
     return sender == other.sender
         || (streams != null && streams == other.streams && timeout.equals(other.timeout));
+  }
+
+  /** Whether this store would encrypt an event for a subject, and the other one for none. */
+  @SuppressWarnings("ReferenceEquality")
+  public boolean aloneEncrypts(NewEvent<?> event, StoreView other) {
+    return streams != other.streams
+        && sender instanceof StreamEventStore own
+        && other.sender instanceof StreamEventStore writer
+        && own.subjectOf(event).isPresent()
+        && writer.subjectOf(event).isEmpty();
   }
 }

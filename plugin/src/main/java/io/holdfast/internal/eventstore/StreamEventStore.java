@@ -457,4 +457,8 @@ final class StreamEventStore implements EventStore {
           return infos.info(streamId, consistency).thenApply(answer);
         });
   }
+
+  Optional<String> subjectOf(NewEvent<?> event) {
+    return codec.subjectOf(event);
+  }
 }

@@ -31,6 +31,11 @@ public record StoredKey(
 
   /** Why an application cannot have a subject with this id; empty if it can. */
   public static Optional<String> problem(String subject) {
+    if (subject.startsWith(ErasureLog.PREFIX)) {
+      return Optional.of(
+          "subject '%s' begins with '%s', which belongs to Holdfast's log of erasures; use another id"
+              .formatted(subject, ErasureLog.PREFIX));
+    }
     return subject.equals(MASTER_KEY_CHECK)
         ? Optional.of(
             "subject '%s' belongs to Holdfast: its key shows whether a master key is the right one"

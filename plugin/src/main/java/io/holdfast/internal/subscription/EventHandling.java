@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.FeedBatch;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.FeedBatchHandler;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
@@ -38,7 +39,8 @@ public record EventHandling(
     Optional<TransactionalFeedHandler> transactional,
     FailurePolicy policy,
     HandlerCalls calls,
-    Class<?> payloadType) {
+    Class<?> payloadType,
+    Optional<ErasureHandling> erasures) {
   public static final int ONE_BY_ONE = 0;
 
   private EventHandling(
@@ -51,17 +53,23 @@ public record EventHandling(
         new HandlerCalls(Runnable::run, Clocks.system(), Optional.empty()),
         transactional.orElse(null) instanceof LedgerStore ledger
             ? ledger.payloadType()
-            : Object.class);
+            : Object.class,
+        Optional.empty());
   }
 
   /** The same handler with a policy, and with other threads than those of its callers. */
   public EventHandling with(FailurePolicy onFailure, HandlerCalls through) {
-    return new EventHandling(maxEvents, handler, transactional, onFailure, through, payloadType);
+    return new EventHandling(
+        maxEvents, handler, transactional, onFailure, through, payloadType, erasures);
   }
 
   /** The same handler for the events of typed streams. */
   public EventHandling of(Class<?> payloads) {
-    return new EventHandling(maxEvents, handler, transactional, policy, calls, payloads);
+    return new EventHandling(maxEvents, handler, transactional, policy, calls, payloads, erasures);
+  }
+
+  public EventHandling withErasures(Optional<ErasureHandling> given) {
+    return new EventHandling(maxEvents, handler, transactional, policy, calls, payloadType, given);
   }
 
   public static EventHandling oneByOne(FeedEventHandler handler) {
@@ -81,16 +89,33 @@ public record EventHandling(
 
   /** Passes events to the handler, without an offset. If there are none, it is not called. */
   CompletionStage<?> handle(Turn turn, List<FeedEvent> events) {
+    return handle(turn, events, handler);
+  }
+
+  CompletionStage<?> handle(Turn turn, List<FeedEvent> events, FeedBatchHandler through) {
     return events.size() == 1 || (maxEvents != ONE_BY_ONE && !events.isEmpty())
-        ? handleTogether(turn, events)
-        : InTurn.each(events, event -> handleTogether(turn, List.of(event)));
+        ? handleTogether(turn, events, through)
+        : InTurn.each(events, event -> handleTogether(turn, List.of(event), through));
   }
 
   /** A failure quotes no payload of a subject. */
-  private CompletionStage<?> handleTogether(Turn turn, List<FeedEvent> events) {
+  private CompletionStage<?> handleTogether(
+      Turn turn, List<FeedEvent> events, FeedBatchHandler through) {
     return Stages.translated(
-        calls.<Object>call(turn, () -> handler.handle(events)),
+        calls.<Object>call(turn, () -> through.handle(events)),
         failure -> HandlerException.at(events, failure));
+  }
+
+  /** Runs the callback for an erasure. A failure quotes none of the rows that it has met. */
+  CompletionStage<Object> erase(Turn turn, String subject, Optional<OffsetChange> offset) {
+    return Stages.translated(
+        calls.<Object>call(turn, () -> erasures.orElseThrow().callback().onErased(subject, offset)),
+        HandlerException::withheld);
+  }
+
+  /** See {@link ErasureHandling#requireUnerased}. */
+  CompletionStage<Void> requireUnerased(List<FeedEvent> parts) {
+    return erasures.map(given -> given.requireUnerased(parts)).orElse(completedFuture(null));
   }
 
   /**

@@ -71,12 +71,17 @@ public final class HandlerException extends RuntimeException {
 
   /** A failure at events. If one of them has a subject, it has only text of Holdfast's own. */
   static HandlerException at(List<FeedEvent> events, Throwable failure) {
+    return events.stream().allMatch(event -> event.event().subject() == null)
+        ? of(failure)
+        : withheld(failure);
+  }
+
+  static HandlerException withheld(Throwable failure) {
     HandlerException whole = of(failure);
     Throwable thrown = whole.getCause();
     if (thrown == null
         || thrown instanceof HandlerCalls.GivenUpException
-        || (isOfLedger(thrown) && thrown.getCause() == null)
-        || events.stream().allMatch(event -> event.event().subject() == null)) {
+        || (isOfLedger(thrown) && thrown.getCause() == null)) {
       return whole;
     }
     return new HandlerException(WithheldFailures.describe(thrown), null, whole.blame);

@@ -129,6 +129,25 @@ final class HandlerTransactions {
    */
   CompletionStage<Void> commit(
       OffsetChange change, List<FeedEvent> events, Optional<Receipt> receipt) {
+    return replace(change, made -> call(change.instance(), events, Optional.of(made)), receipt);
+  }
+
+  /** Replaces an offset in the transaction of the callback for an erasure. */
+  CompletionStage<Void> erase(String subject, OffsetChange change) {
+    return replace(
+        change,
+        made ->
+            local
+                .handling()
+                .erase(turn(made.instance()), subject, Optional.of(made))
+                .thenRun(() -> see(made.instance(), Optional.of(made.after()))),
+        Optional.empty());
+  }
+
+  private CompletionStage<Void> replace(
+      OffsetChange change,
+      Function<OffsetChange, CompletionStage<Void>> transaction,
+      Optional<Receipt> receipt) {
     int instance = change.instance();
     String after =
         receipt
@@ -138,9 +157,9 @@ final class HandlerTransactions {
             instance,
             () -> {
               Optional<String> last = seen.getOrDefault(instance, Optional.empty());
-              return commit(
+              return replace(
                   change,
-                  events,
+                  transaction,
                   Receipt.without(last).equals(change.before()) ? last : change.before(),
                   after);
             })
@@ -149,15 +168,16 @@ final class HandlerTransactions {
   }
 
   /** A replay on another node changes the receipt, which is no reason to fail. */
-  private CompletionStage<Void> commit(
-      OffsetChange change, List<FeedEvent> events, Optional<String> before, String after) {
+  private CompletionStage<Void> replace(
+      OffsetChange change,
+      Function<OffsetChange, CompletionStage<Void>> transaction,
+      Optional<String> before,
+      String after) {
     int instance = change.instance();
     CompletionStage<Void> committed =
         settle(instance, before)
             .exceptionallyCompose(failure -> failedFuture(outage(failure)))
-            .thenCompose(
-                settled ->
-                    call(instance, events, Optional.of(new OffsetChange(instance, before, after))));
+            .thenCompose(settled -> transaction.apply(new OffsetChange(instance, before, after)));
     if (!handler.allowsOffsetsInReplays()) {
       // Only this instance writes receipts, and its caller reads the offset after a failure.
       return committed;
@@ -171,7 +191,7 @@ final class HandlerTransactions {
                         !now.equals(before)
                                 && !now.equals(Optional.of(after))
                                 && Receipt.without(now).equals(change.before())
-                            ? commit(change, events, now, after)
+                            ? replace(change, transaction, now, after)
                             : failedFuture(failure)));
   }
 
@@ -207,7 +227,11 @@ final class HandlerTransactions {
           String after =
               new Receipt(event.streamId(), event.version(), event.part())
                   .addTo(Receipt.without(text), definition.instances());
-          return call(instance, parts, Optional.of(new OffsetChange(instance, text, after)))
+          OffsetChange change = new OffsetChange(instance, text, after);
+          return local
+              .handling()
+              .requireUnerased(parts)
+              .thenCompose(unerased -> call(instance, parts, Optional.of(change)))
               .exceptionallyCompose(
                   failure ->
                       stored(instance)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
@@ -57,6 +58,11 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
     return local
         .read()
         .thenApply(now -> now.paused() ? OptionalLong.empty() : OptionalLong.of(now.pauseStamp()));
+  }
+
+  @Override
+  public CompletionStage<Void> requireUnerased(List<FeedEvent> parts) {
+    return local.handling().requireUnerased(parts);
   }
 
   @Override

@@ -9,6 +9,8 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Entry;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
@@ -115,6 +117,11 @@ final class LedgerProgress implements ProgressStore {
   }
 
   @Override
+  public CompletionStage<Mark> erased(Subscription definition, int instance) {
+    return reads.get().thenApply(contents -> offsets.markIn(text(contents, instance), definition));
+  }
+
+  @Override
   public Session session(Subscription definition, int instance) {
     OffsetChain chain =
         new OffsetChain(
@@ -130,7 +137,9 @@ final class LedgerProgress implements ProgressStore {
                     .discreet(calls.<Contents>ask(Turn.NONE, () -> ledger.open(instance)))
                     .thenCompose(
                         contents -> {
-                          chain.beginAt(text(contents, instance), definition.instances());
+                          Optional<String> text = text(contents, instance);
+                          chain.beginAt(
+                              text, definition.instances(), offsets.markIn(text, definition));
                           return own(contents, definition, instance);
                         }));
       }
@@ -155,6 +164,20 @@ final class LedgerProgress implements ProgressStore {
             change ->
                 calls.<Object>call(
                     Turn.NONE, () -> ledger.handle(new FeedBatch(events, Optional.of(change)))));
+      }
+
+      @Override
+      public CompletionStage<Commit> erase(Entry erasure, FeedOffset offset) {
+        return chain.commit(
+            erasure.mark(),
+            definition.instances(),
+            offset,
+            change -> local.handling().erase(Turn.NONE, erasure.subject(), Optional.of(change)));
+      }
+
+      @Override
+      public Optional<Mark> erased() {
+        return Optional.of(chain.erased());
       }
 
       @Override

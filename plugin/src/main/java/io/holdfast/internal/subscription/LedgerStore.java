@@ -92,6 +92,12 @@ public interface LedgerStore extends TransactionalFeedHandler {
     /** Differs after each request to resume. Empty while the subscription is paused. */
     CompletionStage<OptionalLong> lastResume();
 
+    /**
+     * Must complete before a replay applies an event, while it has locked the offset. Fails with an
+     * {@link OutageException} if the callback for the event's erasure may have run.
+     */
+    CompletionStage<Void> requireUnerased(List<FeedEvent> parts);
+
     /** Whether the subscription has ended on this node. */
     boolean isClosed();
   }

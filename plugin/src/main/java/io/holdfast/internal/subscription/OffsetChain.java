@@ -5,6 +5,7 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,8 @@ final class OffsetChain {
   /** The number of instances that the strings begin with. */
   private volatile int number = OffsetText.ANY;
 
+  private volatile Mark erased = Mark.NONE;
+
   /** The last events, until a commit succeeds. Any failure of the database may quote them. */
   private volatile List<FeedEvent> uncommitted = List.of();
 
@@ -57,9 +60,14 @@ final class OffsetChain {
     this.read = read;
   }
 
-  void beginAt(Optional<String> text, int instances) {
+  void beginAt(Optional<String> text, int instances, Mark mark) {
     stored = new Link(text);
     number = instances;
+    erased = mark;
+  }
+
+  Mark erased() {
+    return erased;
   }
 
   /** Take it before a read, because transactions may commit during the read. */
@@ -72,12 +80,24 @@ final class OffsetChain {
     return Stages.translated(call, failure -> HandlerException.at(uncommitted, failure));
   }
 
+  /** Moves the mark of erasures. Unless that is committed, {@link #beginAt} must follow. */
+  CompletionStage<ProgressStore.Commit> commit(
+      Mark mark,
+      int instances,
+      FeedOffset offset,
+      Function<OffsetChange, CompletionStage<?>> transaction) {
+    erased = mark;
+    number = instances; // Only a string with a number has room for the mark.
+    return commit(List.of(), offset, transaction);
+  }
+
   CompletionStage<ProgressStore.Commit> commit(
       List<FeedEvent> events,
       FeedOffset offset,
       Function<OffsetChange, CompletionStage<?>> transaction) {
     OffsetChange change =
-        new OffsetChange(instance, stored.text, new OffsetText(number, Optional.of(offset)).text());
+        new OffsetChange(
+            instance, stored.text, new OffsetText(number, Optional.of(offset), erased).text());
     Link tried = new Link(Optional.of(change.after()));
     stored.next = tried;
     if (!events.isEmpty()) {

@@ -4,6 +4,7 @@ package io.holdfast.internal.subscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.List;
 import java.util.Optional;
@@ -17,22 +18,29 @@ import java.util.regex.Pattern;
  *
  * @param instances {@link #ANY}, {@link #NONE}, or the number of instances
  * @param offset empty if the instance begins where the subscription began
+ * @param erased see {@link ErasureHandling}. Earlier releases skip it as a comment
  */
-record OffsetText(int instances, Optional<FeedOffset> offset) {
+record OffsetText(int instances, Optional<FeedOffset> offset, Mark erased) {
   /** The string has no number. */
   static final int ANY = -1;
 
   /** The offset is final, and is being handed over. */
   public static final int NONE = 0;
 
-  private static final Pattern NUMBERED = Pattern.compile("(\\d{1,4})(?:#[^/]+)?/(.*)");
+  private static final Pattern NUMBERED =
+      Pattern.compile("(\\d{1,4})(?:#erased:(\\d+:\\d+))?(?:#[^/]+)?/(.*)");
+
+  OffsetText(int instances, Optional<FeedOffset> offset) {
+    this(instances, offset, Mark.NONE);
+  }
 
   public static OffsetText parse(Optional<String> stored) {
     Matcher numbered = NUMBERED.matcher(stored.orElse(""));
     return numbered.matches()
         ? new OffsetText(
             Integer.parseInt(numbered.group(1)),
-            Optional.of(numbered.group(2)).filter(text -> !text.isEmpty()).map(FeedOffset::parse))
+            Optional.of(numbered.group(3)).filter(text -> !text.isEmpty()).map(FeedOffset::parse),
+            Optional.ofNullable(numbered.group(2)).map(Mark::parse).orElse(Mark.NONE))
         : new OffsetText(ANY, stored.map(FeedOffset::parse));
   }
 
@@ -51,6 +59,11 @@ record OffsetText(int instances, Optional<FeedOffset> offset) {
   }
 
   public String text() {
-    return (instances == ANY ? "" : instances + "/") + offset.map(FeedOffset::toString).orElse("");
+    return (instances == ANY ? "" : head() + "/") + offset.map(FeedOffset::toString).orElse("");
+  }
+
+  /** The part before the slash. */
+  String head() {
+    return instances + (erased.equals(Mark.NONE) ? "" : "#erased:" + erased.text());
   }
 }

@@ -4,6 +4,8 @@ package io.holdfast.internal.subscription;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.serialization.ErasureLog.Entry;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
@@ -101,6 +103,12 @@ public interface ProgressStore {
 
     /** Moves on past an event whose row is stored. */
     CompletionStage<Commit> park(Delivery event);
+
+    /** Runs the callback for an erasure, at the instance's present offset. */
+    CompletionStage<Commit> erase(Entry erasure, FeedOffset offset);
+
+    /** The mark in the stored offset; empty if only reports have marks. */
+    Optional<Mark> erased();
   }
 
   /** The store for a subscription's kind of handler. */
@@ -113,7 +121,7 @@ public interface ProgressStore {
                 handler instanceof LedgerStore ledger
                     ? LedgerProgress.attachedTo(ledger, local)
                     : new TransactionalProgress(local, handler))
-        .orElseGet(() -> new ReportedProgress(local.handling()));
+        .orElseGet(() -> new ReportedProgress(local));
   }
 
   /** Is called once, before the node runs an instance. */
@@ -148,6 +156,9 @@ public interface ProgressStore {
    */
   CompletionStage<Optional<Position>> read(
       Subscription definition, int instance, Optional<Progress> reported);
+
+  /** How far an instance has followed the erasures. It changes nothing. */
+  CompletionStage<Mark> erased(Subscription definition, int instance);
 
   Session session(Subscription definition, int instance);
 

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 public record Receipt(String stream, long version, OptionalInt part) {
   /** The first letter says whether the offset had a number, had none, or was absent. */
   private static final Pattern NOTED =
-      Pattern.compile("(\\d+)#parked:([nua]):(\\d+):(\\d*):([^/]*)/(.*)");
+      Pattern.compile("(\\d+(?:#erased:\\d+:\\d+)?)#parked:([nua]):(\\d+):(\\d*):([^/]*)/(.*)");
 
   static Optional<Receipt> in(Optional<String> stored) {
     return stored
@@ -47,11 +47,12 @@ public record Receipt(String stream, long version, OptionalInt part) {
   }
 
   String addTo(Optional<String> offset, int instances) {
-    int own = OffsetText.parse(offset).instances();
+    OffsetText parsed = OffsetText.parse(offset);
+    int own = parsed.instances();
     String text = offset.orElse("");
     return "%s#parked:%s:%s:%s:%s/%s"
         .formatted(
-            own == OffsetText.ANY ? instances : own,
+            own == OffsetText.ANY ? String.valueOf(instances) : parsed.head(),
             offset.isEmpty() ? "a" : own == OffsetText.ANY ? "u" : "n",
             version,
             part.isPresent() ? String.valueOf(part.getAsInt()) : "",

@@ -7,6 +7,8 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Entry;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.ProgressStore.Position;
@@ -17,7 +19,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The progress of a handler without transactions: the offsets that the instances report. */
-record ReportedProgress(EventHandling handling) implements ProgressStore {
+record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
+    implements ProgressStore {
+  ReportedProgress(LocalSubscription local) {
+    this(local, local.handling().erasures().map(erasures -> new LateEffects(local, erasures)));
+  }
+
   @Override
   public boolean storesOffsets() {
     return false;
@@ -27,6 +34,13 @@ record ReportedProgress(EventHandling handling) implements ProgressStore {
   public CompletionStage<Optional<Position>> read(
       Subscription definition, int instance, Optional<Progress> reported) {
     return completedFuture(Optional.of(new Position(definition.offsetOf(instance, reported))));
+  }
+
+  @Override
+  public CompletionStage<Mark> erased(Subscription definition, int instance) {
+    return new ErasureReport(local.store(), local.name(), instance)
+        .read(definition.generation())
+        .thenApply(found -> found.orElse(Mark.NONE));
   }
 
   @Override
@@ -48,6 +62,17 @@ record ReportedProgress(EventHandling handling) implements ProgressStore {
       }
 
       @Override
+      public CompletionStage<Commit> erase(Entry erasure, FeedOffset offset) {
+        return outcome(
+            local.handling().erase(new Turn(instance, false), erasure.subject(), Optional.empty()));
+      }
+
+      @Override
+      public Optional<Mark> erased() {
+        return Optional.empty();
+      }
+
+      @Override
       public CompletionStage<Commit> park(Delivery event) {
         return completedFuture(new Commit.Committed());
       }
@@ -66,13 +91,16 @@ record ReportedProgress(EventHandling handling) implements ProgressStore {
   }
 
   private CompletionStage<Commit> pass(Turn turn, List<FeedEvent> events) {
-    return handling
-        .handle(turn, events)
-        .handle(
-            (done, failure) ->
-                failure == null
-                    ? new Commit.Committed()
-                    : HandlerException.of(failure).refusal(Blame.EVENT));
+    return outcome(
+        late.isPresent() ? late.get().handle(turn, events) : local.handling().handle(turn, events));
+  }
+
+  private static CompletionStage<Commit> outcome(CompletionStage<?> call) {
+    return call.handle(
+        (done, failure) ->
+            failure == null
+                ? new Commit.Committed()
+                : HandlerException.of(failure).refusal(Blame.EVENT));
   }
 
   @Override

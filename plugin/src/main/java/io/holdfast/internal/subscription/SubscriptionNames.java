@@ -202,7 +202,10 @@ public record SubscriptionNames(
         .thenCompose(
             owners ->
                 InTurn.each(
-                    IntStream.range(0, next.row().instances()).boxed().toList(),
+                    IntStream.range(0, next.row().instances())
+                        .flatMap(instance -> IntStream.of(instance, ErasureReport.rowOf(instance)))
+                        .boxed()
+                        .toList(),
                     instance ->
                         store
                             .take(old.name(), instance, ids.get())
@@ -223,7 +226,8 @@ public record SubscriptionNames(
   /** If another owner has come, another caller has stored the same offset. */
   private CompletionStage<Void> copy(
       RetiredName next, int instance, Optional<UUID> owner, Progress last) {
-    String state = last.state().equals(Progress.HANDED_OVER) ? last.state() : State.STOPPED.name();
+    boolean keepsState = instance < 0 || last.state().equals(Progress.HANDED_OVER);
+    String state = keepsState ? last.state() : State.STOPPED.name();
     Progress copy = new Progress(last.generation(), last.offset(), state, 0, null, last.at());
     return next.confirm()
         .thenCompose(

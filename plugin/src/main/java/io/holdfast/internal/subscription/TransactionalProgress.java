@@ -10,6 +10,8 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Entry;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
@@ -66,17 +68,30 @@ record TransactionalProgress(
     return transactions.offset(instance);
   }
 
+  private CompletionStage<Optional<String>> sharedText(int instance) {
+    return allowsOverlap
+        ? text(instance)
+        : waitingReads.computeIfAbsent(instance, one -> new SharedRead<>(() -> text(one))).get();
+  }
+
+  /** A mark does not hold for other slices, or for the events of a node without a callback. */
+  Mark markIn(Optional<String> text, Subscription definition) {
+    OffsetText found = OffsetText.parse(text);
+    return local.handling().erasures().isPresent() && found.instances() == definition.instances()
+        ? found.erased()
+        : Mark.NONE;
+  }
+
   @Override
   public CompletionStage<Optional<Position>> read(
       Subscription definition, int instance, Optional<Progress> reported) {
-    CompletionStage<Optional<String>> stored =
-        allowsOverlap
-            ? text(instance)
-            : waitingReads
-                .computeIfAbsent(instance, one -> new SharedRead<>(() -> text(one)))
-                .get();
-    return stored.thenApply(
-        text -> OffsetText.parse(text).of(definition, instance).map(Position::new));
+    return sharedText(instance)
+        .thenApply(text -> OffsetText.parse(text).of(definition, instance).map(Position::new));
+  }
+
+  @Override
+  public CompletionStage<Mark> erased(Subscription definition, int instance) {
+    return sharedText(instance).thenApply(text -> markIn(text, definition));
   }
 
   @Override
@@ -91,7 +106,7 @@ record TransactionalProgress(
             .thenCompose(
                 text -> {
                   OffsetText found = OffsetText.parse(text);
-                  chain.beginAt(text, found.instances());
+                  chain.beginAt(text, found.instances(), markIn(text, definition));
                   Optional<FeedOffset> offset = found.of(definition, instance);
                   return offset.isPresent() ? completedFuture(offset) : foreign(definition);
                 });
@@ -115,6 +130,20 @@ record TransactionalProgress(
       public CompletionStage<Commit> handle(
           List<FeedEvent> events, FeedOffset offset, Optional<Receipt> receipt) {
         return chain.commit(events, offset, change -> transactions.commit(change, events, receipt));
+      }
+
+      @Override
+      public CompletionStage<Commit> erase(Entry erasure, FeedOffset offset) {
+        return chain.commit(
+            erasure.mark(),
+            definition.instances(),
+            offset,
+            change -> transactions.erase(erasure.subject(), change));
+      }
+
+      @Override
+      public Optional<Mark> erased() {
+        return Optional.of(chain.erased());
       }
 
       @Override

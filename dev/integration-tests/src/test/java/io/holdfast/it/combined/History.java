@@ -60,6 +60,10 @@ final class History {
     erased.add(person);
   }
 
+  List<String> erasedSubjects() {
+    return erased.stream().map(this::subject).toList();
+  }
+
   boolean isErased(Event event) {
     return erased.contains(event.person());
   }

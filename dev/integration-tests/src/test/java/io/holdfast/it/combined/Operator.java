@@ -59,6 +59,12 @@ final class Operator {
       subscriber.awaitUnparked();
       expected.ahead().forEach(model::passed);
       expected.catchUp(model.isHealed);
+      if (!history.erasedSubjects().isEmpty()) {
+        get(subscription().awaitCaughtUp(Patience.LIMIT));
+        assertThat(model.names())
+            .as("the names")
+            .doesNotContainAnyElementsOf(history.erasedSubjects());
+      }
     }
     assertThat(model.effects().stream().collect(groupingBy(Part::stream)))
         .as("the effects")

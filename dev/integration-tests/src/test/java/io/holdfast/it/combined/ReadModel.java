@@ -28,8 +28,13 @@ final class ReadModel implements TransactionalFeedHandler {
   /** Present if the handler is transactional. */
   final Optional<Counts> counts;
 
+  final boolean followsErasures;
+
   private final List<Part> effects = new ArrayList<>();
   private final Set<String> ids = new HashSet<>();
+
+  /** The subjects whose data it has in clear. */
+  private final Set<String> names = new HashSet<>();
 
   /** The versions that the subscription had passed after the last step. */
   private final Map<String, Long> passed = new HashMap<>();
@@ -48,7 +53,8 @@ final class ReadModel implements TransactionalFeedHandler {
   /** Not null during replays. Their events are handled when it completes. */
   volatile @Nullable CompletableFuture<Void> replaying;
 
-  ReadModel(Optional<Counts> counts) {
+  ReadModel(Optional<Counts> counts, boolean followsErasures) {
+    this.followsErasures = followsErasures;
     this.counts = counts;
   }
 
@@ -92,10 +98,28 @@ final class ReadModel implements TransactionalFeedHandler {
       count(new FeedBatch(known, batch.offset()));
     }
     for (FeedEvent given : fresh) {
+      if (given.event().payload() instanceof Orders.OrderEvent event) {
+        names.add(event.person());
+      }
       if (ids.add(given.event().id()) || !mayRepeat) {
         effects.add(Part.of(given.event()));
       }
     }
+  }
+
+  synchronized CompletionStage<?> onErased(
+      String subject, Optional<FeedBatch.OffsetChange> offset) {
+    offset.ifPresent(any -> count(new FeedBatch(List.of(), offset)));
+    return completedFuture(names.remove(subject));
+  }
+
+  synchronized Set<String> names() {
+    return Set.copyOf(names);
+  }
+
+  @Override
+  public boolean allowsOffsetsInReplays() {
+    return followsErasures;
   }
 
   private boolean isAhead(StreamDomainEvent<?> event) {
@@ -131,6 +155,7 @@ final class ReadModel implements TransactionalFeedHandler {
     counts.ifPresent(Counts::clear);
     effects.clear();
     ids.clear();
+    names.clear();
     passed.clear();
   }
 }

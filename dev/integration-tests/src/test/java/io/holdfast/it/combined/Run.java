@@ -47,7 +47,12 @@ final class Run {
             : Optional.empty();
     int begun = 0;
     try {
-      Run run = new Run(program, node, new ReadModel(counts));
+      Run run =
+          new Run(
+              program,
+              node,
+              new ReadModel(
+                  counts, program.steps().stream().anyMatch(Step.Erase.class::isInstance)));
       run.operator.settle();
       for (Step step : program.steps()) {
         begun++;

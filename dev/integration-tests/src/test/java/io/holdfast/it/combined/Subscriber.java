@@ -34,6 +34,12 @@ record Subscriber(
     FeedFilter filter = program.selection().filter(name);
     DurableSubscriptionBuilder named =
         DurableSubscription.named(name).filter(filter).instances(program.instances());
+    if (model.followsErasures && model.counts.isPresent()) {
+      named.onErasedInTransaction(
+          (subject, offset) -> model.onErased(subject, Optional.of(offset)));
+    } else if (model.followsErasures) {
+      named.onErased(subject -> model.onErased(subject, Optional.empty()));
+    }
     DurableSubscription subscription =
         switch (program.handler()) {
           case SINGLE_EVENTS ->

@@ -66,6 +66,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,6 +111,9 @@ class ErasedTextsTest {
       throw new IllegalStateException("no person in " + this);
     }
   }
+
+  /** Has a redacted form. */
+  record Met(String person, String place) implements Personal {}
 
   record Counted(int count) {}
 
@@ -205,6 +209,11 @@ class ErasedTextsTest {
                     payload instanceof Personal data
                         ? Optional.of(data.person())
                         : Optional.empty())
+            .redaction(
+                (type, payload) ->
+                    payload instanceof Met met
+                        ? Optional.of(new Met(met.person(), ""))
+                        : Optional.empty())
             .start(),
         TRACES.getOpenTelemetry());
   }
@@ -257,6 +266,31 @@ class ErasedTextsTest {
         .contains("cannot be read as", "InvalidFormatException", "field 'phone'", "withheld");
     assertThat(refusal(later.readStream(stream), UnreadableEventException.class))
         .hasCauseInstanceOf(SerializationException.class);
+  }
+
+  @Test
+  @Tag("slow")
+  void redactedEventAndCallbackThatQuotesARow() {
+    EventStore redacting = storeWith(JsonEventSerializer.create(Met.class));
+    get(redacting.append(AppendEventInput.of(stream, new Met(ann, marker))));
+    AtomicBoolean isMended = new AtomicBoolean();
+    DurableSubscription reader =
+        subscription("")
+            .onErased(
+                subject ->
+                    isMended.get() || !subject.equals(ann)
+                        ? completedFuture(subject)
+                        : failedFuture(new IllegalStateException("row " + marker)))
+            .start(system(), redacting, event -> completedFuture(event));
+    get(reader.awaitCaughtUp(Patience.LIMIT));
+
+    get(redacting.subjects().erase(ann));
+
+    assertThat(firstError(reader)).contains("onErased", ann, "withheld");
+    isMended.set(true);
+    get(reader.awaitCaughtUp(Patience.LIMIT));
+    assertThat(get(reader.parked())).isEmpty();
+    get(reader.stop());
   }
 
   @Test

@@ -519,6 +519,71 @@ abstract class ReadModelContract {
     assertComplete(model);
   }
 
+  /** The table {@code guests} has a row for each event of a subject. */
+  private JdbcReadModel startWithGuests(JdbcHandler<StreamDomainEvent<Booking>> after) {
+    log.execute("CREATE TABLE guests (id VARCHAR(99))");
+    then =
+        (connection, event) -> {
+          EffectLog.execute(
+              connection, "INSERT INTO guests VALUES ('%s')".formatted(event.subject()));
+          after.handle(connection, event);
+        };
+    builder.onErased(
+        (connection, subject) ->
+            EffectLog.execute(connection, "DELETE FROM guests WHERE id = '%s'".formatted(subject)));
+    return start();
+  }
+
+  @Test
+  @Tag("slow")
+  void removesAnErasedSubjectAgainAfterARestoreAndFollowsErasuresAfterARescaleAndARebuild() {
+    append("a", new Booked(-11), new Booked(-12), new Booked(-13), new Booked(-14));
+    JdbcReadModel model = startWithGuests((connection, event) -> {});
+    catchUp(model);
+    backUp();
+    get(store().subjects().erase("guest-11"));
+    catchUp(model);
+    assertThat(log.count("guests")).isEqualTo(3);
+
+    log.execute("INSERT INTO guests VALUES ('guest-11')");
+    restore();
+    catchUp(model);
+    assertThat(log.count("guests")).isEqualTo(3);
+
+    get(store().subjects().erase("guest-12"));
+    get(model.subscription().rescale(2));
+    catchUp(model);
+    assertThat(log.count("guests")).isEqualTo(2);
+
+    get(model.rebuild(connection -> EffectLog.execute(connection, "DELETE FROM guests")));
+    get(store().subjects().erase("guest-13"));
+    catchUp(model);
+    assertThat(log.count("guests")).isEqualTo(1);
+    assertThat(log.count("guests WHERE id = 'guest-14'")).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void removesASubjectThatIsErasedDuringTheReplayOfItsEvent() {
+    append("a", new Booked(-15));
+    JdbcReadModel model =
+        startWithGuests(
+            (connection, event) -> {
+              if (calls.get() == 1) {
+                throw new ParkEventException("not yet");
+              }
+              get(store().subjects().erase("guest-15"));
+            });
+    catchUp(model);
+    await().until(() -> log.count("holdfast_parked") == 1);
+
+    assertThat(get(model.subscription().replayParked()).handled()).isEqualTo(1);
+
+    catchUp(model);
+    assertThat(log.count("effects")).isEqualTo(1);
+    assertThat(log.count("guests")).isZero();
+  }
+
   @Test
   void decryptsEventsQuotesNoneAndLeavesErasedOnesOut() {
     then =

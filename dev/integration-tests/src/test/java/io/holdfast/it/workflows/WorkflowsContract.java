@@ -141,6 +141,11 @@ abstract class WorkflowsContract {
                 builder
                     .serializer(serializer)
                     .clock(clock)
+                    .redaction(
+                        (type, payload) ->
+                            payload instanceof Whisper it && it.words().equals("redacted")
+                                ? Optional.of(new Whisper(it.person(), "nobody"))
+                                : Optional.empty())
                     .encryption(
                         master,
                         (type, payload) ->
@@ -503,7 +508,7 @@ abstract class WorkflowsContract {
   }
 
   @Test
-  void erasureAndDeletionDropMessages() {
+  void erasureAndDeletionDropMessagesButNotTheirRedactedForms() {
     Workflows workflows =
         run(
             onRing(
@@ -513,12 +518,14 @@ abstract class WorkflowsContract {
                 .onDeadline(
                     Whisper.class,
                     (step, whisper) -> step.send(name, new Visit(whisper.words())).end()));
-    List.of("erased", "deleted", "kept").forEach(who -> ring(who, who));
+    List.of("erased", "redacted", "deleted", "kept").forEach(who -> ring(who, who));
     idle(workflows);
     assertThat(get(store.subjects().erase(name + "erased"))).isTrue();
+    get(store.subjects().erase(name + "redacted"));
     get(store.deleteStream(name + ".process|deleted"));
 
-    assertThat(visitorsAfter(workflows, Duration.ofHours(1))).containsExactly("kept");
+    assertThat(visitorsAfter(workflows, Duration.ofHours(1)))
+        .containsExactlyInAnyOrder("kept", "nobody");
     assertThat(workflows.deadlines(name).failing()).isZero();
   }
 

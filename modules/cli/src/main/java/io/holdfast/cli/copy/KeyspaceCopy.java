@@ -17,6 +17,7 @@ import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import java.util.BitSet;
@@ -80,6 +81,7 @@ final class KeyspaceCopy {
         WritingNode to = WritingNode.start(target)) {
       StreamCopy copy = new StreamCopy(from, source, to);
       PassRunner runner = new PassRunner(source, threads, progress);
+      ErasureLog erasures = new ErasureLog(to.node().subjectKeys());
       run(
           runner,
           to,
@@ -89,7 +91,9 @@ final class KeyspaceCopy {
               source.keyspace()::scanSubjectKeys,
               range ->
                   source.forEachPage(
-                      range, page -> page.forEach(key -> copyKey(to.node().subjectKeys(), key)))));
+                      range,
+                      page ->
+                          page.forEach(key -> copyKey(to.node().subjectKeys(), erasures, key)))));
       run(
           runner,
           to,
@@ -127,13 +131,15 @@ final class KeyspaceCopy {
   }
 
   /** An erased subject is erased in the target as well, which may have its key from before. */
-  private void copyKey(SubjectKeyStore keys, StoredKey key) {
+  private void copyKey(SubjectKeyStore keys, ErasureLog erasures, StoredKey key) {
     String id = "subject " + key.subject();
     tryTo(
         id,
         () -> {
-          if (key.isErased()) {
-            Answers.get(keys.erase(key.subject()));
+          if (key.subject().startsWith(ErasureLog.PREFIX)) {
+            return; // The target numbers its erasures itself.
+          } else if (key.isErased()) {
+            Answers.get(erasures.erase(key.subject()));
             return;
           }
           StoredKey stored = Answers.get(keys.create(key));

@@ -8,6 +8,7 @@ import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class EraseCommand extends KeyspaceCommand {
     Erased result = new Erased(new ArrayList<>(), new ArrayList<>());
     try (LocalNode node = LocalNode.start(keyspace)) {
       for (String subject : subjects) {
-        boolean hadKey = Answers.get(node.subjectKeys().erase(subject));
+        boolean hadKey = Answers.get(new ErasureLog(node.subjectKeys()).erase(subject));
         (hadKey ? result.erased() : result.unknown()).add(subject);
       }
     }

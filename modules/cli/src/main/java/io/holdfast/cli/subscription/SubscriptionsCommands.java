@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ListCommand.class,
+      ErasureCommand.class,
       PauseCommand.class,
       ResumeCommand.class,
       InterruptCommand.class,

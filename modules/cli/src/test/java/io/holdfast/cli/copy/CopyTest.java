@@ -22,6 +22,7 @@ import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
+import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import io.holdfast.test.Patience;
@@ -105,12 +106,14 @@ class CopyTest {
       SubjectKeyStore copies = new SubjectKeyStorage(copy.system(), "holdfast");
       StoredKey ann = get(keys.create(key("ann", 1)));
       get(keys.create(key("bob", 1)));
-      get(keys.erase("bob"));
+      get(new ErasureLog(keys).erase("bob"));
       // Each keyspace that was used has one; it belongs to no event.
       get(keys.create(key(StoredKey.MASTER_KEY_CHECK, 1)));
       get(copies.create(key(StoredKey.MASTER_KEY_CHECK, 2)));
       assertThat(copy().code()).isEqualTo(ExitCode.FINE);
       assertThat(get(copies.read("ann"))).contains(ann);
+      assertThat(get(new ErasureLog(copies).find("bob"))).isPresent();
+      assertThat(get(new ErasureLog(copies).last())).isEqualTo(1);
       assertThat(get(copies.read("bob")))
           .hasValueSatisfying(bob -> assertThat(bob.isErased()).isTrue());
 

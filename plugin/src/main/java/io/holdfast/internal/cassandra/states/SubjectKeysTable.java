@@ -50,6 +50,12 @@ public final class SubjectKeysTable {
           "INSERT INTO %s.subject_keys (subject, encrypted_key, created_at) VALUES (?, ?, ?)"
               + " IF NOT EXISTS");
 
+  /** For the rows of the log of erasures. */
+  private static final TableStatement CREATE_ERASED =
+      DEFINITION.statement(
+          "INSERT INTO %s.subject_keys (subject, encrypted_key, erased_at) VALUES (?, ?, ?)"
+              + " IF NOT EXISTS");
+
   /** The condition also holds if there is no row. */
   private static final TableStatement ERASE =
       DEFINITION.statement(
@@ -90,11 +96,11 @@ public final class SubjectKeysTable {
   public CompletionStage<StoredKey> create(StoredKey key) {
     return write(
             "store",
-            CREATE,
+            key.isErased() ? CREATE_ERASED : CREATE,
             key.subject(),
             key.subject(),
             key.encrypted().asByteBuffer(),
-            key.createdAt())
+            key.isErased() ? key.erasedAt() : key.createdAt())
         .thenApply(
             result ->
                 result.wasApplied() ? key : key(requireNonNull(result.one(), "the stored key")));

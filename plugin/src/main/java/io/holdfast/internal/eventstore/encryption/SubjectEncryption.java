@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.serialization.SubjectPayloads;
+import io.holdfast.internal.serialization.WithheldFailures;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.SerializedPayload;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each operation a serializer with the keys that it needs. They are loaded before, because a
@@ -28,6 +30,7 @@ import java.util.function.BiFunction;
 public final class SubjectEncryption {
   private final EventSerializer plain;
   private final BiFunction<String, Object, Optional<String>> subjectOf;
+  private final BiFunction<String, Object, Optional<?>> redaction;
   private final SubjectKeys keys;
   private final StreamLimits limits;
 
@@ -39,10 +42,12 @@ public final class SubjectEncryption {
   public SubjectEncryption(
       EventSerializer plain,
       BiFunction<String, Object, Optional<String>> subjectOf,
+      BiFunction<String, Object, Optional<?>> redaction,
       SubjectKeys keys,
       StreamLimits limits) {
     this.plain = plain;
     this.subjectOf = subjectOf;
+    this.redaction = redaction;
     this.keys = keys;
     this.limits = limits;
     var unused = new SubjectSerializer(plain, subjectOf, Map.of()); // throws here, not at an append
@@ -59,21 +64,27 @@ public final class SubjectEncryption {
    *     function returns an invalid subject
    */
   public CompletionStage<EventSerializer> toWrite(Collection<TypedPayload> payloads) {
-    return toWrite(payloads, plain, subjectOf);
+    return toWrite(payloads, plain, subjectOf, redaction);
   }
 
-  /** A serializer that writes this payload for that subject. */
-  public CompletionStage<EventSerializer> toWrite(TypedPayload payload, String subject) {
+  /**
+   * A serializer that writes the state of a snapshot, which has no redacted form.
+   *
+   * @param subject {@code null} to ask the application's function
+   */
+  public CompletionStage<EventSerializer> toWrite(TypedPayload state, @Nullable String subject) {
     return toWrite(
-        List.of(payload),
-        WithholdingSerializer.ofSubject(plain),
-        (type, object) -> Optional.of(subject));
+        List.of(state),
+        subject == null ? plain : WithholdingSerializer.ofSubject(plain),
+        subject == null ? subjectOf : (type, object) -> Optional.of(subject),
+        (type, object) -> Optional.empty());
   }
 
   private CompletionStage<EventSerializer> toWrite(
       Collection<TypedPayload> payloads,
       EventSerializer serializer,
-      BiFunction<String, Object, Optional<String>> function) {
+      BiFunction<String, Object, Optional<String>> function,
+      BiFunction<String, Object, Optional<?>> redact) {
     Set<String> subjects = new HashSet<>();
     for (TypedPayload one : payloads) {
       function.apply(one.type(), one.payload()).ifPresent(subjects::add);
@@ -87,9 +98,10 @@ public final class SubjectEncryption {
     if (subjects.isEmpty()) {
       return completedFuture(plain);
     }
-    WrittenPayloads written = new WrittenPayloads(serializer, payloads, function);
+    WrittenPayloads written = new WrittenPayloads(serializer, payloads, function, redact);
     return keys.findOrCreate(subjects)
-        .thenApply(found -> new SubjectSerializer(written, written::subjectOf, found));
+        .thenApply(
+            found -> new SubjectSerializer(written, written::subjectOf, written::redacted, found));
   }
 
   /** A serializer that reads these payloads. */
@@ -111,7 +123,10 @@ public final class SubjectEncryption {
    * while the keys of their subjects are loaded.
    */
   private static final class WrittenPayloads implements EventSerializer {
-    private record Written(SerializedPayload payload, Optional<String> subject) {}
+    private record Written(
+        SerializedPayload payload,
+        Optional<String> subject,
+        Optional<SerializedPayload> redacted) {}
 
     private final EventSerializer plain;
 
@@ -125,17 +140,44 @@ public final class SubjectEncryption {
     WrittenPayloads(
         EventSerializer plain,
         Iterable<TypedPayload> payloads,
-        BiFunction<String, Object, Optional<String>> subjectOf) {
+        BiFunction<String, Object, Optional<String>> subjectOf,
+        BiFunction<String, Object, Optional<?>> redact) {
       this.plain = plain;
       for (TypedPayload one : payloads) {
+        Optional<String> subject = subjectOf.apply(one.type(), one.payload());
         written
             .computeIfAbsent(one.payload(), object -> new HashMap<>())
             .put(
                 one.type(),
                 new Written(
                     plain.serialize(one.type(), one.payload()),
-                    subjectOf.apply(one.type(), one.payload())));
+                    subject,
+                    subject.flatMap(any -> WithheldFailures.call(() -> redact(one, redact)))));
       }
+    }
+
+    private Optional<SerializedPayload> redact(
+        TypedPayload event, BiFunction<String, Object, Optional<?>> function) {
+      return function.apply(event.type(), event.payload()).map(form -> serializeForm(event, form));
+    }
+
+    /** The same object would store all its data readable, or was changed under its caller. */
+    @SuppressWarnings("ReferenceEquality")
+    private SerializedPayload serializeForm(TypedPayload event, Object form) {
+      if (form == event.payload() || !plain.typeOf(form).equals(plain.typeOf(event.payload()))) {
+        throw SerializationException.withSummary(
+            "the redacted form of event type '%s' is %s; return a copy of the same class without the personal data, or nothing"
+                .formatted(
+                    event.type(),
+                    form == event.payload()
+                        ? "the payload itself"
+                        : "a " + form.getClass().getName()));
+      }
+      return plain.serialize(event.type(), form);
+    }
+
+    Optional<SerializedPayload> redacted(String type, Object payload) {
+      return find(type, payload).redacted();
     }
 
     private Written find(String type, Object payload) {

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import io.holdfast.serialization.MasterKey;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ public final class SubjectKeys {
   private record Known(CompletableFuture<Optional<SubjectKey>> key, long sinceNanos) {}
 
   private final SubjectKeyStore store;
+  private final ErasureLog erasures;
   private final KeyCipher cipher;
   private final MasterKeyCheck check;
   private final long maxAgeNanos;
@@ -55,6 +58,7 @@ public final class SubjectKeys {
    */
   public SubjectKeys(Streams streams, MasterKey masterKey, Duration maxAge) {
     this.store = streams.subjectKeys();
+    this.erasures = new ErasureLog(store);
     this.cipher = new KeyCipher(streams, masterKey);
     this.check = new MasterKeyCheck(store, cipher, maxAge);
     this.maxAgeNanos = maxAge.toNanos();
@@ -160,14 +164,25 @@ public final class SubjectKeys {
   public CompletionStage<Boolean> erase(String subject) {
     return store
         .erase(subject)
-        .thenApply(
+        .thenCompose(
             hadKey -> {
               synchronized (known) {
                 known.put(
                     subject, new Known(completedFuture(Optional.of(ERASED)), System.nanoTime()));
               }
-              return hadKey;
+              return erasures.add(subject).thenApply(logged -> hadKey);
             });
+  }
+
+  public ErasureLog erasures() {
+    return erasures;
+  }
+
+  /** Lets the next use of these subjects' keys read them again. */
+  public void forget(Predicate<String> subjects) {
+    synchronized (known) {
+      known.keySet().removeIf(subjects);
+    }
   }
 
   /** See {@link io.holdfast.eventstore.Subjects#reencryptKeys}. */

@@ -22,7 +22,7 @@ import javax.crypto.SecretKey;
  * Encrypts the payloads of subjects, and reads them. It only knows the keys that were loaded for
  * it. Thread-safe if the other serializer and the function are.
  */
-final class SubjectSerializer implements EventSerializer {
+public final class SubjectSerializer implements EventSerializer {
   /** The loaded keys, as the serializer that encrypts wants them. */
   private record Loaded(
       BiFunction<String, Object, Optional<String>> subjectOf, Map<String, SubjectKey> keys)
@@ -42,6 +42,7 @@ final class SubjectSerializer implements EventSerializer {
   private final EventSerializer plain;
   private final Loaded loaded;
   private final EventSerializer encrypting;
+  private final BiFunction<String, Object, Optional<SerializedPayload>> redacted;
 
   /**
    * @param plain serializes what is encrypted then, and what belongs to no subject
@@ -51,7 +52,16 @@ final class SubjectSerializer implements EventSerializer {
       EventSerializer plain,
       BiFunction<String, Object, Optional<String>> subjectOf,
       Map<String, SubjectKey> keys) {
+    this(plain, subjectOf, (type, payload) -> Optional.empty(), keys);
+  }
+
+  SubjectSerializer(
+      EventSerializer plain,
+      BiFunction<String, Object, Optional<String>> subjectOf,
+      BiFunction<String, Object, Optional<SerializedPayload>> redacted,
+      Map<String, SubjectKey> keys) {
     Tink.require();
+    this.redacted = redacted;
     this.plain = plain;
     this.loaded = new Loaded(subjectOf, keys);
     this.encrypting = EncryptingEventSerializer.of(WithholdingSerializer.ofSubject(plain), loaded);
@@ -71,12 +81,24 @@ final class SubjectSerializer implements EventSerializer {
           "subject '%s' was erased, and nothing more can be stored for it; give new data another subject"
               .formatted(subject.get()));
     }
-    return encrypting.serialize(type, payload);
+    SerializedPayload encrypted = encrypting.serialize(type, payload);
+    return redacted
+        .apply(type, payload)
+        .map(form -> RedactedForms.join(encrypted, form))
+        .orElse(encrypted);
+  }
+
+  /** Whether {@link #deserialize} gives the redacted form of this payload of a subject. */
+  public boolean redacts(String subject, SerializedPayload payload) {
+    SubjectKey key = loaded.keys().get(subject);
+    return key != null && key.isErased() && RedactedForms.split(payload).redacted().isPresent();
   }
 
   @Override
   public SerializedPayload unwrap(String type, SerializedPayload payload) {
-    return (SubjectPayloads.subjectOf(payload) == null ? plain : encrypting).unwrap(type, payload);
+    return SubjectPayloads.subjectOf(payload) == null
+        ? plain.unwrap(type, payload)
+        : encrypting.unwrap(type, RedactedForms.split(payload).encrypted());
   }
 
   @Override
@@ -91,8 +113,11 @@ final class SubjectSerializer implements EventSerializer {
           "it is encrypted for subject '%s', which was not erased and has no key: restore the table subject_keys from a backup"
               .formatted(subject));
     }
+    RedactedForms.Parts stored = RedactedForms.split(payload);
     if (!key.isErased()) {
-      return encrypting.deserialize(type, payload);
+      return encrypting.deserialize(type, stored.encrypted());
+    } else if (stored.redacted().isPresent()) {
+      return plain.deserialize(type, stored.redacted().get());
     }
     int schemaVersion = EncryptedPayloads.jsonVersion(payload);
     return schemaVersion > 0 && plain.drops(type, schemaVersion)

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.subscription.NotHandledException.Reason;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventsAhead;
 import io.holdfast.internal.subscription.FailureText;
@@ -37,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call of {@code awaitCaughtUp}. For each instance, it reads the events after the stored
  * offset, and waits for them like {@code awaitHandled}. Then it waits for the parked events that
- * the instance replays by itself. If it cannot tell yet, it looks again later. Thread-safe.
+ * the instance replays by itself, and for the callbacks of earlier erasures. If it cannot tell yet,
+ * it looks again later. Thread-safe.
  */
 public final class CatchUp {
   /** The most streams of an instance whose events are waited for at the same time. */
@@ -55,6 +57,9 @@ public final class CatchUp {
 
   /** Why the call had to look again, in case the time ends. */
   private volatile @Nullable NotHandledException obstacle;
+
+  /** The last erasure before the call; 0 if there is none, or no callback. */
+  private volatile long lastErasure;
 
   private CatchUp(String subscription, HandledCalls calls, Duration timeout, Clocks clocks) {
     this.subscription = subscription;
@@ -78,8 +83,21 @@ public final class CatchUp {
     HandledCalls.check(timeout);
     CatchUp call = new CatchUp(subscription, calls, timeout, clocks);
     clocks.onTimeout(call.result, timeout.plus(HandledCalls.GRACE), call::giveUp);
-    started.thenAccept(call::look).exceptionally(call::fail);
+    started.thenCompose(call::begin).exceptionally(call::fail);
     return call.result;
+  }
+
+  private CompletionStage<Void> begin(LocalSubscription local) {
+    return local
+        .handling()
+        .erasures()
+        .map(erasures -> erasures.log().last())
+        .orElse(completedFuture(0L))
+        .thenAccept(
+            last -> {
+              lastErasure = last;
+              look(local);
+            });
   }
 
   /** Each look is complete by itself, because the number of instances may have changed. */
@@ -185,7 +203,40 @@ public final class CatchUp {
                         .mapToObj(events::get)
                         .toList(),
                     awaited -> handled(awaited.in(now.generation()))))
-        .thenCompose(handled -> awaitReplays(local, now, instance, state, from));
+        .thenCompose(handled -> awaitReplays(local, now, instance, state, from))
+        .thenCompose(
+            pause ->
+                pause.isPresent() || lastErasure == 0
+                    ? completedFuture(pause)
+                    : awaitErasures(local, now, instance, reported));
+  }
+
+  private CompletionStage<Optional<Duration>> awaitErasures(
+      LocalSubscription local, Subscription now, int instance, Optional<Progress> reported) {
+    ErasureLog log = local.handling().erasures().orElseThrow().log();
+    String error = reported.map(Progress::error).map(text -> ": " + text).orElse("");
+    return local
+        .progress()
+        .erased(now, instance)
+        .thenCompose(log::verified)
+        .thenCompose(mark -> log.next(mark.number(), lastErasure))
+        .handle(
+            (next, failure) ->
+                failure != null
+                    ? Optional.of("a database fails: " + FailureText.of(Stages.unwrap(failure)))
+                    : next.map(
+                        due ->
+                            "instance %s has not finished the erasure of subject '%s'%s"
+                                .formatted(instance, due.subject(), error)))
+        .thenCompose(
+            details ->
+                details.isEmpty()
+                    ? completedFuture(Optional.empty())
+                    : notYet(
+                        local.settings().pollInterval(),
+                        state(local, reported),
+                        null,
+                        details.get()));
   }
 
   private static State state(LocalSubscription local, Optional<Progress> reported) {

@@ -142,8 +142,22 @@ final class Replay {
         : selection.stored(parked.streamId(), parked.version(), parked.offset());
   }
 
+  /** This node may run no instance, and still have the key. */
+  private CompletionStage<List<FeedEvent>> readUnerased(ParkedEvent parked) {
+    CompletionStage<List<FeedEvent>> first = read(parked);
+    return local
+        .handling()
+        .erasures()
+        .map(
+            erasures ->
+                first
+                    .thenCompose(erasures::areStale)
+                    .thenCompose(isStale -> isStale ? read(parked) : first))
+        .orElse(first);
+  }
+
   private CompletionStage<ReplayedEvents> handle(ParkedEvent parked, List<ParkedEvent> found) {
-    return read(parked)
+    return readUnerased(parked)
         .thenCombine(
             local.read(),
             (whole, now) -> {

@@ -3,7 +3,6 @@ package io.holdfast.internal.subscription.instance;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.feed.FeedOffset;
@@ -11,6 +10,8 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.PassedOffsets;
 import io.holdfast.internal.subscription.Delivery;
+import io.holdfast.internal.subscription.ErasureHandling;
+import io.holdfast.internal.subscription.EventHandling;
 import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.HandlerException.Blame;
 import io.holdfast.internal.subscription.InTurn;
@@ -43,6 +44,7 @@ final class EventSteps {
   private final Session session;
   private final ParkedRows rows;
   private final ParkedQueues queues;
+  private final Optional<ErasureSteps> erasures;
   private final Function<List<ParkedEvent>, CompletionStage<?>> replay;
   private final AtomicBoolean isReplaying = new AtomicBoolean();
 
@@ -62,6 +64,11 @@ final class EventSteps {
     this.rows = local.parked(definition);
     this.queues = new ParkedQueues(rows, instance, local.build().keepsOrder());
     this.replay = replay;
+    this.erasures =
+        local
+            .handling()
+            .erasures()
+            .map(given -> new ErasureSteps(local, given, session, instance, owner));
   }
 
   Session session() {
@@ -77,17 +84,29 @@ final class EventSteps {
     return queues.firstRetried().map(local.retries()::describe);
   }
 
-  CompletionStage<Input> open(FeedOffset reported) {
+  CompletionStage<Input> open(FeedOffset reported, UUID generation) {
     return session
         .open(reported)
         .thenCompose(
             found ->
                 found.isEmpty()
                     ? completedFuture(Input.Signal.DISPLACED)
-                    : queues.open().thenApply(listed -> new Input.Opened(found.get())));
+                    : after(
+                        erasures.map(steps -> steps.open(generation)),
+                        () -> queues.open().thenApply(listed -> new Input.Opened(found.get()))));
   }
 
-  /** Notices a restore or a rebuild even if no event comes, and has due events replayed. */
+  private static CompletionStage<Input> after(
+      Optional<CompletionStage<Boolean>> erasureStep, Supplier<CompletionStage<Input>> next) {
+    return erasureStep
+        .orElse(completedFuture(true))
+        .thenCompose(isInPlace -> isInPlace ? next.get() : completedFuture(Input.Signal.DISPLACED));
+  }
+
+  /**
+   * Notices a restore or a rebuild even if no event comes, passes erasures, and has due events
+   * replayed.
+   */
   CompletionStage<Input> inspect(Effect.Inspect order) {
     return queues
         .look()
@@ -100,7 +119,15 @@ final class EventSteps {
                             position.isEmpty()
                                     || !listed.map(position.get()::isCoveredBy).orElse(true)
                                 ? completedFuture(Input.Signal.DISPLACED)
-                                : replayDue(listed.orElse(List.of()), order)));
+                                : after(
+                                    followErasures(order),
+                                    () -> replayDue(listed.orElse(List.of()), order))));
+  }
+
+  private Optional<CompletionStage<Boolean>> followErasures(Effect.Inspect order) {
+    return erasures
+        .filter(any -> !order.orders().definition().paused())
+        .map(steps -> steps.follow(order.orders().generation(), order.offset()));
   }
 
   private CompletionStage<Input> replayDue(List<ParkedEvent> listed, Effect.Inspect order) {
@@ -144,6 +171,9 @@ final class EventSteps {
   /** Passes the first of some events: all that go straight to the handler, or else a single one. */
   CompletionStage<Input> offer(Effect.Offer offer) {
     List<Delivery> all = offer.events();
+    if (erasures.isPresent() && erasures.get().hasOvertaken(all)) {
+      return completedFuture(Input.Signal.DISPLACED);
+    }
     int plain = 0;
     while (plain < all.size()
         && all.get(plain) instanceof Delivery.Given
@@ -298,10 +328,23 @@ final class EventSteps {
             .get()
             .thenApply(
                 now ->
-                    now.stream().allMatch(part -> part.event().payload() instanceof ErasedPayload)
-                        ? now
+                    now.stream()
+                            .map(FeedEvent::event)
+                            .allMatch(
+                                part -> part.subject() != null && !ErasureHandling.isInClear(part))
+                        ? partsLike(known, now)
                         : known)
             .exceptionally(failure -> known);
+  }
+
+  /** A redacted event may still be split, and a handler of single events is offered one part. */
+  private List<FeedEvent> partsLike(List<FeedEvent> known, List<FeedEvent> now) {
+    int offered = known.get(0).event().part();
+    return local.handling().maxEvents() != EventHandling.ONE_BY_ONE
+        ? now
+        : now.stream()
+            .filter(one -> !one.event().isRedacted() || one.event().part() == offered)
+            .toList();
   }
 
   private Input handled(Commit commit, List<Delivery> events, Effect.Offer offer) {

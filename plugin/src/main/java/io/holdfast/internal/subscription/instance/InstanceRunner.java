@@ -250,7 +250,7 @@ public final class InstanceRunner {
     } else if (step instanceof Effect.Inspect inspect) {
       return steps.inspect(inspect);
     } else if (step instanceof Effect.Open open) {
-      return steps.open(open.reported());
+      return steps.open(open.reported(), state.progress().generation());
     } else if (step instanceof Effect.MoveOn move) {
       return steps.moveOn(move.later());
     } else if (step instanceof Effect.HandOver part) {

@@ -9,6 +9,7 @@ import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.FeedBatchHandler;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.internal.subscription.ErasureHandling;
 import io.holdfast.internal.subscription.EventHandling;
 import io.holdfast.internal.subscription.LedgerStore;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -43,15 +45,23 @@ final class ModelDatabase {
 
   /**
    * @param positions the entries of the log that were committed with an offset
+   * @param names the subjects whose data it has in clear, and the node that wrote it last
    */
   private record Tables(
       Map<Integer, String> offsets,
       Set<Event> effects,
       Map<String, Long> versions,
       Map<String, NavigableSet<Long>> parked,
-      Set<Long> positions) {
+      Set<Long> positions,
+      Map<String, World.Machine> names) {
     Tables() {
-      this(new HashMap<>(), new HashSet<>(), new HashMap<>(), new HashMap<>(), new HashSet<>());
+      this(
+          new HashMap<>(),
+          new HashSet<>(),
+          new HashMap<>(),
+          new HashMap<>(),
+          new HashSet<>(),
+          new HashMap<>());
     }
 
     Tables copy() {
@@ -62,7 +72,8 @@ final class ModelDatabase {
           new HashSet<>(effects),
           new HashMap<>(versions),
           lists,
-          new HashSet<>(positions));
+          new HashSet<>(positions),
+          new HashMap<>(names));
     }
   }
 
@@ -86,6 +97,7 @@ final class ModelDatabase {
   private @Nullable Object rebuild;
 
   boolean isDown;
+  long restoredAt = -1;
 
   /** Whether a transactional handler has a connection for each call. */
   boolean hasPool;
@@ -119,6 +131,31 @@ final class ModelDatabase {
     return has(event) || event.appliedUntil >= millis;
   }
 
+  boolean hasTransactions() {
+    return kind == Kind.TRANSACTIONS || kind == Kind.LEDGER;
+  }
+
+  /** Without transactions, nobody can know of a late write whose node has died. */
+  List<String> namesOf(Set<String> subjects) {
+    return subjects.stream()
+        .filter(tables.names()::containsKey)
+        .filter(
+            subject -> hasTransactions() || !requireNonNull(tables.names().get(subject)).isDead())
+        .toList();
+  }
+
+  ErasureHandling.Callback onErased(World.Machine machine) {
+    return (subject, offset) ->
+        call(
+            machine,
+            0,
+            draft -> {
+              offset.ifPresent(change -> compareAndSet(draft, change));
+              world.trace(() -> "removes " + subject);
+              draft.names().remove(subject);
+            });
+  }
+
   void backUp() {
     backup = tables.copy();
   }
@@ -126,6 +163,7 @@ final class ModelDatabase {
   void restore() {
     remembered = tables.offsets();
     wasRestored = true;
+    restoredAt = world.millis();
     rebuild = null;
     replace(backup.copy());
   }
@@ -184,7 +222,7 @@ final class ModelDatabase {
                 : change.after());
   }
 
-  private void apply(Tables draft, FeedEvent given) {
+  private void apply(World.Machine machine, Tables draft, FeedEvent given) {
     Event event = log.event(given.event().streamId(), given.event().version());
     if (kind == Kind.LEDGER) {
       if (event.version <= draft.versions().getOrDefault(event.stream, 0L)) {
@@ -206,9 +244,12 @@ final class ModelDatabase {
           : new IllegalStateException("poison");
     }
     draft.effects().add(event);
+    if (((ModelLog.Wanted) given.event().payload()).hasName()) {
+      draft.names().put(requireNonNull(event.subject), machine);
+    }
   }
 
-  private void commit(Tables draft, FeedBatch batch) {
+  private void commit(World.Machine machine, Tables draft, FeedBatch batch) {
     batch.offset().ifPresent(change -> compareAndSet(draft, change));
     boolean isReplay =
         kind == Kind.TRANSACTIONS && batch.offset().filter(this::staysInPlace).isPresent();
@@ -219,15 +260,15 @@ final class ModelDatabase {
           !isReplay || !hasOffsetsInReplays || !has(event) || event.isParkedAnew,
           Rule.REPLAYS_ONCE,
           () -> event + " is replayed after it has taken effect");
-      apply(draft, given);
+      apply(machine, draft, given);
     }
     // After a restore, an instance may have to begin again, and a ledger leaves out what it has.
     if (batch.offset().isPresent() && !isReplay && !(kind == Kind.LEDGER && wasRestored)) {
       for (FeedEvent given : batch.events()) {
         world.require(
-            draft.positions().add(given.event().timestamp()),
+            draft.positions().add(ModelLog.position(given)),
             Rule.COMMITS_ONCE,
-            () -> "entry %s of the log is committed again".formatted(given.event().timestamp()));
+            () -> "entry %s of the log is committed again".formatted(ModelLog.position(given)));
       }
     }
   }
@@ -271,7 +312,7 @@ final class ModelDatabase {
               call(
                   machine,
                   events.size(),
-                  draft -> commit(draft, new FeedBatch(events, Optional.empty())));
+                  draft -> commit(machine, draft, new FeedBatch(events, Optional.empty())));
           // Replays run beside the instance.
           return ModelConnections.areOfFirstInstance(events) && !wasParked(events.get(0))
               ? connections.use(0, limit, call)
@@ -368,7 +409,7 @@ final class ModelDatabase {
 
     @Override
     public CompletionStage<?> handle(FeedBatch batch) {
-      return change(batch.events().size(), draft -> commit(draft, batch));
+      return change(batch.events().size(), draft -> commit(machine, draft, batch));
     }
 
     @Override
@@ -385,11 +426,32 @@ final class ModelDatabase {
 
     @Override
     public CompletionStage<?> replay(String stream, long version, List<FeedEvent> parts) {
+      // In place of a lock, a replay of personal data fails if a mark has moved.
+      boolean isPersonal = parts.stream().anyMatch(part -> part.event().subject() != null);
+      List<String> locked = marks();
+      return requireNonNull(host)
+          .requireUnerased(parts)
+          .thenCompose(
+              unerased ->
+                  replay(stream, version, parts, () -> !isPersonal || marks().equals(locked)));
+    }
+
+    private List<String> marks() {
+      return tables.offsets().values().stream()
+          .map(text -> text.substring(0, text.indexOf('/') + 1))
+          .toList();
+    }
+
+    private CompletionStage<?> replay(
+        String stream, long version, List<FeedEvent> parts, BooleanSupplier hasLock) {
       return change(
           parts.size(),
           draft -> {
+            if (!hasLock.getAsBoolean()) {
+              throw outage("has lost its lock");
+            }
             if (draft.parked().getOrDefault(stream, new TreeSet<>()).remove(version)) {
-              parts.forEach(part -> apply(draft, part));
+              parts.forEach(part -> apply(machine, draft, part));
             }
           });
     }

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored events, in one log that may repeat them. The model hides several logs, split events,
@@ -49,7 +50,7 @@ final class ModelLog {
   static final String STALL = "a row of the log cannot be read";
 
   /** The class of the payloads that a handler takes. */
-  record Wanted() {}
+  record Wanted(boolean hasName) {}
 
   /** A stored event, and what the checks remember of it. */
   static final class Event {
@@ -62,6 +63,9 @@ final class ModelLog {
 
     boolean isPoison;
     boolean isDiscarded;
+
+    /** If it has one, it also has a redacted form. */
+    @Nullable String subject;
 
     /** The last moments at which the database had its effect, and at which it had a row. */
     long appliedUntil = -1;
@@ -87,6 +91,7 @@ final class ModelLog {
     }
   }
 
+  final ModelKeys keys;
   private final World world;
   private final PlantedBug bug;
   private final List<Event> entries = new ArrayList<>();
@@ -103,6 +108,7 @@ final class ModelLog {
   ModelLog(World world, PlantedBug bug) {
     this.world = world;
     this.bug = bug;
+    this.keys = new ModelKeys(world, bug);
   }
 
   List<Event> events() {
@@ -141,11 +147,38 @@ final class ModelLog {
   }
 
   /** The timestamp is the position in the log. */
-  private static StreamDomainEvent<?> decoded(Event event, long position, boolean isNewBuild) {
+  private StreamDomainEvent<?> decoded(
+      World.Machine machine, Event event, long position, boolean isNewBuild) {
+    String subject = event.subject;
+    boolean hasName = subject != null && keys.decrypts(machine, subject);
+    boolean looksClear = hasName && !(bug == PlantedBug.KEEPS_DECRYPTED_EVENTS && position > 0);
+    EventMetadata metadata =
+        subject == null || looksClear
+            ? EventMetadata.empty()
+            : EventMetadata.empty().with(EventMetadata.REDACTED, subject);
     Object payload =
-        event.type.equals(OLD) || (event.type.equals(NEW) && isNewBuild) ? new Wanted() : "other";
+        event.type.equals(OLD) || (event.type.equals(NEW) && isNewBuild)
+            ? new Wanted(hasName)
+            : "other";
     return new StreamDomainEvent<>(
-        "id", event.stream, event.type, event.version, position, payload, EventMetadata.empty());
+        "id",
+        event.stream,
+        event.type,
+        event.version,
+        position,
+        payload,
+        metadata,
+        Set.of(),
+        null,
+        subject);
+  }
+
+  /** An event that was read again from its stream has its position only in its offset. */
+  static long position(FeedEvent given) {
+    int slice = FeedFilter.sliceOf(given.event().streamId());
+    return given.event().timestamp() > 0
+        ? given.event().timestamp()
+        : position(InstanceSlices.within(given.offset(), new SliceRange(slice, slice))) - 1;
   }
 
   static long position(FeedOffset offset) {
@@ -154,7 +187,12 @@ final class ModelLog {
 
   /** The events that a reader gets from some entries of the log. */
   private List<List<Delivery>> read(
-      FeedFilter filter, FeedOffset from, int first, int end, boolean isNewBuild) {
+      World.Machine machine,
+      FeedFilter filter,
+      FeedOffset from,
+      int first,
+      int end,
+      boolean isNewBuild) {
     List<List<Delivery>> found = new ArrayList<>();
     for (int i = first; i < end; i++) {
       Event event = entries.get(i);
@@ -171,7 +209,7 @@ final class ModelLog {
         found.add(
             List.of(
                 new Delivery.Given(
-                    new FeedEvent(decoded(event, i + 1L, isNewBuild), offset, true))));
+                    new FeedEvent(decoded(machine, event, i + 1L, isNewBuild), offset, true))));
       }
     }
     return found;
@@ -185,7 +223,7 @@ final class ModelLog {
         Reading reading =
             new Reading(
                 machine,
-                (first, end) -> read(filter, from, first, end, isNewBuild),
+                (first, end) -> read(machine, filter, from, first, end, isNewBuild),
                 maxEvents,
                 sieve,
                 follower);
@@ -201,7 +239,7 @@ final class ModelLog {
         int missed = bug == PlantedBug.SCANS_SHORT ? 1 : 0;
         AtomicBoolean goesOn = new AtomicBoolean(true);
         return machine
-            .request(() -> read(filter, from, 0, entries.size() - missed, isNewBuild))
+            .request(() -> read(machine, filter, from, 0, entries.size() - missed, isNewBuild))
             .thenCompose(
                 found ->
                     isStuck && !found.isEmpty()
@@ -308,18 +346,21 @@ final class ModelLog {
                       machine.request(
                           () ->
                               readStream(
-                                  (String) values[0], (ReadStreamOptions) values[1], isNewBuild));
+                                  machine,
+                                  (String) values[0],
+                                  (ReadStreamOptions) values[1],
+                                  isNewBuild));
                   default -> throw new AssertionError(method);
                 });
   }
 
   private ReadStreamResult readStream(
-      String stream, ReadStreamOptions options, boolean isNewBuild) {
+      World.Machine machine, String stream, ReadStreamOptions options, boolean isNewBuild) {
     Event event = event(stream, options.fromVersion());
     Set<String> types = options.query().items().get(0).types();
     return new ReadStreamResult(
         types.isEmpty() || types.contains(event.type)
-            ? List.of(decoded(event, 0, isNewBuild))
+            ? List.of(decoded(machine, event, 0, isNewBuild))
             : List.of(),
         OptionalLong.empty(),
         new StreamInfo(stream, stream(stream).size(), 1, false, StreamMetadata.none()),

@@ -51,7 +51,15 @@ enum PlantedBug {
   /** A node does not see that its subscription is deleted or renamed. */
   IGNORES_RETIREMENT(Rule.RETIRES_ITS_NAME),
   /** A deletion does not notice that another caller has finished it. */
-  CONFIRMS_MARK_BLINDLY(Rule.SPARES_THE_NEXT_SUBSCRIPTION);
+  CONFIRMS_MARK_BLINDLY(Rule.SPARES_THE_NEXT_SUBSCRIPTION),
+  /** A node keeps the key of a subject whose erasure it has passed. */
+  KEEPS_CACHED_KEYS(Rule.LEAVES_NO_ERASED_DATA),
+  /** Replays and late calls do not see that a key is destroyed. */
+  CHECKS_NO_KEY(Rule.LEAVES_NO_ERASED_DATA),
+  /** An instance does not see whose events it has read ahead. */
+  KEEPS_DECRYPTED_EVENTS(Rule.LEAVES_NO_ERASED_DATA),
+  /** Two erasures get the same number. */
+  OVERWRITES_ERASURES(Rule.LEAVES_NO_ERASED_DATA);
 
   final @Nullable Rule breaks;
 

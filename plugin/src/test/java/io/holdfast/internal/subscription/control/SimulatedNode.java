@@ -96,6 +96,10 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
             history
                 .database
                 .handling(machine, ledger)
+                .withErasures(
+                    Optional.of(
+                            history.log.keys.handling(machine, history.database.onErased(machine)))
+                        .filter(any -> history.erases))
                 .with(history.policy, threads)
                 .of(ModelLog.Wanted.class),
             history.log.store(machine, isNewBuild));

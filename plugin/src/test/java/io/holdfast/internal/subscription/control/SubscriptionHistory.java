@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.subscription.FailurePolicy;
@@ -24,6 +25,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +63,9 @@ final class SubscriptionHistory {
   final FailurePolicy policy;
   final boolean hasTimeout;
 
+  /** Whether events have subjects, and the subscription a callback for erasures. */
+  final boolean erases;
+
   /** With more than three attempts, {@code parkStream} sets an event aside. */
   final int maxAttempts;
 
@@ -88,6 +94,7 @@ final class SubscriptionHistory {
     this.bug = bug;
     this.maxAttempts = seed % 2 == 0 ? 2 : 6;
     this.retires = seed % 7 == 1;
+    this.erases = seed % 11 >= 3 && seed % 11 <= 5;
     this.stuckFrom = Math.floorMod(seed * 37, 10 * STEPS);
     Kind kind =
         world.any(
@@ -106,7 +113,7 @@ final class SubscriptionHistory {
     this.rows = new ModelRows(world, log, bug, 1 << world.random.nextInt(2));
     this.database = new ModelDatabase(world, log, bug, kind, policy.keepsOrder(), hasTimeout);
     database.hasPool = seed % 3 == 0;
-    database.hasOffsetsInReplays = seed % 5 != 0;
+    database.hasOffsetsInReplays = seed % 5 != 0 || erases;
     this.tool = rows.from(world.outside);
     this.backedUpIn = rows.definition().generation();
     world.trace(
@@ -137,6 +144,10 @@ final class SubscriptionHistory {
     world.run(4_000); // Requests that are still in flight may pause the subscription.
     catchUpOrSayWhy();
     repair();
+    world.require(
+        world.run(30_000, () -> database.namesOf(log.keys.erased).isEmpty()),
+        Rule.LEAVES_NO_ERASED_DATA,
+        () -> "the database keeps " + database.namesOf(log.keys.erased));
     if (policy.equals(FailurePolicy.parkStream()) && maxAttempts > 3) {
       passPoison();
     }
@@ -176,6 +187,11 @@ final class SubscriptionHistory {
     int address = world.random.nextInt(latest.length);
     SimulatedNode node = latest[address];
     rollsOut ^= world.oneIn(12);
+    if (erases && !log.events().isEmpty() && world.oneIn(3)) {
+      List<Event> all = log.events();
+      log.keys.erase(
+          requireNonNull((world.oneIn(2) ? all.get(all.size() - 1) : world.any(all)).subject));
+    }
     if (!node.isHealthy() && !world.oneIn(3)) {
       if (node.machine.isDead()) {
         start(address, rollsOut);
@@ -202,7 +218,9 @@ final class SubscriptionHistory {
           node.isNewBuild && world.oneIn(2)
               ? ModelLog.NEW
               : world.oneIn(6) ? ModelLog.OTHER : ModelLog.OLD;
-      log.append(world.any(STREAMS), type, node.since).isPoison = world.oneIn(10);
+      Event event = log.append(world.any(STREAMS), type, node.since);
+      event.isPoison = world.oneIn(10);
+      event.subject = erases ? "person-" + log.events().size() / 3 : null;
     }
     if (world.oneIn(5)) {
       log.add(world.any(log.events()));
@@ -334,11 +352,20 @@ final class SubscriptionHistory {
   private CompletionStage<Void> awaitCaughtUp(SimulatedNode node) {
     List<Event> selected = selectedBy(node);
     long asked = world.millis();
+    Set<String> erased = new TreeSet<>(log.keys.erased);
     world.trace(() -> node + " awaits all");
     return CatchUp.await(
             rows.name, completedFuture(node.local), node.calls, WAIT, node.machine.clocks)
         .thenRun(
             () -> {
+              world.require(
+                  !database.hasTransactions()
+                      || database.restoredAt >= asked
+                      || database.namesOf(erased).isEmpty(),
+                  Rule.LEAVES_NO_ERASED_DATA,
+                  () ->
+                      "%s are not removed, as asked at %s"
+                          .formatted(database.namesOf(erased), asked));
               rows.parked()
                   .forEach(
                       row -> log.event(row.streamId(), row.version()).parkedUntil = world.millis());

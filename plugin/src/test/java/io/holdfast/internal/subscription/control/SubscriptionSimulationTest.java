@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs the production classes of durable subscriptions on one thread, with a virtual clock. Three
  * nodes of two builds crash, freeze, lose the cluster and are replaced. Requests are delayed or
  * lose their answers, the feed repeats events and is held up, handlers fail and hang, and their
- * database is restored. Meanwhile an operator calls every operation. {@link World.Rule} lists what
- * must hold.
+ * database is restored. Meanwhile an operator calls every operation, and erases subjects. {@link
+ * World.Rule} lists what must hold.
  *
  * <p>Actors, Pekko streams and CQL are not part of it; live tests cover them.
  *

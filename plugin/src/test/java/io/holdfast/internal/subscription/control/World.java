@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription.control;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.subscription.EventLoop;
+import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +37,8 @@ final class World {
     GIVES_ALL_ATTEMPTS,
     REPLAYS_ONCE,
     RETIRES_ITS_NAME,
-    SPARES_THE_NEXT_SUBSCRIPTION
+    SPARES_THE_NEXT_SUBSCRIPTION,
+    LEAVES_NO_ERASED_DATA
   }
 
   record Violation(Rule rule, String details) {}

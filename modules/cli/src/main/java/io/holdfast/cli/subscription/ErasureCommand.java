@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.subscription;
+
+import io.holdfast.cli.common.Answers;
+import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.common.KeyspaceCommand;
+import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.common.Printable;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.common.Table;
+import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.serialization.ErasureLog;
+import io.holdfast.internal.serialization.ErasureLog.Entry;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
+import io.holdfast.internal.subscription.ErasureReport;
+import io.holdfast.internal.subscription.store.Retirement;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Tells whether all subscriptions have finished with an erased subject. */
+@Command(
+    name = "erasure",
+    description =
+        "Shows which subscriptions have run their onErased for an erased subject. Exits with 1"
+            + " until all that have this callback have finished.")
+final class ErasureCommand extends KeyspaceCommand {
+  /**
+   * The result for one subscription.
+   *
+   * @param waiting the instances that have not run the callback yet
+   */
+  record Report(String subscription, boolean hasCallback, boolean paused, List<Integer> waiting) {
+    String text() {
+      if (waiting.isEmpty()) {
+        return hasCallback ? "finished" : "has not run with onErased";
+      }
+      return "waits for instances " + waiting + (paused ? ", which are paused" : "");
+    }
+  }
+
+  @Parameters(paramLabel = "SUBJECT", description = "The id of the subject.")
+  private String subject = "";
+
+  @Override
+  protected int run(KeyspaceReader keyspace) {
+    List<Report> reports = new ArrayList<>();
+    try (LocalNode node = LocalNode.start(keyspace)) {
+      ErasureLog log = new ErasureLog(node.subjectKeys());
+      Optional<Entry> erasure = Answers.get(log.find(subject));
+      if (erasure.isEmpty()) {
+        return absent(
+            "Subscriptions know of no erasure of subject '%s'. Check the id, and run 'holdfast erase', also if an earlier release has erased it."
+                .formatted(Printable.of(subject)));
+      }
+      SubscriptionStore store = node.subscriptions();
+      for (String name : new Reads(keyspace).get(KeyspaceReader::readSubscriptions).keySet()) {
+        Answers.get(store.find(name))
+            .filter(ErasureCommand::isKept)
+            .ifPresent(found -> reports.add(report(store, name, found, log, erasure.get())));
+      }
+    }
+    print(
+        reports,
+        out -> {
+          Table table = Table.of("SUBSCRIPTION", "ERASURE");
+          reports.forEach(report -> table.row(report.subscription(), report.text()));
+          table.print(out);
+        });
+    return reports.stream().allMatch(report -> report.waiting().isEmpty())
+        ? ExitCode.FINE
+        : ExitCode.NEGATIVE;
+  }
+
+  private static boolean isKept(Subscription subscription) {
+    return Retirement.in(subscription.build())
+        .filter(
+            mark ->
+                mark.stage() == Retirement.Stage.RENAMED
+                    || mark.stage() == Retirement.Stage.DELETING)
+        .isEmpty();
+  }
+
+  private static Report report(
+      SubscriptionStore store, String name, Subscription found, ErasureLog log, Entry erasure) {
+    boolean hasCallback = false;
+    List<Integer> waiting = new ArrayList<>();
+    for (int instance = 0; instance < found.instances(); instance++) {
+      Optional<Mark> mark =
+          Answers.get(new ErasureReport(store, name, instance).read(found.generation()));
+      hasCallback |= mark.isPresent();
+      if (Answers.get(log.verified(mark.orElse(Mark.NONE))).number() < erasure.mark().number()) {
+        waiting.add(instance);
+      }
+    }
+    return new Report(name, hasCallback, found.paused(), hasCallback ? waiting : List.of());
+  }
+}

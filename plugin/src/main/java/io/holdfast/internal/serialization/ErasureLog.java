@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.serialization;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.GroupCommit;
+import io.holdfast.internal.StorageException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Numbers the erasures, so that subscriptions can follow them. An entry is written after its key is
+ * destroyed, so each later read of that key finds the erasure. Thread-safe.
+ *
+ * <p>The log has three kinds of rows among the keys: the entries, the number of the last entry, and
+ * the number of each subject's entry. All look like erased subjects, so earlier releases skip them.
+ */
+public final class ErasureLog {
+  /** No subject of an application begins with it. */
+  public static final String PREFIX = "holdfast:erasure:";
+
+  private static final String LAST = PREFIX + "last";
+  private static final String OF_SUBJECT = PREFIX + "of:";
+
+  /**
+   * A reader's place: the last entry that it has handled.
+   *
+   * @param millis tells the entry from another one that gets its number after a restore
+   */
+  public record Mark(long number, long millis) {
+    public static final Mark NONE = new Mark(0, 0);
+
+    public static Mark parse(String text) {
+      String[] parts = text.split(":", 2);
+      return new Mark(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+    }
+
+    public String text() {
+      return number + ":" + millis;
+    }
+  }
+
+  public record Entry(Mark mark, String subject) {}
+
+  private final SubjectKeyStore rows;
+
+  /** Appends at the same time would all compete for the next number. */
+  private final GroupCommit<String> appends = new GroupCommit<>(1, 100, this::append);
+
+  public ErasureLog(SubjectKeyStore rows) {
+    this.rows = rows;
+  }
+
+  /** Destroys a key, and logs that. Returns whether there was a key. May be retried. */
+  public CompletionStage<Boolean> erase(String subject) {
+    return rows.erase(subject).thenCompose(hadKey -> add(subject).thenApply(logged -> hadKey));
+  }
+
+  /** Logs a subject whose key is destroyed, unless it has an entry. */
+  public CompletionStage<Void> add(String subject) {
+    return StorageException.ofUnknownEffect(
+        find(subject)
+            .thenCompose(
+                found ->
+                    found.isPresent()
+                        ? raiseLast(found.get().mark().number())
+                        : appends.join(subject)));
+  }
+
+  private CompletionStage<Void> append(List<String> subjects) {
+    CompletionStage<Long> last = completedFuture(LAST).thenCompose(this::number);
+    for (String subject : subjects) {
+      last = last.thenCompose(before -> insert(subject, before + 1));
+    }
+    return last.thenCompose(this::raiseLast);
+  }
+
+  /** Takes the first free number from this one on. */
+  private CompletionStage<Long> insert(String subject, long number) {
+    return rows.create(row(PREFIX + number, subject))
+        .thenCompose(
+            stored ->
+                stored.encrypted().utf8String().equals(subject)
+                    ? store(OF_SUBJECT + subject, number, found -> found == number)
+                        .thenApply(indexed -> number)
+                    : insert(subject, number + 1));
+  }
+
+  private CompletionStage<Void> raiseLast(long number) {
+    return store(LAST, number, found -> found >= number);
+  }
+
+  private CompletionStage<Void> store(String name, long number, LongPredicate mayStay) {
+    StoredKey wanted = row(name, Long.toString(number));
+    return rows.create(wanted)
+        .thenCompose(
+            found ->
+                mayStay.test(numberIn(found))
+                    ? completedFuture(true)
+                    : rows.replace(found, wanted.encrypted()))
+        .thenCompose(isStored -> isStored ? completedFuture(null) : store(name, number, mayStay));
+  }
+
+  private static StoredKey row(String name, String value) {
+    return new StoredKey(name, ByteString.fromString(value), null, Instant.now());
+  }
+
+  /** The tool of an earlier release copies these rows without their values. */
+  private static long numberIn(StoredKey row) {
+    return row.encrypted().isEmpty() ? 0 : Long.parseLong(row.encrypted().utf8String());
+  }
+
+  private CompletionStage<Long> number(String name) {
+    return rows.read(name).thenApply(found -> found.map(ErasureLog::numberIn).orElse(0L));
+  }
+
+  private CompletionStage<Optional<Entry>> entry(long number) {
+    return number == 0
+        ? completedFuture(Optional.empty())
+        : rows.read(PREFIX + number)
+            .thenApply(
+                found ->
+                    found.filter(row -> row.encrypted().nonEmpty()).map(row -> entry(number, row)));
+  }
+
+  private static Entry entry(long number, StoredKey row) {
+    long millis = requireNonNull(row.erasedAt()).toEpochMilli();
+    return new Entry(new Mark(number, millis), row.encrypted().utf8String());
+  }
+
+  /** A number that includes all completed erasures; 0 if there is none. */
+  public CompletionStage<Long> last() {
+    return number(LAST);
+  }
+
+  /** The first entry after a number, up to another one. A restore may have left gaps. */
+  public CompletionStage<Optional<Entry>> next(long after, long upTo) {
+    return after >= upTo
+        ? completedFuture(Optional.empty())
+        : entry(after + 1)
+            .thenCompose(
+                found -> found.isPresent() ? completedFuture(found) : next(after + 1, upTo));
+  }
+
+  public CompletionStage<Optional<Entry>> find(String subject) {
+    return number(OF_SUBJECT + subject)
+        .thenCompose(this::entry)
+        .thenApply(found -> found.filter(entry -> entry.subject().equals(subject)));
+  }
+
+  /**
+   * The mark; or {@link Mark#NONE} if it is of another log, or of a part that a restore has lost.
+   */
+  public CompletionStage<Mark> verified(Mark mark) {
+    return entry(mark.number())
+        .thenApply(found -> found.map(Entry::mark).filter(mark::equals).orElse(Mark.NONE));
+  }
+
+  /** Whether the key is destroyed, by a read that begins now. */
+  public CompletionStage<Boolean> isErased(String subject) {
+    return rows.read(subject).thenApply(found -> found.filter(StoredKey::isErased).isPresent());
+  }
+}
