@@ -209,8 +209,9 @@ public final class CheckStaged {
           texts(
               bom,
               dependency + "[groupId='" + GROUP + "'][version='" + version(BOM) + "']/artifactId"));
-      if (managed.size() != texts(bom, dependency + "[artifactId!='jackson-bom']").size()) {
-        fault(BOM, "it manages other artifacts than ours and Jackson's, or other versions");
+      String others = "[artifactId!='jackson-bom'][artifactId!='tink']";
+      if (managed.size() != texts(bom, dependency + others).size()) {
+        fault(BOM, "it manages other artifacts than ours, Jackson's and Tink, or other versions");
       }
     }
     for (String artifact : poms.keySet()) {

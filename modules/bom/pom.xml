@@ -12,7 +12,7 @@
   <artifactId>holdfast-bom</artifactId>
   <packaging>pom</packaging>
   <name>Holdfast: BOM</name>
-  <description>The versions of all artifacts of Holdfast and Jackson that belong together.</description>
+  <description>The versions of all artifacts of Holdfast, Jackson and Tink that belong together.</description>
 
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -70,6 +70,11 @@
         <groupId>io.holdfast</groupId>
         <artifactId>holdfast-cli</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId>
+        <artifactId>tink</artifactId>
+        <version>${tink.version}</version>
       </dependency>
       <!-- Scala's module refuses any other minor version of Jackson. Jackson 3 shares the annotations of Jackson 2. -->
       <dependency>

@@ -147,6 +147,11 @@
       <artifactId>opentelemetry-sdk-testing</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.google.crypto.tink</groupId>
+      <artifactId>tink</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

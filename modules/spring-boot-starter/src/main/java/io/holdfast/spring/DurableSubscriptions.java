@@ -4,6 +4,7 @@ package io.holdfast.spring;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
+import io.holdfast.eventstore.subscription.ErasureHandler;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -55,6 +56,9 @@ public final class DurableSubscriptions {
               .instances(bean.instances())
               .onFailure(bean.onFailure());
       bean.handlerTimeout().ifPresent(subscription::handlerTimeout);
+      if (bean instanceof ErasureHandler callback) {
+        subscription.onErased(callback);
+      }
       if (!names.add(name)) {
         throw new IllegalStateException(
             "two beans are the subscription '%s', one of them a %s: give each a name of its own"

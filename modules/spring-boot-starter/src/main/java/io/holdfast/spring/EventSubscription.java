@@ -28,7 +28,8 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>{@link DurableSubscriptions} gives access to its status and its parked events.
+ * <p>{@link DurableSubscriptions} gives access to its status and its parked events. A bean that
+ * also implements {@link io.holdfast.eventstore.subscription.ErasureHandler} learns of erasures.
  */
 public interface EventSubscription extends FeedEventHandler {
   /** The name under which the subscription stores its place, 1–200 characters. */

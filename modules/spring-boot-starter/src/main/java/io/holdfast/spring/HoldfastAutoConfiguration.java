@@ -9,6 +9,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.IdGenerator;
 import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.MasterKey;
 import java.time.InstantSource;
 import java.util.Map;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -48,7 +49,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
       "org.springframework.boot.autoconfigure.cassandra.CassandraAutoConfiguration",
       "org.springframework.boot.cassandra.autoconfigure.CassandraAutoConfiguration" // since Boot 4
     })
-@EnableConfigurationProperties(HoldfastProperties.class)
+@EnableConfigurationProperties({HoldfastProperties.class, EncryptionProperties.class})
 public final class HoldfastAutoConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(HoldfastAutoConfiguration.class);
 
@@ -195,6 +196,9 @@ public final class HoldfastAutoConfiguration {
       ObjectProvider<EventSerializer> serializer,
       ObjectProvider<IdGenerator> idGenerator,
       ObjectProvider<InstantSource> clock,
+      EncryptionProperties encryption,
+      ObjectProvider<MasterKey> masterKey,
+      ObjectProvider<DataSubjects> subjects,
       ObjectProvider<EventStoreCustomizer> customizers,
       ObjectProvider<StoreDecorator> decorators) {
     if (properties.store() == StoreType.TEST_CASSANDRA
@@ -211,6 +215,7 @@ public final class HoldfastAutoConfiguration {
             () -> aggregates.serializer(properties.json(), storedTypes.stream())));
     idGenerator.ifAvailable(builder::idGenerator);
     clock.ifUnique(builder::clock);
+    encryption.configure(builder, masterKey, subjects.getIfAvailable());
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     EventStore store = builder.start();
     store.ready().whenComplete((ready, failure) -> report(system, failure));
