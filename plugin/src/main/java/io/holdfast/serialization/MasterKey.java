@@ -46,7 +46,7 @@ public interface MasterKey {
   static MasterKey ofFile(Path file) {
     String keys;
     try {
-      keys = Files.readString(file);
+      keys = Files.readString(file).replace("\uFEFF", ""); // Some editors add a byte order mark.
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "the file %s with the master key cannot be read: %s".formatted(file, e), e);

@@ -45,6 +45,12 @@ class MasterKeyTest {
     assertThat(master.decrypt(encrypted, SUBJECT)).isEqualTo(KEY);
   }
 
+  @Test
+  void readsAFileThatWasSavedOnWindows() throws Exception {
+    assertThat(of("\uFEFF" + FIRST + "\r\n").decrypt(of(FIRST).encrypt(KEY, SUBJECT), SUBJECT))
+        .isEqualTo(KEY);
+  }
+
   /** Another implementation of AES-GCM made the bytes. */
   @Test
   void readsTheFormThatWasFixedOnce() throws Exception {
