@@ -20,9 +20,9 @@ public interface Subjects {
    * {@link io.holdfast.eventstore.decider.CommandService} may remember a state for another 30 s.
    * Backups still have the key.
    *
-   * <p>An erased subject gets no new key: from then on, appends of its payloads are rejected. On
-   * other nodes, such an append may succeed until they honour the erasure. Its payload is erased,
-   * too. Erasing a subject again changes nothing.
+   * <p>An erased subject gets no new key: from then on, appends of its payloads are rejected,
+   * unless they equal their redacted form. On other nodes, such an append may succeed until they
+   * honour the erasure. Its payload is erased, too. Erasing a subject again changes nothing.
    *
    * @return whether the subject ever had a key. If not, no payload was encrypted for it, and
    *     perhaps its id is wrong. Fails with {@link UnknownOutcomeException} if the key may still be

@@ -161,6 +161,19 @@ class RedactionTest {
         .allMatch(part -> part.isRedacted() && part.payload().equals(redacted));
   }
 
+  /** A decider or a process makes such a payload from its redacted state. */
+  @Test
+  void takesAPayloadOfAnErasedSubjectOnlyIfItIsRedactedAlready() {
+    get(store.appendBatch(batch(redacted)));
+    get(store.subjects().erase(guest));
+
+    assertThat(get(store.tryAppend(batch(redacted))))
+        .isInstanceOf(AppendOutcome.AlreadyAppended.class);
+    get(store.append(AppendEventInput.of(stream, redacted)));
+    failure(store.append(AppendEventInput.of(stream, placed)), RejectedException.class);
+    assertThat(payloads(store)).containsExactly(redacted, redacted);
+  }
+
   @Test
   void compressesBothForms() {
     EventStore compressing = redacting(CompressingEventSerializer.of(JSON));

@@ -158,7 +158,12 @@ public final class SubjectEncryption {
 
     private Optional<SerializedPayload> redact(
         TypedPayload event, BiFunction<String, Object, Optional<?>> function) {
-      return function.apply(event.type(), event.payload()).map(form -> serializeForm(event, form));
+      return Optional.ofNullable(function.apply(event.type(), event.payload()))
+          .orElseThrow(
+              () ->
+                  SerializationException.withSummary(
+                      "the function of redaction has returned null; return Optional.empty() instead"))
+          .map(form -> serializeForm(event, form));
     }
 
     /** The same object would store all its data readable, or was changed under its caller. */

@@ -76,16 +76,17 @@ public final class SubjectSerializer implements EventSerializer {
   public SerializedPayload serialize(String type, Object payload) {
     Optional<String> subject = loaded.subjectOf().apply(type, payload);
     SubjectKey key = subject.isEmpty() ? null : loaded.keys().get(subject.get());
+    Optional<SerializedPayload> form = redacted.apply(type, payload);
     if (key != null && key.isErased()) {
+      if (form.isPresent() && form.get().means(plain.serialize(type, payload))) {
+        return form.get(); // It has no personal data.
+      }
       throw new SerializationException(
           "subject '%s' was erased, and nothing more can be stored for it; give new data another subject"
               .formatted(subject.get()));
     }
     SerializedPayload encrypted = encrypting.serialize(type, payload);
-    return redacted
-        .apply(type, payload)
-        .map(form -> RedactedForms.join(encrypted, form))
-        .orElse(encrypted);
+    return form.map(readable -> RedactedForms.join(encrypted, readable)).orElse(encrypted);
   }
 
   /** Whether {@link #deserialize} gives the redacted form of this payload of a subject. */
@@ -96,9 +97,14 @@ public final class SubjectSerializer implements EventSerializer {
 
   @Override
   public SerializedPayload unwrap(String type, SerializedPayload payload) {
-    return SubjectPayloads.subjectOf(payload) == null
-        ? plain.unwrap(type, payload)
-        : encrypting.unwrap(type, RedactedForms.split(payload).encrypted());
+    String subject = SubjectPayloads.subjectOf(payload);
+    if (subject == null) {
+      return plain.unwrap(type, payload);
+    }
+    RedactedForms.Parts stored = RedactedForms.split(payload);
+    return redacts(subject, payload)
+        ? plain.unwrap(type, stored.redacted().orElseThrow())
+        : encrypting.unwrap(type, stored.encrypted());
   }
 
   @Override
