@@ -3,6 +3,7 @@ package io.holdfast.internal.serialization;
 
 import com.fasterxml.jackson.databind.JsonMappingException;
 import io.holdfast.serialization.SerializationException;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -64,12 +65,20 @@ public final class WithheldFailures {
       for (int i = 0; next != null && i <= MAX_CAUSES; i++, next = next.getCause()) {
         Optional<String> summary =
             next instanceof SerializationException known ? known.summary() : Optional.empty();
-        text.add(summary.orElse(next.getClass().getName() + field(next) + place(next)));
+        text.add(
+            summary.orElse(next.getClass().getName() + sqlState(next) + field(next) + place(next)));
       }
       return text.toString();
     } catch (RuntimeException | StackOverflowError e) { // an exception may override its methods
       return failure.getClass().getName();
     }
+  }
+
+  private static String sqlState(Throwable failure) {
+    return failure instanceof SQLException sql
+            && String.valueOf(sql.getSQLState()).matches("[0-9A-Z]{5}")
+        ? " with SQLState " + sql.getSQLState()
+        : "";
   }
 
   private static String place(Throwable failure) {

@@ -80,15 +80,19 @@ final class OffsetChain {
     return Stages.translated(call, failure -> HandlerException.at(uncommitted, failure));
   }
 
-  /** Moves the mark of erasures. Unless that is committed, {@link #beginAt} must follow. */
+  /** Stores another mark of erasures. */
   CompletionStage<ProgressStore.Commit> commit(
       Mark mark,
       int instances,
       FeedOffset offset,
       Function<OffsetChange, CompletionStage<?>> transaction) {
+    Mark before = erased;
     erased = mark;
     number = instances; // Only a string with a number has room for the mark.
-    return commit(List.of(), offset, transaction);
+    return commit(List.of(), offset, transaction)
+        .whenComplete(
+            (commit, failure) ->
+                erased = commit instanceof ProgressStore.Commit.Committed ? mark : before);
   }
 
   CompletionStage<ProgressStore.Commit> commit(

@@ -19,6 +19,9 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
 import io.holdfast.internal.serialization.ErasureLog;
+import io.holdfast.internal.subscription.ErasureReport;
+import io.holdfast.internal.subscription.store.CassandraSubscriptions;
+import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.OrderCounts;
@@ -42,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -213,6 +217,15 @@ class ErasureGuideTest {
 
     assertThat(sql.queryForList("SELECT guest_name FROM bookings", String.class))
         .containsExactly("", "");
+
+    // While a restore has taken the tables, nobody knows which data will come back.
+    SubscriptionStore rows = new CassandraSubscriptions(system, "holdfast");
+    UUID generation = get(rows.read(name)).generation();
+    Callable<Long> reported =
+        () -> get(new ErasureReport(rows, name, 0).read(generation)).orElseThrow().number();
+    await().until(reported, number -> number == last);
+    sql.execute("DROP TABLE holdfast_offsets");
+    await().until(reported, number -> number == 0);
     get(model.stop());
   }
 

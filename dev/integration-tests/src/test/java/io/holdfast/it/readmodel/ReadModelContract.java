@@ -93,6 +93,7 @@ abstract class ReadModelContract {
   EffectLog log;
   TypedStreams<Booking> bookings;
   JdbcReadModelBuilder builder;
+  private volatile String refusedSubject = "";
 
   /** Runs after each effect. */
   volatile JdbcHandler<StreamDomainEvent<Booking>> then = (connection, event) -> {};
@@ -529,8 +530,12 @@ abstract class ReadModelContract {
           after.handle(connection, event);
         };
     builder.onErased(
-        (connection, subject) ->
-            EffectLog.execute(connection, "DELETE FROM guests WHERE id = '%s'".formatted(subject)));
+        (connection, subject) -> {
+          if (subject.equals(refusedSubject)) {
+            throw new SQLException("secret", "22021");
+          }
+          EffectLog.execute(connection, "DELETE FROM guests WHERE id = '%s'".formatted(subject));
+        });
     return start();
   }
 
@@ -582,6 +587,28 @@ abstract class ReadModelContract {
     catchUp(model);
     assertThat(log.count("effects")).isEqualTo(1);
     assertThat(log.count("guests")).isZero();
+  }
+
+  @Test
+  @Tag("slow")
+  void aCallbackThatFailsForOneSubjectHoldsUpNoOtherAndStaysInTheStatus() {
+    append("a", new Booked(-16), new Booked(-17));
+    JdbcReadModel model = startWithGuests((connection, event) -> {});
+    catchUp(model);
+    refusedSubject = "guest-16";
+
+    get(store().subjects().erase("guest-16"));
+    get(store().subjects().erase("guest-17"));
+
+    await().until(() -> log.count("guests WHERE id = 'guest-17'") == 0);
+    get(model.subscription().awaitHandled(append("a", new Booked(1)), Patience.LIMIT));
+    assertThat(awaitError(model, "onErased", "guest-16", "SQLState 22021"))
+        .doesNotContain("secret");
+    assertThat(log.count("guests WHERE id = 'guest-16'")).isEqualTo(1);
+    refusedSubject = "";
+    catchUp(model);
+    assertThat(log.count("guests WHERE id = 'guest-16'")).isZero();
+    await().until(() -> status(model).error().isEmpty());
   }
 
   @Test

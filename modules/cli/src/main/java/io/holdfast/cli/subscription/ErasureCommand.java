@@ -39,7 +39,9 @@ final class ErasureCommand extends KeyspaceCommand {
       if (waiting.isEmpty()) {
         return hasCallback ? "finished" : "has not run with onErased";
       }
-      return "waits for instances " + waiting + (paused ? ", which are paused" : "");
+      return "waits for instances "
+          + waiting
+          + (paused ? ", which are paused" : "; 'subscriptions list' shows their errors");
     }
   }
 

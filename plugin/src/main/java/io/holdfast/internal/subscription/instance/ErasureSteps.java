@@ -10,9 +10,13 @@ import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.ErasureHandling;
 import io.holdfast.internal.subscription.ErasureReport;
+import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.ProgressStore.Commit;
 import io.holdfast.internal.subscription.ProgressStore.Session;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,16 +24,27 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets one instance follow the log of erasures; see {@link ErasureHandling}. Each method is a part
  * of one of its steps. A result of false means that the instance must open its store again.
+ *
+ * <p>If the callback fails for one subject, the mark stays before it. The callback still runs for
+ * the later subjects, so that their data need not wait. It runs again when the mark reaches them.
  */
 final class ErasureSteps {
   /** The most erasures of a step. It also ends after a poll interval, so that events go on. */
   private static final int MAX_OF_STEP = 200;
 
   private static final int MAX_DROPPED = 10_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ErasureSteps.class);
+
+  /** The last failure of the erasure after the mark. */
+  private record Obstacle(Entry erasure, String error, int attempts, Moment at) {}
 
   private final LocalSubscription local;
   private final ErasureHandling erasures;
@@ -39,6 +54,16 @@ final class ErasureSteps {
 
   /** The subjects that were erased while the feed was open. */
   private final Set<String> dropped = new HashSet<>();
+
+  /**
+   * The erasures behind the obstacle that have failed, too. Each of its retries takes one along.
+   */
+  private final Deque<Entry> failed = new ArrayDeque<>();
+
+  private volatile @Nullable Obstacle obstacle;
+
+  /** The number of the last erasure that was tried; that of the mark if there is no obstacle. */
+  private long tried;
 
   private Mark mark = Mark.NONE;
   private Optional<Mark> reported = Optional.empty();
@@ -64,10 +89,7 @@ final class ErasureSteps {
 
   /** A former owner must not take the report from its successor, or use it if it has done so. */
   private CompletionStage<Boolean> asOwner(Supplier<CompletionStage<Boolean>> step) {
-    return local
-        .store()
-        .isOwner(local.name(), report.instance(), owner)
-        .thenCompose(isOwner -> isOwner ? step.get() : completedFuture(false));
+    return then(local.store().isOwner(local.name(), report.instance(), owner), step);
   }
 
   private CompletionStage<Void> findMark(UUID generation) {
@@ -80,7 +102,7 @@ final class ErasureSteps {
             })
         .thenAccept(
             verified -> {
-              mark = verified;
+              moveTo(verified);
               dropped.clear();
               erasures.forgetKeys().accept(any -> true); // Another node may have moved the mark.
             });
@@ -97,59 +119,121 @@ final class ErasureSteps {
                         && dropped.contains(given.event().event().subject()));
   }
 
-  /** Runs the callback for the erasures after the mark. */
+  /** Takes the report back while the handler's database is away, because it may be restored. */
+  CompletionStage<Boolean> retract(UUID generation) {
+    moveTo(Mark.NONE);
+    return !local.progress().storesOffsets() || reported.equals(Optional.of(mark))
+        ? completedFuture(true)
+        : asOwner(() -> report.take(generation, owner).thenCompose(taken -> report(generation)));
+  }
+
+  /** Names the erasure that holds the mark up. Thread-safe. */
+  Optional<String> failure() {
+    return Optional.ofNullable(obstacle).map(Obstacle::error);
+  }
+
+  /** Runs the callback for the erasures that are due. */
   CompletionStage<Boolean> follow(UUID generation, FeedOffset offset) {
     Moment began = local.clocks().now();
-    return erasures
-        .log()
-        .last()
-        .thenCompose(last -> follow(offset, last, MAX_OF_STEP, began))
-        .thenCompose(isInPlace -> isInPlace ? report(generation) : completedFuture(false))
+    CompletionStage<Boolean> followed =
+        erasures
+            .log()
+            .last()
+            .thenCompose(
+                last -> then(retry(offset), () -> follow(offset, last, MAX_OF_STEP, began)));
+    return then(followed, () -> report(generation))
         .thenApply(isInPlace -> isInPlace && dropped.size() < MAX_DROPPED);
   }
 
   private CompletionStage<Boolean> follow(FeedOffset offset, long last, int left, Moment began) {
+    Supplier<CompletionStage<Boolean>> rest =
+        () ->
+            left == 1 || isOver(local.settings().pollInterval(), began)
+                ? completedFuture(true)
+                : follow(offset, last, left - 1, began);
     return erasures
         .log()
-        .next(mark.number(), last)
+        .next(tried, last)
         .thenCompose(
             next ->
                 next.isEmpty()
                     ? completedFuture(true)
-                    : pass(next.get(), offset)
-                        .thenCompose(
-                            isPassed ->
-                                isPassed && left > 1 && hasTime(began)
-                                    ? follow(offset, last, left - 1, began)
-                                    : completedFuture(isPassed)));
+                    : then(pass(next.get(), obstacle == null, offset), rest));
   }
 
-  private boolean hasTime(Moment began) {
-    return !local.clocks().remaining(local.settings().pollInterval(), began).isZero();
+  private CompletionStage<Boolean> retry(FeedOffset offset) {
+    Obstacle first = obstacle;
+    if (first == null || !isOver(local.settings().backoff(first.attempts()), first.at())) {
+      return completedFuture(true);
+    }
+    return then(
+        pass(first.erasure(), true, offset),
+        () -> failed.isEmpty() ? completedFuture(true) : pass(failed.remove(), false, offset));
   }
 
-  private CompletionStage<Boolean> pass(Entry erasure, FeedOffset offset) {
+  private boolean isOver(Duration time, Moment since) {
+    return local.clocks().remaining(time, since).isZero();
+  }
+
+  /**
+   * @param isNext whether the erasure follows the mark, and may move it
+   */
+  private CompletionStage<Boolean> pass(Entry erasure, boolean isNext, FeedOffset offset) {
     erasures.forgetKeys().accept(erasure.subject()::equals);
     dropped.add(erasure.subject());
+    tried = Math.max(tried, erasure.mark().number());
     return session
-        .erase(erasure, offset)
+        .erase(isNext ? erasure : new Entry(mark, erasure.subject()), offset)
         .thenApply(
             commit -> {
               if (commit instanceof Commit.Refused refused) {
-                throw new IllegalStateException(
-                    "onErased has failed for subject '%s': %s"
-                        .formatted(erasure.subject(), refused.error()));
+                noteFailure(erasure, isNext, refused.error());
+              } else if (isNext) {
+                moveTo(erasure.mark());
               }
-              mark = erasure.mark();
-              return commit instanceof Commit.Committed;
+              return !(commit instanceof Commit.Displaced);
             });
+  }
+
+  private void moveTo(Mark next) {
+    mark = next;
+    tried = next.number();
+    obstacle = null;
+    failed.clear();
+  }
+
+  private void noteFailure(Entry erasure, boolean isNext, String cause) {
+    if (!isNext) {
+      failed.add(erasure);
+      return;
+    }
+    String error =
+        FailureText.of(
+            "onErased has failed for subject '%s': %s".formatted(erasure.subject(), cause));
+    Obstacle before = obstacle;
+    obstacle =
+        new Obstacle(
+            erasure, error, before == null ? 1 : before.attempts() + 1, local.clocks().now());
+    LOG.warn(
+        "Instance {} of subscription '{}' retries: {}", report.instance(), local.name(), error);
+  }
+
+  private static CompletionStage<Boolean> then(
+      CompletionStage<Boolean> first, Supplier<CompletionStage<Boolean>> next) {
+    return first.thenCompose(isInPlace -> isInPlace ? next.get() : completedFuture(false));
   }
 
   private CompletionStage<Boolean> report(UUID generation) {
     if (reported.equals(Optional.of(mark))) {
       return completedFuture(true);
     }
-    reported = Optional.of(mark);
-    return report.write(generation, owner, mark, local.clocks().wall().instant());
+    reported = Optional.empty();
+    return report
+        .write(generation, owner, mark, local.clocks().wall().instant())
+        .thenApply(
+            isOwner -> {
+              reported = Optional.of(mark).filter(any -> isOwner);
+              return isOwner;
+            });
   }
 }

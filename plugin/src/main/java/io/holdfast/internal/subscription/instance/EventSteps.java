@@ -2,6 +2,7 @@
 package io.holdfast.internal.subscription.instance;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
@@ -79,14 +80,22 @@ final class EventSteps {
     return queues.parkedCount();
   }
 
-  /** Names an event that is set aside and still retried. */
+  /** Names an erasure, or else an event that is set aside, which is still retried. */
   Optional<String> retrying() {
-    return queues.firstRetried().map(local.retries()::describe);
+    return erasures
+        .flatMap(ErasureSteps::failure)
+        .or(() -> queues.firstRetried().map(local.retries()::describe));
   }
 
   CompletionStage<Input> open(FeedOffset reported, UUID generation) {
     return session
         .open(reported)
+        .exceptionallyCompose(
+            failure ->
+                erasures
+                    .map(steps -> steps.retract(generation))
+                    .orElse(completedFuture(true))
+                    .thenCompose(retracted -> failedFuture(failure)))
         .thenCompose(
             found ->
                 found.isEmpty()
