@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.test.Patience;
 import io.holdfast.test.Released;
@@ -49,6 +50,8 @@ class ReleasedHttpTest {
 
   @BeforeAll
   static void startNode() throws Exception {
+    // This starts Cassandra, which could otherwise take the port that is chosen below.
+    Config driver = CASSANDRA.config().withOnlyPath("datastax-java-driver");
 
     String settings =
         """
@@ -65,7 +68,7 @@ class ReleasedHttpTest {
         Node.start(
             ConfigFactory.load(
                 ConfigFactory.parseString(settings)
-                    .withFallback(CASSANDRA.config().withOnlyPath("datastax-java-driver"))
+                    .withFallback(driver)
                     .withFallback(ConfigFactory.parseResources("node.conf"))));
     Cluster cluster = Cluster.get(node.system());
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
