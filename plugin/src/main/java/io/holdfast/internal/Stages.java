@@ -2,17 +2,29 @@
 package io.holdfast.internal;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Helpers for asynchronous code. */
 public final class Stages {
+  /** Enough to hide the latency of requests, and too few to crowd the callers' requests out. */
+  private static final int BACKGROUND_CHAINS = 16;
+
   private Stages() {}
 
   /** The failure of a stage, without the wrapper that dependent stages add. */
@@ -111,5 +123,87 @@ public final class Stages {
   public static <T> CompletionStage<T> on(Executor executor, CompletionStage<T> stage) {
     boolean isDone = stage.toCompletableFuture().isDone();
     return stage.whenCompleteAsync((value, failure) -> {}, isDone ? Runnable::run : executor);
+  }
+
+  /** Completes when all stages have ended, and fails if one of them has failed. */
+  public static CompletableFuture<Void> all(Collection<? extends CompletionStage<?>> stages) {
+    return all(stages, stage -> stage);
+  }
+
+  /**
+   * Begins a step for each item at once, and waits for {@linkplain #all(Collection) all} of them.
+   */
+  public static <T> CompletableFuture<Void> all(
+      Collection<T> items, Function<T, CompletionStage<?>> step) {
+    return CompletableFuture.allOf(
+        items.stream()
+            .map(item -> step.apply(item).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Begins a step for each item at once. The results are in the order of the items. */
+  public static <T, R> CompletionStage<List<R>> results(
+      Collection<T> items, Function<T, CompletionStage<R>> step) {
+    List<CompletableFuture<R>> begun =
+        items.stream().map(item -> step.apply(item).toCompletableFuture()).toList();
+    return all(begun).thenApply(done -> begun.stream().map(CompletableFuture::join).toList());
+  }
+
+  /** The same for the numbers from 0 to below a count. */
+  public static <R> CompletionStage<List<R>> results(
+      int count, Function<Integer, CompletionStage<R>> step) {
+    return results(IntStream.range(0, count).boxed().toList(), step);
+  }
+
+  /** The same in a new map, with the items as its keys. */
+  public static <T, R> CompletionStage<Map<T, R>> resultsByItem(
+      Collection<T> items, Function<T, CompletionStage<R>> step) {
+    return results(items, item -> step.apply(item).thenApply(result -> Map.entry(item, result)))
+        .thenApply(
+            entries -> {
+              Map<T, R> byItem = new LinkedHashMap<>();
+              entries.forEach(entry -> byItem.put(entry.getKey(), entry.getValue()));
+              return byItem;
+            });
+  }
+
+  /** Runs a step for one item after the other, until one fails. */
+  public static <T> CompletionStage<Void> oneByOne(
+      Collection<T> items, Function<T, CompletionStage<?>> step) {
+    return atATime(1, items, step);
+  }
+
+  /** Deals the items out to some chains that run side by side. A failed step ends its chain. */
+  public static <T> CompletionStage<Void> atATime(
+      int chains, Collection<T> items, Function<T, CompletionStage<?>> step) {
+    Queue<CompletionStage<?>> ends = new ArrayDeque<>();
+    for (T item : items) {
+      CompletionStage<?> before =
+          ends.size() < chains ? CompletableFuture.completedFuture(null) : ends.remove();
+      ends.add(before.thenCompose(done -> step.apply(item)));
+    }
+    return all(ends);
+  }
+
+  /**
+   * Runs a step for every item, a few at a time, also after a failure. Then fails if a step has
+   * failed.
+   */
+  public static <T> CompletionStage<Void> tryEach(
+      Collection<T> items, Function<T, CompletionStage<?>> step) {
+    AtomicReference<CompletionStage<Void>> outcome =
+        new AtomicReference<>(CompletableFuture.completedFuture(null));
+    return atATime(
+            BACKGROUND_CHAINS,
+            items,
+            item ->
+                CompletableFuture.completedFuture(item)
+                    .thenCompose(step::apply)
+                    .exceptionally(
+                        failure -> {
+                          outcome.set(CompletableFuture.failedFuture(failure));
+                          return null;
+                        }))
+        .thenCompose(done -> outcome.get());
   }
 }

@@ -178,10 +178,7 @@ public final class Cleanup {
   private CompletionStage<Done> forEach(
       List<String> persistenceIds, Function<String, CompletionStage<Void>> step) {
     persistenceIds.forEach(PersistenceIds::check);
-    CompletionStage<Void> all = completedFuture(null);
-    for (String id : persistenceIds) {
-      all = all.thenCompose(done -> run(id, step));
-    }
+    CompletionStage<Void> all = Stages.oneByOne(persistenceIds, id -> run(id, step));
     return Stages.unwrapped(all.thenApply(done -> Done.getInstance()));
   }
 

@@ -105,10 +105,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
       List<CassandraStorage> used = CassandraStorage.inUse(system);
       List<CassandraStorage> all =
           used.isEmpty() ? List.of(CassandraStorage.of(system, Section.DEFAULT_STORE)) : used;
-      return CompletableFuture.allOf(
-          all.stream()
-              .map(storage -> storage.probe(settings.timeout()).toCompletableFuture())
-              .toArray(CompletableFuture[]::new));
+      return Stages.all(all, storage -> storage.probe(settings.timeout()));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

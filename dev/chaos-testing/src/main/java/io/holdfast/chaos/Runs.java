@@ -5,9 +5,11 @@ import io.holdfast.chaos.checker.Checker;
 import io.holdfast.chaos.run.ChaosRun;
 import io.holdfast.chaos.run.PlantedBug;
 import io.holdfast.chaos.run.RunSettings;
+import io.holdfast.test.ViolatedInvariants;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 
 /** Runs, and checks the histories. */
@@ -49,7 +51,9 @@ final class Runs {
     out.println("  verdict.json   the counts and the verdict");
     out.println("  history.jsonl  every call, answer, delivery and fault");
     out.println("  app-N.log      the log of each application; warnings are normal under faults");
+    List<String> violated = ViolatedInvariants.take();
+    violated.forEach(violation -> out.printf("An application reports: %s%n", violation));
     out.flush();
-    return exit;
+    return violated.isEmpty() ? exit : 1;
   }
 }

@@ -43,11 +43,13 @@ public final class ChildJvm {
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
   }
 
-  /** Like {@link #start}, with a heap of 256 MB and options for a quick start. */
+  /** Like {@link #start}, with a heap of 256 MB, assertions, and options for a quick start. */
   public static ChildJvm startSmall(
       String name, String classPath, ProcessBuilder.Redirect errors, List<String> arguments) {
-    return start(
-        name, classPath, errors, Stream.concat(SMALL.stream(), arguments.stream()).toList());
+    List<String> all = new ArrayList<>(SMALL);
+    all.addAll(ViolatedInvariants.childOptions());
+    all.addAll(arguments);
+    return start(name, classPath, errors, all);
   }
 
   /**

@@ -7,12 +7,15 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Gives Awaitility the limit of {@link Patience}, and lets it look often. Public because JUnit
- * creates it by name.
+ * Gives Awaitility the limit of {@link Patience}, and lets it look often. Turns the {@link
+ * InvariantCheck} on. Public because JUnit creates it by name.
  */
 public final class PatientSession implements LauncherSessionListener {
   @Override
   public void launcherSessionOpened(LauncherSession session) {
+    System.setProperty("junit.jupiter.extensions.autodetection.enabled", "true");
+    System.setProperty(
+        "junit.jupiter.extensions.autodetection.include", InvariantCheck.class.getName());
     Awaitility.setDefaultTimeout(Patience.LIMIT);
     // An exception in a thread that another test has left behind is no failure of this one.
     Awaitility.doNotCatchUncaughtExceptionsByDefault();

@@ -10,9 +10,9 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.internal.subscription.HandlerCalls;
 import io.holdfast.internal.subscription.LedgerStore.Contents;
+import io.holdfast.internal.subscription.LedgerStore.EarlierEventParkedException;
 import io.holdfast.internal.subscription.LedgerStore.Host;
 import io.holdfast.internal.subscription.LedgerStore.OutageException;
-import io.holdfast.internal.subscription.LedgerStore.UnsettledException;
 import io.holdfast.jdbc.Transaction.Culprit;
 import io.holdfast.jdbc.Transaction.Failure;
 import io.holdfast.jdbc.Transaction.Work;
@@ -89,14 +89,15 @@ final class Database {
           new RestoreEvidence(transaction.ledger()).storeStamp();
         };
     if (isInDoubt() && attempt(PlainTransactions::run, bookkeeping(), stamp).isEmpty()) {
-      facts.restores.settled();
+      facts.restores.stampStored();
     }
   }
 
   /** Whether the tables can be read. This needs no right to create tables. */
   private boolean hasTables() throws Exception {
     Optional<Failure> failure =
-        attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.read(t.ledger()));
+        attempt(
+            PlainTransactions::run, bookkeeping(), t -> LedgerSchema.requireReadable(t.ledger()));
     if (failure.isPresent()
         && (!failure.get().hasConnection() || SqlFailures.isConflict(failure.get().cause()))) {
       throw verdict(failure.get(), bookkeeping());
@@ -128,7 +129,7 @@ final class Database {
         transaction -> {
           LedgerSchema.requireFit(transaction.ledger());
           if (definition.createsTables()) {
-            LedgerSchema.complete(transaction.ledger());
+            LedgerSchema.addFirstTable(transaction.ledger());
           }
         };
     Optional<Failure> failure = attempt(PlainTransactions::run, bookkeeping(), check);
@@ -370,7 +371,7 @@ final class Database {
   private Exception verdict(Failure failure, Limits limits) {
     Exception cause = failure.cause();
     if (cause instanceof OutageException
-        || cause instanceof UnsettledException
+        || cause instanceof EarlierEventParkedException
         || cause instanceof LostRaceException) {
       return cause;
     } else if (failure.culprit() == Culprit.APPLICATION && !SqlFailures.isOutage(cause)) {

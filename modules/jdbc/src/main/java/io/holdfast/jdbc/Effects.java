@@ -3,7 +3,7 @@ package io.holdfast.jdbc;
 
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.subscription.LedgerStore.UnsettledException;
+import io.holdfast.internal.subscription.LedgerStore.EarlierEventParkedException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ record Effects(
     if (parked.equals(List.of(version))) {
       ledger().unpark(stream, version);
     } else if (!parked.isEmpty()) {
-      throw new UnsettledException(stream, parked.get(0));
+      throw new EarlierEventParkedException(stream, parked.get(0));
     }
   }
 

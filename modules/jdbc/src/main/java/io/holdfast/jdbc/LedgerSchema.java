@@ -7,7 +7,24 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/** The tables of the {@link Ledger}. */
+/**
+ * Creates and checks the tables of the {@link Ledger}. They lie beside the application's own
+ * tables, so that one transaction can apply an event and record that it is applied.
+ *
+ * <ul>
+ *   <li>{@code holdfast_offsets}: where each instance continues in the feed.
+ *   <li>{@code holdfast_streams}: the last applied version of each stream. The feed may repeat an
+ *       event, so an offset alone would not do.
+ *   <li>{@code holdfast_batches}: the same for recent transactions, packed into one row each, which
+ *       is cheaper to write.
+ *   <li>{@code holdfast_parked}: the events that were set aside.
+ *   <li>{@code 0_holdfast}, in MariaDB and MySQL only: a dump restores tables in the order of their
+ *       names, so this one is the first to show that a restore has begun.
+ * </ul>
+ *
+ * <p>Users may create the tables with a migration tool of their own. So a start also checks that
+ * they are fit for use.
+ */
 final class LedgerSchema {
   /** Only MariaDB and MySQL have it; see {@link InnoDbDialect}. */
   static final String FIRST_TABLE = "0_holdfast";
@@ -17,8 +34,9 @@ final class LedgerSchema {
           + FIRST_TABLE
           + " (id INT PRIMARY KEY, server_hash BIGINT NOT NULL, created_at BIGINT NOT NULL) ENGINE = InnoDB";
 
-  // With the name first in the key of holdfast_streams, a planner without statistics reads all rows
-  // of the name. MariaDB and MySQL read the comments that begin with "!" as part of the statement.
+  // One script serves all databases: only MariaDB and MySQL run the comments that begin with "!".
+  // The key of holdfast_streams begins with the stream. If it began with the read model, a planner
+  // without statistics would scan all rows of that read model.
   static final List<String> STATEMENTS =
       List.of(
           """
@@ -53,7 +71,7 @@ final class LedgerSchema {
             PRIMARY KEY (read_model, stream_key, version))
           /*! ENGINE = InnoDB COLLATE = utf8mb4_bin */""");
 
-  /** A query for the tables, each with its key and its column for long strings. */
+  /** The expected tables, as a query that each dialect joins with its catalog to find faults. */
   static final String TABLES_AS_ROWS =
       """
       SELECT 'holdfast_offsets' AS name, 'read_model, instance_nr' AS key_columns, 'feed_offset' AS text_column
@@ -61,7 +79,7 @@ final class LedgerSchema {
       UNION ALL SELECT 'holdfast_batches', 'read_model, id', 'versions'
       UNION ALL SELECT 'holdfast_parked', 'read_model, stream_key, version', 'encoded_stream_id'""";
 
-  /** The versions of the largest batch need less room. */
+  /** The room that a text column must have, for the packed versions of the largest transaction. */
   static final int MIN_TEXT_LENGTH = 3_000_000;
 
   private LedgerSchema() {}
@@ -82,8 +100,11 @@ final class LedgerSchema {
     }
   }
 
-  /** Older installations lack that table. They work without it, also if they may not create it. */
-  static void complete(Ledger ledger) throws SQLException {
+  /**
+   * Older installations lack the {@link #FIRST_TABLE}. They work without it, also if they may not
+   * create it.
+   */
+  static void addFirstTable(Ledger ledger) throws SQLException {
     if (ledger.dialect().lacksFirstTable()) {
       try {
         requireRestored(ledger); // A restore may just have dropped it.
@@ -100,7 +121,7 @@ final class LedgerSchema {
     }
   }
 
-  static void read(Ledger ledger) throws SQLException {
+  static void requireReadable(Ledger ledger) throws SQLException {
     ledger
         .dialect()
         .column(
@@ -116,7 +137,7 @@ final class LedgerSchema {
 
   /** Why the tables cannot work; empty if they can. */
   static Optional<OutageException> fault(Ledger ledger) throws SQLException {
-    read(ledger);
+    requireReadable(ledger);
     List<String> repairs = ledger.dialect().repairs();
     return repairs.isEmpty() ? Optional.empty() : Optional.of(unfit(repairs));
   }

@@ -95,13 +95,13 @@ final class RestoreRule {
     return trust;
   }
 
-  /** Whether the tables have changed since the last call of {@link #settled}. */
+  /** Whether the tables have changed since the last call of {@link #stampStored}. */
   boolean isInDoubt() {
     return isInDoubt;
   }
 
   /** The stamp of the trusted tables is stored. */
-  void settled() {
+  void stampStored() {
     isInDoubt = false;
   }
 

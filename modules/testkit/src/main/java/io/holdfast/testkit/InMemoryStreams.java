@@ -391,7 +391,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
       if (!retention.isDue(info, now)) {
         return;
       }
-      retention.look(now);
+      retention.searchBegins(now);
       long oldestMillis = KeptEvents.oldestMillis(info.metadata(), now);
       long deleteTo = Retention.deletableTo(info);
       while (deleteTo < info.version()

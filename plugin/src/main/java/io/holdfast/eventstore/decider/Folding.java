@@ -13,6 +13,7 @@ import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.eventstore.StreamPages;
 import io.holdfast.internal.eventstore.states.HeldState;
@@ -148,15 +149,9 @@ final class Folding<S, E> {
                 folded = folded.with(ids);
                 remember();
               }
-              List<CompletableFuture<Void>> searches = new ArrayList<>();
-              for (String tag : tags) {
-                searches.add(
-                    calls
-                        .find(ids, tag)
-                        .thenAccept(found -> earlierCalls.put(tag, found))
-                        .toCompletableFuture());
-              }
-              return CompletableFuture.allOf(searches.toArray(CompletableFuture<?>[]::new));
+              return Stages.all(
+                  tags,
+                  tag -> calls.find(ids, tag).thenAccept(found -> earlierCalls.put(tag, found)));
             });
   }
 

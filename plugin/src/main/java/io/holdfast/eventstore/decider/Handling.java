@@ -12,11 +12,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -108,7 +106,7 @@ final class Handling<S> {
   private void read() {
     reads++;
     ask(
-        () -> all(Folding::read),
+        () -> Stages.all(streams, Folding::read),
         done -> {
           isCertain = streams.size() == 1 || streams.stream().noneMatch(Folding::hasChanged);
           findRepeats();
@@ -120,16 +118,11 @@ final class Handling<S> {
     if (tags.isEmpty()) {
       decide();
     } else {
-      ask(() -> all(stream -> stream.findEarlierCalls(tags)), done -> decide(), this::fail);
+      ask(
+          () -> Stages.all(streams, stream -> stream.findEarlierCalls(tags)),
+          done -> decide(),
+          this::fail);
     }
-  }
-
-  private CompletionStage<Void> all(Function<Folding<?, ?>, CompletionStage<Void>> step) {
-    CompletionStage<Void> all = CompletableFuture.completedFuture(null);
-    for (Folding<?, ?> stream : streams) {
-      all = all.thenCombine(step.apply(stream), (others, done) -> null);
-    }
-    return all;
   }
 
   private void decide() {
@@ -191,11 +184,7 @@ final class Handling<S> {
       return;
     }
     locks.values().stream().skip(1).forEach(StreamLock::release);
-    CompletionStage<Void> all = CompletableFuture.completedFuture(null);
-    for (StreamLock lock : locks.values()) {
-      all = all.thenCompose(before -> lock.acquire());
-    }
-    CompletionStage<Void> turn = all;
+    CompletionStage<Void> turn = Stages.oneByOne(locks.values(), StreamLock::acquire);
     ask(() -> turn, locked -> read(), this::fail);
   }
 

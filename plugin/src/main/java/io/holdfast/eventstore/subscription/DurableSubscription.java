@@ -19,7 +19,6 @@ import io.holdfast.internal.subscription.control.SubscriptionControl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -188,10 +187,9 @@ public final class DurableSubscription {
    */
   public CompletionStage<Void> awaitHandled(DecidedAll<?> decided, Duration timeout) {
     return Stages.unwrapped(
-        CompletableFuture.allOf(
-            requireNonNull(decided, "decided").streams().values().stream()
-                .map(appended -> awaitHandled(appended, timeout).toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new)));
+        Stages.all(
+            requireNonNull(decided, "decided").streams().values(),
+            appended -> awaitHandled(appended, timeout)));
   }
 
   /**

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.attempt;
 
+import static io.holdfast.internal.Invariant.AT_MOST_ONCE;
+
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
 import java.util.Optional;
@@ -103,6 +105,8 @@ public final class Admission {
     if (stamp.sender() == null ? stamp.term() != term : !stamp.sender().test(ticket(stream))) {
       return Verdict.RETURN;
     }
+    assert !stamp.earlier().terms().contains(term)
+        : AT_MOST_ONCE.violated("a retry ends the terms of its earlier attempts", term);
     return isBlank && !stamp.earlier().isEmpty() ? Verdict.CREATE_STREAM : Verdict.DECIDE;
   }
 

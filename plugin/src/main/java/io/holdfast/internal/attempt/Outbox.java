@@ -40,7 +40,7 @@ public final class Outbox {
   private static final int MAX_STREAMS = 50_000;
   private static final long BRIEF_NANOS = Duration.ofMillis(100).toNanos();
 
-  private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+  private final Map<String, StreamQueue> queues = new ConcurrentHashMap<>();
   private final Doubts doubts;
   private final long ticketNanos;
   private final LongSupplier nanoTime;
@@ -71,19 +71,19 @@ public final class Outbox {
     long now = nanoTime.getAsLong();
     if (now - sweptNanos > ticketNanos) {
       sweptNanos = now;
-      lanes.values().forEach(lane -> lane.removeIfUnused(now));
+      queues.values().forEach(queue -> queue.removeIfUnused(now));
     }
     while (true) {
-      Lane lane = lanes.computeIfAbsent(streamId, Lane::new);
-      synchronized (lane) {
-        if (!lane.isRemoved) {
-          if (lane.isUnused(now)) {
-            lane.use(wanted == Wanted.ANY_OR_FIRST && earlier.isEmpty() ? Ticket.FIRST : null);
+      StreamQueue queue = queues.computeIfAbsent(streamId, StreamQueue::new);
+      synchronized (queue) {
+        if (!queue.isRemoved) {
+          if (queue.isUnused(now)) {
+            queue.use(wanted == Wanted.ANY_OR_FIRST && earlier.isEmpty() ? Ticket.FIRST : null);
           }
-          Entry entry = new Entry(lane, earlier, writes, send);
+          Entry entry = new Entry(queue, earlier, writes, send);
           entry.mustAsk = wanted == Wanted.FRESH;
-          lane.waiting.put(entry.number, entry);
-          lane.flush();
+          queue.waiting.put(entry.number, entry);
+          queue.flush();
           return entry;
         }
       }
@@ -92,9 +92,9 @@ public final class Outbox {
 
   /** Whether an attempt may still take effect that nobody waits for. An answered one ends it. */
   public boolean isInDoubt(String streamId) {
-    Lane lane = lanes.get(streamId);
+    StreamQueue queue = queues.get(streamId);
     // In this order, because an overdue attempt becomes a doubt.
-    return (lane != null && lane.hasOverdue()) || doubts.of(streamId) != null;
+    return (queue != null && queue.hasOverdue()) || doubts.of(streamId) != null;
   }
 
   /** Whether a stream gives this reply only after the fence has confirmed its owner. */
@@ -117,7 +117,7 @@ public final class Outbox {
   }
 
   /** The attempts to one stream, by their numbers. Its monitor also guards them. */
-  private final class Lane {
+  private final class StreamQueue {
     final String streamId;
     final TreeMap<Long, Entry> sent = new TreeMap<>();
     final TreeMap<Long, Entry> waiting = new TreeMap<>();
@@ -127,7 +127,7 @@ public final class Outbox {
     int overdue;
     boolean isRemoved;
 
-    Lane(String streamId) {
+    StreamQueue(String streamId) {
       this.streamId = streamId;
     }
 
@@ -179,16 +179,16 @@ public final class Outbox {
     }
 
     synchronized void removeIfUnused(long now) {
-      if (isUnused(now) || (sent.isEmpty() && lanes.size() > MAX_STREAMS)) {
+      if (isUnused(now) || (sent.isEmpty() && queues.size() > MAX_STREAMS)) {
         isRemoved = true;
-        lanes.remove(streamId, this);
+        queues.remove(streamId, this);
       }
     }
   }
 
   /** One open attempt. */
   public final class Entry {
-    private final Lane lane;
+    private final StreamQueue queue;
     private final long number;
     private final Unanswered earlier;
     private final boolean writes;
@@ -204,9 +204,10 @@ public final class Outbox {
     private boolean wasSent;
     private boolean isOverdue;
 
-    private Entry(Lane lane, Unanswered earlier, boolean writes, BiConsumer<Entry, Stamp> send) {
-      this.lane = lane;
-      this.number = lane.numbers++;
+    private Entry(
+        StreamQueue queue, Unanswered earlier, boolean writes, BiConsumer<Entry, Stamp> send) {
+      this.queue = queue;
+      this.number = queue.numbers++;
       this.earlier = earlier;
       this.writes = writes;
       this.send = send;
@@ -214,7 +215,7 @@ public final class Outbox {
 
     /** Whether a message has gone out. If not, the attempt waits for earlier ones. */
     public boolean wasSent() {
-      synchronized (lane) {
+      synchronized (queue) {
         return wasSent;
       }
     }
@@ -224,37 +225,37 @@ public final class Outbox {
      * later ones. Any other is never sent, and must be closed.
      */
     public void setOverdue() {
-      synchronized (lane) {
+      synchronized (queue) {
         if (!wasSent) {
-          lane.waiting.remove(number);
+          queue.waiting.remove(number);
         } else if (!isOverdue
-            && (lane.sent.containsKey(number) || lane.waiting.containsKey(number))) {
+            && (queue.sent.containsKey(number) || queue.waiting.containsKey(number))) {
           isOverdue = true;
-          lane.overdue++;
+          queue.overdue++;
         }
       }
     }
 
     /** Takes a ticket from a stream of this node, which needs none in advance. */
     private boolean take(Ticket ticket) {
-      synchronized (lane) {
-        if (!lane.sent.containsKey(number)) {
+      synchronized (queue) {
+        if (!queue.sent.containsKey(number)) {
           return false;
         }
         shared = new Shared(ticket);
-        lane.current = null;
+        queue.current = null;
         return true;
       }
     }
 
     /** Sends the attempt again, unless it is closed. */
     public void returned(Ticket ticket) {
-      synchronized (lane) {
-        if (lane.sent.remove(number) != null) {
+      synchronized (queue) {
+        if (queue.sent.remove(number) != null) {
           shared = null;
-          lane.waiting.put(number, this);
-          lane.use(ticket);
-          lane.flush();
+          queue.waiting.put(number, this);
+          queue.use(ticket);
+          queue.flush();
         }
       }
     }
@@ -267,29 +268,29 @@ public final class Outbox {
      * @return the ticket with which a stream may decide it; empty if none may
      */
     public Optional<Ticket> close(@Nullable StreamReply reply, int events) {
-      synchronized (lane) {
+      synchronized (queue) {
         Optional<Ticket> ticket = shared == null ? Optional.empty() : Optional.of(shared.ticket);
-        lane.sent.remove(number);
-        lane.waiting.remove(number);
+        queue.sent.remove(number);
+        queue.waiting.remove(number);
         if (named != null && isConfirmed(reply)) {
-          doubts.ended(lane.streamId, named);
+          doubts.ended(queue.streamId, named);
         } else if (writes && wasSent && (reply == null || reply instanceof StreamReply.Unknown)) {
           // A node of a release without tickets may write it, even if it has none.
-          doubts.add(lane.streamId, ticket.orElse(Ticket.FIRST));
+          doubts.add(queue.streamId, ticket.orElse(Ticket.FIRST));
         }
         if (isOverdue) {
           isOverdue = false;
-          lane.overdue--;
+          queue.overdue--;
         }
         if (reply instanceof StreamReply.Appended appended) {
-          lane.advance(appended.currentVersion() - events, appended.currentVersion());
+          queue.advance(appended.currentVersion() - events, appended.currentVersion());
         } else if (reply instanceof StreamReply.Conflict conflict) {
-          lane.advance(conflict.actualVersion(), conflict.actualVersion());
+          queue.advance(conflict.actualVersion(), conflict.actualVersion());
         } else if (reply == null) {
-          lane.current = null;
+          queue.current = null;
         }
-        lane.flush();
-        lane.removeIfUnused(nanoTime.getAsLong());
+        queue.flush();
+        queue.removeIfUnused(nanoTime.getAsLong());
         return ticket;
       }
     }

@@ -315,9 +315,9 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public CompletionStage<Optional<StoredBatch>> settleTail(
+  public CompletionStage<Optional<StoredBatch>> readWholeTail(
       String persistenceId, Tail tail, long deletedTo) {
-    return with(tables -> tables.events().batches().settleTail(persistenceId, tail, deletedTo));
+    return with(tables -> tables.events().batches().readWholeTail(persistenceId, tail, deletedTo));
   }
 
   @Override
@@ -520,7 +520,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return with(
         tables ->
             batch.isState()
-                ? tables.durableStates().settle(batch, Use.byNode()).thenApply(settled -> null)
+                ? tables.durableStates().decide(batch, Use.byNode()).thenApply(decided -> null)
                 : tables.unloggedBatches().insert(batch));
   }
 

@@ -50,9 +50,9 @@ public final class DurableStateStorage {
     return states(table -> table.read(persistenceId, use));
   }
 
-  /** See {@link DurableStatesTable#settle}. */
-  public CompletionStage<DurableStateRow> settle(LogEntry write, Use use) {
-    return states(table -> table.settle(write, use));
+  /** See {@link DurableStatesTable#decide}. */
+  public CompletionStage<DurableStateRow> decide(LogEntry write, Use use) {
+    return states(table -> table.decide(write, use));
   }
 
   /** See {@link DurableStatesTable#readIds}. */

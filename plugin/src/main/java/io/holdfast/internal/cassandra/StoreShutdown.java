@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import java.time.Duration;
@@ -107,10 +108,7 @@ public final class StoreShutdown {
   }
 
   private CompletionStage<Void> endLogs() {
-    return CompletableFuture.allOf(
-            logEnds.stream()
-                .map(end -> end.get().toCompletableFuture())
-                .toArray(CompletableFuture[]::new))
+    return Stages.all(logEnds, end -> end.get())
         .exceptionally(
             failure -> {
               LOG.info("Could not end the log of this node's writer: {}", failure.toString());

@@ -4,13 +4,13 @@ package io.holdfast.internal.entity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.Turns;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -33,17 +33,17 @@ public final class CallQueue {
   private final StreamReply.Overloaded tooManyCalls;
   private final StreamReply.Overloaded tooManyBytes;
 
-  // Guarded by this object.
-  private final Set<Waiting<?>> waiting = new LinkedHashSet<>();
-  private int inFlight;
-  private long bytes;
-  private long endedNanos;
+  private final Turns<Waiting<?>> turns;
 
-  /** Whether a thread begins waiting calls. No other call may overtake those. */
-  private boolean isStarting;
+  @GuardedBy("this")
+  private long bytes;
+
+  @GuardedBy("this")
+  private long endedNanos;
 
   CallQueue(NodeLimits limits, Duration readTimeout, Clocks clocks, Runnable onRefusal) {
     this.limits = limits;
+    this.turns = new Turns<>(limits.maxConcurrentCalls(), Waiting::begin);
     this.readTimeout = readTimeout;
     this.clocks = clocks;
     this.onRefusal = onRefusal;
@@ -84,7 +84,7 @@ public final class CallQueue {
       }
       answer.whenComplete(
           (value, failure) -> {
-            end(size);
+            end(this);
             Stages.complete(result, value, failure);
           });
     }
@@ -120,16 +120,9 @@ public final class CallQueue {
     boolean begins;
     StreamReply.Overloaded full;
     synchronized (this) {
-      begins = mayBegin();
       full = refusalOf(next.size);
-      if (full == null) {
-        bytes += next.size;
-        if (begins) {
-          inFlight++;
-        } else {
-          waiting.add(next);
-        }
-      }
+      begins = full == null && turns.add(next);
+      bytes += full == null ? next.size : 0;
     }
     if (full != null) {
       onRefusal.run();
@@ -163,58 +156,36 @@ public final class CallQueue {
 
   /** Whether no call has been in flight for this time. */
   synchronized boolean isQuietFor(Duration time) {
-    return inFlight == 0 && clocks.nanoTime().getAsLong() - endedNanos > time.toNanos();
-  }
-
-  private synchronized boolean mayBegin() {
-    return waiting.isEmpty() && !isStarting && inFlight < limits.maxConcurrentCalls();
+    return turns.size() == 0 && clocks.nanoTime().getAsLong() - endedNanos > time.toNanos();
   }
 
   private synchronized StreamReply.@Nullable Overloaded refusalOf(long size) {
     if (bytes > 0 && bytes + size > limits.maxCallBytes()) {
       return tooManyBytes;
     }
-    boolean hasRoom = mayBegin() || waiting.size() < limits.maxQueuedCalls() || isBurst();
+    boolean hasRoom = turns.isFree() || turns.waiting() < limits.maxQueuedCalls() || isBurst();
     return hasRoom ? null : tooManyCalls;
   }
 
   /** A burst makes the queue long at once. Only a lasting overload also makes it old. */
   private synchronized boolean isBurst() {
-    return !waiting.isEmpty()
-        && clocks.nanoTime().getAsLong() - waiting.iterator().next().sinceNanos
-            < limits.burst().toNanos();
+    Waiting<?> first = turns.firstWaiting();
+    return first != null
+        && clocks.nanoTime().getAsLong() - first.sinceNanos < limits.burst().toNanos();
   }
 
   private synchronized boolean withdraw(Waiting<?> call) {
-    boolean hasWaited = waiting.remove(call);
+    boolean hasWaited = turns.withdraw(call);
     bytes -= hasWaited ? call.size : 0;
     return hasWaited;
   }
 
-  private void end(long size) {
+  private void end(Waiting<?> call) {
     synchronized (this) {
-      inFlight--;
       endedNanos = clocks.nanoTime().getAsLong();
-      bytes -= size;
-      if (isStarting || waiting.isEmpty()) {
-        return;
-      }
-      isStarting = true;
+      bytes -= call.size;
     }
-    for (Waiting<?> next = takeNext(); next != null; next = takeNext()) {
-      next.begin();
-    }
-  }
-
-  private synchronized @Nullable Waiting<?> takeNext() {
-    isStarting = !waiting.isEmpty() && inFlight < limits.maxConcurrentCalls();
-    if (!isStarting) {
-      return null;
-    }
-    Waiting<?> next = waiting.iterator().next();
-    waiting.remove(next);
-    inFlight++;
-    return next;
+    turns.end(call);
   }
 
   private static StreamReply.Overloaded overloaded(String limit) {

@@ -9,19 +9,42 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Distinguishes an append that was stored already from one that reuses the ids of other events. Two
- * events are the same if their ids, types, content types and the meaning of their payloads are the
- * same. Metadata is not compared: it may say how an event came about, and a retry may say it
- * differently.
+ * Tells the retry of a stored append from another append that reuses its ids. This keeps {@link
+ * io.holdfast.internal.Invariant#AT_MOST_ONCE} for callers that send an append again.
+ *
+ * <p>{@link StreamState} has worked out at which versions the append's events would be, had it been
+ * stored. Here the events are compared with those that are there. The append is a retry if each
+ * event is in its place, with the same id, type, content type and meaning of its payload. Metadata
+ * is not compared, because a retry may have another trace or time in it.
+ *
+ * <p>The stream may have been truncated in the middle of the append. Then the kept events are proof
+ * enough, because an append is stored whole. For example, an append of a, b, c expected version 4,
+ * and the events up to 5 are deleted:
+ *
+ * <pre>
+ *   version      5   6   7
+ *   sent         a   b   c     1 is deleted,
+ *   stored           b   c     so stored[j] must be sent[1 + j]
+ * </pre>
  */
 public final class Duplicates {
+
+  /**
+   * A stored event that has the id of a sent one.
+   *
+   * @param isInPlace whether it has the version that the append would have given it
+   */
+  private record Match(EventData sent, StreamReply.EventAt stored, boolean isInPlace) {
+    boolean hasSameContent() {
+      EventData other = stored.event().data();
+      return sent.type().equals(other.type()) && sent.payload().means(other.payload());
+    }
+  }
 
   private Duplicates() {}
 
   /**
-   * Answers an append whose events may be among the stored ones. The stream may have kept only the
-   * last events of the append. They are enough to show that it was stored; the answer then contains
-   * the other events as they were sent this time.
+   * Answers an append whose events may be among the stored ones.
    *
    * @param stored the kept events at the versions that the append's events would have; the versions
    *     are consecutive, and there are fewer if the stream ends earlier
@@ -34,46 +57,52 @@ public final class Duplicates {
       ExpectedVersion expected,
       long version,
       StreamReply.ToAppend otherwise) {
-    int gone = countGone(events, stored, expected);
-    int same = 0;
-    StreamReply.ToAppend difference = null;
-    for (int i = 0; i < events.size(); i++) {
-      EventData event = events.get(i);
+    int deleted = countDeleted(events, stored, expected);
+    List<Match> matches = matchIds(events, stored, deleted);
+    for (Match match : matches) {
+      if (!match.hasSameContent()) {
+        Reason differs = new Reason.Differs(match.sent().id(), match.stored().version());
+        return conflict(expected, version, differs.encode());
+      }
+    }
+    int inPlace = (int) matches.stream().filter(Match::isInPlace).count();
+    if (matches.isEmpty()) {
+      return otherwise;
+    } else if (inPlace == 0) {
+      Match first = matches.get(0);
+      return standsAt(first.sent().id(), first.stored().version(), expected, version);
+    }
+    // If an id also occurs at another version, the deleted events may be those of another append.
+    boolean ownsDeleted = deleted == 0 || inPlace == matches.size();
+    if (deleted + inPlace == events.size() && ownsDeleted) {
+      return new StreamReply.AlreadyAppended(
+          withDeleted(events.subList(0, deleted), stored, inPlace));
+    }
+    return conflict(
+        expected,
+        version,
+        "%s of the %s events stand in the stream already, from version %s on"
+            .formatted(inPlace, events.size(), stored.get(0).version()));
+  }
+
+  private static List<Match> matchIds(
+      List<EventData> sent, List<StreamReply.EventAt> stored, int deleted) {
+    List<Match> matches = new ArrayList<>();
+    for (int i = 0; i < sent.size(); i++) {
       for (int j = 0; j < stored.size(); j++) {
-        EventData other = stored.get(j).event().data();
-        if (!other.id().equals(event.id())) {
-          continue;
-        }
-        long at = stored.get(j).version();
-        if (!isSame(event, other)) {
-          return conflict(expected, version, new Reason.Differs(event.id(), at).encode());
-        }
-        if (i == gone + j) {
-          same++;
-        } else if (difference == null) {
-          difference = standsAt(event.id(), at, expected, version);
+        if (stored.get(j).event().data().id().equals(sent.get(i).id())) {
+          matches.add(new Match(sent.get(i), stored.get(j), i == deleted + j));
         }
       }
     }
-    // If one of the events has another version, the missing events were not those of this append.
-    boolean isWhole = gone == 0 || difference == null;
-    if (same > 0 && gone + same == events.size() && isWhole) {
-      return new StreamReply.AlreadyAppended(withGone(events.subList(0, gone), stored, same));
-    } else if (same > 0) {
-      return conflict(
-          expected,
-          version,
-          "%s of the %s events stand in the stream already, from version %s on"
-              .formatted(same, events.size(), stored.get(0).version()));
-    }
-    return difference == null ? otherwise : difference;
+    return matches;
   }
 
   /**
    * The number of the append's events that stood before the first kept event, if the append was
    * stored.
    */
-  private static int countGone(
+  private static int countDeleted(
       List<EventData> events, List<StreamReply.EventAt> stored, ExpectedVersion expected) {
     if (stored.isEmpty()) {
       return 0;
@@ -82,6 +111,8 @@ public final class Duplicates {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       return Math.toIntExact(firstStored - exactly.version() - 1);
     }
+    // Without a version, the id of the first stored event tells. At most firstStored - 1 precede
+    // it.
     String id = stored.get(0).event().data().id();
     for (int i = 0; i < events.size() && i < firstStored; i++) {
       if (events.get(i).id().equals(id)) {
@@ -91,12 +122,13 @@ public final class Duplicates {
     return 0;
   }
 
-  private static List<StreamReply.EventAt> withGone(
-      List<EventData> gone, List<StreamReply.EventAt> stored, int kept) {
+  /** The whole append for the answer. Its deleted events appear as they were sent this time. */
+  private static List<StreamReply.EventAt> withDeleted(
+      List<EventData> deleted, List<StreamReply.EventAt> stored, int kept) {
     RecordedEvent firstStored = stored.get(0).event();
-    long version = stored.get(0).version() - gone.size();
+    long version = stored.get(0).version() - deleted.size();
     List<StreamReply.EventAt> all = new ArrayList<>();
-    for (EventData event : gone) {
+    for (EventData event : deleted) {
       // All events of an append have the same timestamp and transaction.
       all.add(
           new StreamReply.EventAt(
@@ -106,10 +138,6 @@ public final class Duplicates {
     }
     all.addAll(stored.subList(0, kept));
     return all;
-  }
-
-  private static boolean isSame(EventData one, EventData other) {
-    return one.type().equals(other.type()) && one.payload().means(other.payload());
   }
 
   /** Refuses an append with the id of an event that has another version. */

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplyDelivery {
   /** The replies of one stream that wait. */
-  private final class Lane implements Runnable {
+  private final class StreamQueue implements Runnable {
     final String streamId;
     final Queue<Runnable> replies = new ArrayDeque<>(1);
 
-    Lane(String streamId) {
+    StreamQueue(String streamId) {
       this.streamId = streamId;
     }
 
@@ -38,10 +38,10 @@ final class ReplyDelivery {
 
   private final Executor streams;
   private final Executor callbacks;
-  private final Map<String, Lane> lanes = new HashMap<>();
+  private final Map<String, StreamQueue> queues = new HashMap<>();
 
-  /** The lanes that are not handed over yet. */
-  private List<Lane> burst = new ArrayList<>();
+  /** The queues that are not handed over yet. */
+  private List<StreamQueue> burst = new ArrayList<>();
 
   /**
    * @param streams runs the streams, in the order in which they became ready
@@ -63,20 +63,20 @@ final class ReplyDelivery {
 
   /** Returns whether the reply begins a burst. */
   private synchronized boolean add(String streamId, Runnable reply) {
-    Lane lane = lanes.get(streamId);
-    if (lane != null) {
-      lane.replies.add(reply);
+    StreamQueue queue = queues.get(streamId);
+    if (queue != null) {
+      queue.replies.add(reply);
       return false;
     }
-    lane = new Lane(streamId);
-    lane.replies.add(reply);
-    lanes.put(streamId, lane);
-    burst.add(lane);
+    queue = new StreamQueue(streamId);
+    queue.replies.add(reply);
+    queues.put(streamId, queue);
+    burst.add(queue);
     return burst.size() == 1;
   }
 
   private void handOver() {
-    List<Lane> ready;
+    List<StreamQueue> ready;
     synchronized (this) {
       ready = burst;
       burst = new ArrayList<>();
@@ -85,10 +85,10 @@ final class ReplyDelivery {
     ready.get(0).run();
   }
 
-  private synchronized @Nullable Runnable next(Lane lane) {
-    Runnable reply = lane.replies.poll();
+  private synchronized @Nullable Runnable next(StreamQueue queue) {
+    Runnable reply = queue.replies.poll();
     if (reply == null) {
-      lanes.remove(lane.streamId);
+      queues.remove(queue.streamId);
     }
     return reply;
   }

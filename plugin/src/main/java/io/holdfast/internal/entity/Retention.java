@@ -6,9 +6,17 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Decides when to delete events that a stream's metadata no longer keeps: when the stream becomes
- * active, and from time to time while it is in use. It does not do so more often, because a
- * deletion costs as much as a few writes. Not thread-safe.
+ * Decides when a stream's actor deletes the events that {@code maxCount} or {@code maxAge} no
+ * longer keeps. Not thread-safe.
+ *
+ * <p>Reads hide these events at once ({@link KeptEvents}), so the deletion only frees space, and
+ * can wait. It costs as much as a few writes. So it is due when the stream becomes active, and then
+ * once a minute, or earlier if many events have piled up. With {@code maxCount = 10}, a busy stream
+ * deletes 100 events at a time instead of one after each append.
+ *
+ * <p>Two things hold a due deletion back: the backoff after a failed one, and {@linkplain #postpone
+ * expected retries}. Expired events are searched page by page, and waiting commands get a turn
+ * between two pages.
  */
 public final class Retention {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
@@ -16,24 +24,25 @@ public final class Retention {
   /** With this many events above {@code maxCount}, a deletion does not wait for the interval. */
   private static final long MAX_EXCESS = 100;
 
-  private Instant next = Instant.MIN;
-  private Instant nextAfterFailure = Instant.MIN;
+  private Instant nextSearch = Instant.MIN;
+  private Instant backoffEnd = Instant.MIN;
 
   /** By {@link System#nanoTime}, because the store's clock may stand still. */
   private long postponedToNanos = System.nanoTime();
 
   /** Whether commands that wait go before the next part of a long search. */
-  private boolean yields;
+  private boolean commandsGoFirst;
 
   /** Whether to look for events to delete now. */
   public boolean isDue(StreamReply.Info info, Instant now) {
-    if (!info.exists() || now.isBefore(nextAfterFailure)) {
+    boolean isHeldBack = now.isBefore(backoffEnd) || System.nanoTime() - postponedToNanos < 0;
+    if (!info.exists() || isHeldBack) {
       return false;
     }
     long excess = deletableTo(info) - info.deletedTo();
-    boolean any = excess > 0 || info.metadata().maxAge().isPresent();
-    return (excess >= MAX_EXCESS || (any && !now.isBefore(next)))
-        && System.nanoTime() - postponedToNanos >= 0;
+    // Only a search shows whether events have expired.
+    boolean mayHaveAny = excess > 0 || info.metadata().maxAge().isPresent();
+    return excess >= MAX_EXCESS || (mayHaveAny && !now.isBefore(nextSearch));
   }
 
   /**
@@ -45,26 +54,26 @@ public final class Retention {
   }
 
   /** Notes that a search for such events begins. */
-  public void look(Instant now) {
-    next = now.plus(INTERVAL);
+  public void searchBegins(Instant now) {
+    nextSearch = now.plus(INTERVAL);
   }
 
   /** Notes that there are more events than the search could cover. */
-  void goOn() {
-    next = Instant.MIN;
-    yields = true;
+  void searchAgain() {
+    nextSearch = Instant.MIN;
+    commandsGoFirst = true;
   }
 
   /** Whether waiting commands go first now. They and the parts of a long search take turns. */
-  boolean yields() {
-    boolean first = yields;
-    yields = false;
+  boolean takeTurnForCommands() {
+    boolean first = commandsGoFirst;
+    commandsGoFirst = false;
     return first;
   }
 
   /** Notes that the events could not be deleted. */
-  void fail(Instant now) {
-    nextAfterFailure = now.plus(INTERVAL);
+  void deletionFailed(Instant now) {
+    backoffEnd = now.plus(INTERVAL);
   }
 
   /** The last version that is deleted already or that {@code maxCount} does not keep. */

@@ -18,14 +18,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads the stored events of one stream for its actor, which does not wait for the result. The
- * actor passes its version; all events up to there are settled.
+ * The reads of stored events that a stream's actor needs. The actor keeps no events in memory, and
+ * must not block, so all of them are asynchronous:
+ *
+ * <ul>
+ *   <li>{@link #read} and {@link #compare} answer the caller themselves, while the actor goes on;
+ *   <li>{@link #readRecent}, {@link #search} and {@link #expired} return facts for the actor's next
+ *       decision.
+ * </ul>
+ *
+ * <p>Each read ends at a version that the actor has acknowledged. Those events are settled, so the
+ * read needs no check of the last batch. But a deletion may overtake it.
  */
 final class StoredEvents {
   private final String streamId;
   private final StreamEntity.Environment environment;
 
-  /** Only the actor changes it. Reads continue on other threads. */
+  /**
+   * A bound for the sizes of the events, by which reads choose their pages. Only the actor sets it.
+   */
   private volatile SizeBound sizes = SizeBound.NONE;
 
   StoredEvents(String streamId, StreamEntity.Environment environment) {
@@ -66,15 +77,16 @@ final class StoredEvents {
     int limit = Math.min(read.limit(), settings.maxReadEvents());
     readPage(range, limit, settings.limits().maxBatchBytes())
         .whenComplete(
-            (page, failure) ->
-                read.replyTo()
-                    .tell(
-                        failure == null
-                            ? new StreamReply.Page(
-                                page.events().stream().map(StoredEvents::at).toList(),
-                                page.continueFrom(),
-                                info.version())
-                            : refusal("the events could not be read", failure)));
+            (page, failure) -> {
+              StreamReply.ToRead reply =
+                  failure == null
+                      ? new StreamReply.Page(
+                          page.events().stream().map(StoredEvents::at).toList(),
+                          page.continueFrom(),
+                          info.version())
+                      : refusal("the events could not be read", failure);
+              read.replyTo().tell(reply);
+            });
   }
 
   /** Answers an append whose events may have been stored already. */
@@ -87,15 +99,13 @@ final class StoredEvents {
             // If the events are the same, they were written as one batch.
             2L * environment.settings().limits().maxBatchBytes())
         .whenComplete(
-            (page, failure) ->
-                append
-                    .replyTo()
-                    .tell(
-                        failure == null
-                            ? compared(append, compare, page.events(), version)
-                            : refusal(
-                                "whether the events are stored already could not be read",
-                                failure)));
+            (page, failure) -> {
+              StreamReply.ToAppend reply =
+                  failure == null
+                      ? compared(append, compare, page.events(), version)
+                      : refusal("whether the events are stored already could not be read", failure);
+              append.replyTo().tell(reply);
+            });
   }
 
   private static StreamReply.ToAppend compared(
@@ -103,6 +113,8 @@ final class StoredEvents {
       StreamState.Compare compare,
       List<VersionedEvent> stored,
       long version) {
+    // An earlier attempt of this call may have stored the events that are missing now. A conflict
+    // would then be a false answer.
     if (!append.earlier().isEmpty()
         && (stored.isEmpty() || stored.get(0).version() != compare.fromVersion())) {
       return new StreamReply.Unavailable(
@@ -160,7 +172,7 @@ final class StoredEvents {
                 if (settings
                     .recentIds()
                     .excludes(version - event.version(), event.event().timestampMillis(), now)) {
-                  return done(youngestFirst);
+                  return oldestFirst(youngestFirst);
                 }
                 youngestFirst.add(
                     new KnownId(
@@ -170,7 +182,7 @@ final class StoredEvents {
               }
               return page.continueFrom().isPresent()
                   ? readRecent(youngestFirst, from, page.continueFrom().getAsLong(), version)
-                  : done(youngestFirst);
+                  : oldestFirst(youngestFirst);
             });
   }
 
@@ -207,7 +219,7 @@ final class StoredEvents {
             });
   }
 
-  private static CompletionStage<List<KnownId>> done(List<KnownId> youngestFirst) {
+  private static CompletionStage<List<KnownId>> oldestFirst(List<KnownId> youngestFirst) {
     Collections.reverse(youngestFirst);
     return CompletableFuture.completedFuture(youngestFirst);
   }

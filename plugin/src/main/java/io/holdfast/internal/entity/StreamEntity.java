@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
+import static io.holdfast.internal.Invariant.ONE_OWNER;
+import static io.holdfast.internal.Invariant.TRUE_ANSWERS;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.ReadConsistency;
@@ -350,7 +352,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private boolean isRetentionDue() {
     return !stopping
         && retention.isDue(acknowledged, environment.clock().instant())
-        && !(isWaiting() && retention.yields());
+        && !(isWaiting() && retention.takeTurnForCommands());
   }
 
   /** Starts the next piece of work of an idle actor. */
@@ -369,6 +371,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   private StreamPhase serve(boolean hasLookedAhead) {
+    assert stream.info().equals(acknowledged)
+        : TRUE_ANSWERS.violated("commands are decided on the acknowledged state", streamId);
     PendingCommands.Pending first = pending.peek();
     if (first instanceof PendingChange change && change.needsConfirmedTicket() && !hasLookedAhead) {
       return lookAhead();
@@ -401,6 +405,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   /** Notes that a request to the journal begins. */
   private void begin() {
+    assert !(phase instanceof Busy)
+        : TRUE_ANSWERS.violated("one request is in flight at a time", streamId);
     questions.ask();
     timer.start();
   }
@@ -469,6 +475,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   private Writing send(InFlight request) {
+    ONE_OWNER.require(phase instanceof Owning, "only an idle owner writes", streamId);
     begin();
     request.send(journal);
     return new Writing(request, false);
@@ -507,7 +514,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   /** Deletes events that the stream's metadata no longer keeps. */
   private StreamPhase retain() {
-    retention.look(environment.clock().instant());
+    retention.searchBegins(environment.clock().instant());
     return acknowledged.metadata().maxAge().isEmpty()
         ? retain(Expired.NONE)
         : read(
@@ -521,7 +528,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return phase;
     }
     if (expired.more() || phase instanceof Watching) {
-      retention.goOn();
+      retention.searchAgain();
     }
     return phase instanceof Watching ? claim() : send(ChangeInFlight.deletion(deleteTo, stream));
   }
@@ -550,6 +557,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private StreamPhase afterWrite(Writing writing) {
     InFlight request = writing.request();
+    assert stream.version() >= acknowledged.version()
+            && stream.deletedTo() >= acknowledged.deletedTo()
+        : TRUE_ANSWERS.violated("a write takes no answer back", streamId);
     request.succeed();
     if (stream.version() > 0
         || (request instanceof ChangeInFlight change && change.storesProperties())) {
@@ -607,7 +617,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       // Cassandra may refuse only writes, so the queries get a look of their own.
       pending.drain(command -> command.refuse(refusal));
       if (phase.knowsStream()) {
-        retention.fail(environment.clock().instant());
+        retention.deletionFailed(environment.clock().instant());
       }
     } else {
       refuseWaiting(refusal);
@@ -617,7 +627,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private StreamPhase afterFailedWrite(InFlight request, Throwable cause, boolean nothingStored) {
     if (request instanceof ChangeInFlight change && change.isOfRetention()) {
-      retention.fail(environment.clock().instant());
+      retention.deletionFailed(environment.clock().instant());
     }
     String reason = StreamJournal.reason(cause);
     StreamReply.ToWrite reply =

@@ -74,7 +74,7 @@ final class StreamRequests {
   private final Failover failover;
   private final ReplyDelivery replies;
   private final Doubts doubts;
-  private final Outbox outbox;
+  private final Outbox attempts;
   private final Scheduler scheduler;
   private final Clocks clocks;
 
@@ -95,7 +95,7 @@ final class StreamRequests {
     this.failover = failover;
     this.replies = replies;
     this.doubts = doubts;
-    this.outbox = new Outbox(doubts, ticketAge, clocks.nanoTime());
+    this.attempts = new Outbox(doubts, ticketAge, clocks.nanoTime());
     this.scheduler = scheduler;
     this.clocks = clocks;
   }
@@ -103,7 +103,7 @@ final class StreamRequests {
   /** Asks a stream for its state. A linearizable query first ends this node's attempts in doubt. */
   CompletableFuture<SizedQuery.Answer> query(
       String streamId, ReadConsistency consistency, Duration timeout) {
-    if (consistency == ReadConsistency.OWNER || !outbox.isInDoubt(streamId)) {
+    if (consistency == ReadConsistency.OWNER || !attempts.isInDoubt(streamId)) {
       return askForState(streamId, consistency, timeout);
     }
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -193,7 +193,7 @@ final class StreamRequests {
     boolean mayNeedNoTicket = failover.hasStrangers();
     Request request = failover.requests().open(streamId, failover.routeOf(streamId));
     Outbox.Entry entry =
-        outbox.open(
+        attempts.open(
             streamId,
             write.call().unanswered(streamId),
             write.ticket(),

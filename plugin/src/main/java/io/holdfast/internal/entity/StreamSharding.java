@@ -13,13 +13,8 @@ import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.query.StreamReader;
-import java.lang.reflect.RecordComponent;
-import java.time.Clock;
-import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.ActorRef;
@@ -29,9 +24,6 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
-import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings.PassivationStrategySettings;
-import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings.PassivationStrategySettings$;
 import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -43,8 +35,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hosts streams on this node of the cluster, and reaches the streams of all nodes. Start it on
- * every node. A node without the configured role hosts no streams, but reaches all. Thread-safe.
+ * Starts and holds the parts with which a node hosts streams, and reaches those of other nodes.
+ * Thread-safe.
+ *
+ * <p>Cluster Sharding allows one region for each entity type, but an application may build several
+ * event stores. So an actor system has one instance for each entity type, which these stores share.
+ *
+ * <p>A call waits in the {@link CallQueue}. Then {@link StreamRequests} sends it to the shard
+ * region, which delivers it to the stream's {@link StreamEntity}. {@link Handoffs} notices if a
+ * moving shard drops it, and {@link Failover} routes it to a stand-in while the stream's node is
+ * unreachable. A node without the configured role hosts no streams, but reaches all.
  */
 public final class StreamSharding {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSharding.class);
@@ -53,20 +53,7 @@ public final class StreamSharding {
   private static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig(DISPATCHER_PATH);
 
-  /** A region waits this long after a question that a moving coordinator has dropped. */
-  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
-
-  /** Paces the shards that leave a stopping node. The allocation keeps the usual interval. */
-  private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
-
-  /**
-   * The coordinator's {@code down-removal-margin}, unless the application sets one. The fence makes
-   * a second coordinator harmless. For this time after the oldest node has left, Pekko asks that
-   * node for the next hand-over, too, so the next oldest cannot leave without a gap.
-   */
-  private static final Duration REMOVAL_MARGIN = Duration.ofMillis(500);
-
-  /** Each takes some 200 bytes besides its id. */
+  /** The most streams with unanswered attempts that a node remembers, at some 200 bytes each. */
   private static final int MAX_STREAMS_IN_DOUBT = 50_000;
 
   /** The hosted streams of an actor system, by entity type. */
@@ -82,7 +69,7 @@ public final class StreamSharding {
         StreamEntitySettings settings, @Nullable InstantSource clock) {
       StreamSharding hosted = byEntityType.get(settings.entityType());
       if (hosted != null) {
-        hosted.requireSame(settings, clock);
+        new HostSetup(hosted.settings, hosted.clock).requireSame(settings, clock);
         return hosted;
       }
       StreamSharding begun = host(system, settings, clock == null ? InstantSource.system() : clock);
@@ -198,45 +185,6 @@ public final class StreamSharding {
         cause);
   }
 
-  private void requireSame(StreamEntitySettings wanted, @Nullable InstantSource wantedClock) {
-    List<String> others = new ArrayList<>();
-    if (wantedClock != null && !isSame(wantedClock, clock)) {
-      others.add("the clock %s, not %s".formatted(clock, wantedClock));
-    }
-    for (RecordComponent setting : StreamEntitySettings.class.getRecordComponents()) {
-      Object here = value(setting, settings);
-      Object there = value(setting, wanted);
-      if (!there.equals(here)) {
-        others.add("%s %s, not %s".formatted(setting.getName(), here, there));
-      }
-    }
-    if (!others.isEmpty()) {
-      throw new IllegalStateException(
-          ("this actor system hosts the streams of entity type '%s' already, with %s. A further"
-                  + " EventStore shares the clock and the settings of the first, and may have a"
-                  + " serializer and ids of its own: leave the rest out, or start a store with a"
-                  + " keyspace of its own, with config(…)")
-              .formatted(settings.entityType(), String.join("; with ", others)));
-    }
-  }
-
-  /** Java has several classes for the system's clock, and one for each time zone. */
-  private static boolean isSame(InstantSource one, InstantSource other) {
-    return one.equals(other) || (isSystemClock(one) && isSystemClock(other));
-  }
-
-  private static boolean isSystemClock(InstantSource clock) {
-    return clock.equals(InstantSource.system()) || clock.getClass() == Clock.systemUTC().getClass();
-  }
-
-  private static Object value(RecordComponent setting, StreamEntitySettings of) {
-    try {
-      return setting.getAccessor().invoke(of);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
   private static StreamSharding host(
       ActorSystem<?> system, StreamEntitySettings settings, InstantSource clock) {
     String provider = system.settings().config().getString("pekko.actor.provider");
@@ -269,7 +217,7 @@ public final class StreamSharding {
             .withEntityProps(DISPATCHER)
             .withAllocationStrategy(ShardedStreams.allocation(system, settings))
             .withStopMessage(StreamCommand.Stop.INSTANCE)
-            .withSettings(shardingSettings(system, settings))
+            .withSettings(ShardingTuning.of(system, settings))
             .withMessageExtractor(new HashCodeMessageExtractor<>(settings.numberOfShards()));
     var region =
         sharding.init(settings.role().isEmpty() ? entity : entity.withRole(settings.role()));
@@ -285,31 +233,6 @@ public final class StreamSharding {
         () -> ShardedStreams.connect(system, settings));
     return new StreamSharding(
         settings, clock, sharding, typeKey, handoffs, calls, access, failover, system);
-  }
-
-  private static ClusterShardingSettings shardingSettings(
-      ActorSystem<?> system, StreamEntitySettings settings) {
-    PassivationStrategySettings limited =
-        PassivationStrategySettings$.MODULE$
-            .defaults()
-            .withActiveEntityLimit(settings.node().maxActiveStreams())
-            .withLeastRecentlyUsedReplacement();
-    PassivationStrategySettings passivation =
-        settings.passivateAfter().isZero()
-            ? limited
-            : limited.withIdleEntityPassivation(settings.passivateAfter());
-    ClusterShardingSettings usual = ClusterShardingSettings.create(system);
-    var tuning = usual.tuningParameters().withRebalanceInterval(STEP_INTERVAL);
-    boolean isSlow = tuning.retryInterval().toMillis() > RETRY_INTERVAL.toMillis();
-    var singleton = usual.coordinatorSingletonSettings();
-    String margin = system.settings().config().getString("pekko.cluster.down-removal-margin");
-    // Even if the application has its own entities remembered: a stream starts when it is needed.
-    return usual
-        .withTuningParameters(isSlow ? tuning.withRetryInterval(RETRY_INTERVAL) : tuning)
-        .withCoordinatorSingletonSettings(
-            margin.equals("off") ? singleton.withRemovalMargin(REMOVAL_MARGIN) : singleton)
-        .withRememberEntities(false)
-        .withPassivationStrategy(passivation);
   }
 
   /** The clock that sets the timestamps of events of the streams on this node. */

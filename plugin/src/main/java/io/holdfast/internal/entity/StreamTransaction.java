@@ -288,16 +288,6 @@ final class StreamTransaction {
   }
 
   private static <T> CompletionStage<Map<String, T>> all(Map<String, CompletionStage<T>> stages) {
-    CompletionStage<Map<String, T>> all = CompletableFuture.completedFuture(new LinkedHashMap<>());
-    for (Map.Entry<String, CompletionStage<T>> stage : stages.entrySet()) {
-      all =
-          all.thenCombine(
-              stage.getValue(),
-              (found, value) -> {
-                found.put(stage.getKey(), value);
-                return found;
-              });
-    }
-    return all;
+    return Stages.resultsByItem(stages.keySet(), id -> requireNonNull(stages.get(id)));
   }
 }

@@ -60,35 +60,43 @@ record DecodedStreams(
                 "stream '%s': pageBytes is %s, and must be at least 1"
                     .formatted(streamId, pageBytes));
           }
-          int maxEvents =
-              Math.min(options.limit().orElse(settings.maxReadEvents()), settings.maxReadEvents());
           TypeSelection types = new TypeSelection(typeChanges, options.query());
           return infos
               .sized(streamId, options.consistency())
               .thenCompose(
-                  found -> {
-                    StreamReader.Range range = range(options, types, found);
-                    return pages
-                        .read(streamId, range, maxEvents, pageBytes, types, codec)
-                        .thenCompose(
-                            page ->
-                                codec
-                                    .toDecode(page.events())
-                                    .thenApply(
-                                        ready ->
-                                            readResult(
-                                                ready,
-                                                types,
-                                                range,
-                                                page,
-                                                StreamInfos.described(
-                                                    streamId, afterRead(found.info(), page)))));
-                  })
+                  found ->
+                      readPage(
+                          streamId,
+                          found.info(),
+                          range(options, types, found),
+                          options,
+                          pageBytes,
+                          types))
               .exceptionally(
                   failure -> {
                     throw readFailure(streamId, failure);
                   });
         });
+  }
+
+  private CompletionStage<ReadStreamResult> readPage(
+      String streamId,
+      StreamReply.Info before,
+      StreamReader.Range range,
+      ReadStreamOptions options,
+      long pageBytes,
+      TypeSelection types) {
+    int maxEvents =
+        Math.min(options.limit().orElse(settings.maxReadEvents()), settings.maxReadEvents());
+    return pages
+        .read(streamId, range, maxEvents, pageBytes, types, codec)
+        .thenCompose(
+            page -> {
+              StreamInfo info = StreamInfos.described(streamId, afterRead(before, page));
+              return codec
+                  .toDecode(page.events())
+                  .thenApply(ready -> readResult(ready, types, range, page, info));
+            });
   }
 
   /** The stream without the events that were deleted while the page was read. */

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.internal.eventstore.encryption.SubjectSerializer;
 import io.holdfast.internal.eventstore.encryption.WithholdingSerializer;
@@ -148,10 +149,7 @@ record EventCodec(
   /** A codec that can decode these events. A serializer of Pekko may be asynchronous. */
   CompletionStage<EventCodec> toDecode(List<VersionedEvent> events) {
     if (serializer instanceof ActorPayloads) {
-      return CompletableFuture.allOf(
-              events.stream()
-                  .map(event -> requireNonNull(event.payloads()))
-                  .toArray(CompletableFuture<?>[]::new))
+      return Stages.all(events, event -> requireNonNull(event.payloads()))
           .handle((done, unreadable) -> this);
     }
     return encryption == null

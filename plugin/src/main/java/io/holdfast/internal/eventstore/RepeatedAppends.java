@@ -24,7 +24,6 @@ import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypedPayload;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -116,17 +115,11 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
 
   private CompletionStage<List<Part>> withStoredBytes(
       List<Part> parts, Map<String, StreamReply.ToAppend> replies) {
-    CompletionStage<List<Part>> all = completedFuture(new ArrayList<>());
-    for (Part part : parts) {
-      all =
-          all.thenCombine(
-              withStoredBytes(part.streamId(), part.events(), replies.get(part.streamId())),
-              (before, events) -> {
-                before.add(new Part(part.streamId(), events, part.expectedVersion()));
-                return before;
-              });
-    }
-    return all;
+    return Stages.results(
+        parts,
+        part ->
+            withStoredBytes(part.streamId(), part.events(), replies.get(part.streamId()))
+                .thenApply(events -> new Part(part.streamId(), events, part.expectedVersion())));
   }
 
   private CompletionStage<List<EventData>> withStoredBytes(

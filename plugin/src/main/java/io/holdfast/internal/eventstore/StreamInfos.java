@@ -10,9 +10,11 @@ import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.Streams;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,16 +64,14 @@ record StreamInfos(Streams streams) {
 
   private CompletionStage<Map<String, Long>> versions(
       Iterator<String> ids, ReadConsistency consistency, Map<String, Long> found) {
-    Map<String, CompletableFuture<Long>> asked = new LinkedHashMap<>();
+    List<String> asked = new ArrayList<>();
     while (ids.hasNext() && asked.size() < CONCURRENT_QUESTIONS) {
-      String id = ids.next();
-      asked.put(
-          id, info(id, consistency).thenApply(StreamReply.Info::version).toCompletableFuture());
+      asked.add(ids.next());
     }
-    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+    return Stages.resultsByItem(asked, id -> info(id, consistency))
         .thenCompose(
-            done -> {
-              asked.forEach((id, version) -> found.put(id, version.join()));
+            infos -> {
+              infos.forEach((id, info) -> found.put(id, info.version()));
               return ids.hasNext()
                   ? versions(ids, consistency, found)
                   : CompletableFuture.completedFuture(found);

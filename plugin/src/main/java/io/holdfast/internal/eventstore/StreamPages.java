@@ -11,7 +11,14 @@ import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the stored events for one result of {@code readStream}. Thread-safe. */
+/**
+ * Reads the stored events for one result of {@code readStream}. Thread-safe.
+ *
+ * <p>A result ends at a number of events, or at a number of bytes, so that a long stream cannot
+ * fill the heap. The bytes have two limits: the caller's, and the node's {@code max-read-bytes}. If
+ * the latter is {@code auto}, the user has chosen neither, and may take a cut result for the whole
+ * stream. So that case logs a warning.
+ */
 public final class StreamPages {
   private static final Logger LOG = LoggerFactory.getLogger(StreamPages.class);
 
@@ -43,6 +50,9 @@ public final class StreamPages {
     long maxBytes = Math.min(pageBytes, bytes.result());
     BiFunction<Range, Integer, CompletionStage<Page>> pages =
         (rest, count) -> readStored(streamId, rest, count, maxBytes, pageBytes);
+    // With upcasters, storage is asked for more types than the caller wants. Some events are
+    // dropped
+    // after decoding then, so one result may need several pages.
     return types.isWider()
         ? new SelectedPage(streamId, types, codec, limit, maxBytes, pages).read(range)
         : pages.apply(range, limit);

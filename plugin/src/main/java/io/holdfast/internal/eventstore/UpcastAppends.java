@@ -13,11 +13,11 @@ import io.holdfast.eventstore.ExpectedVersion.NoneMatching;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.serialization.TypeChange;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -152,22 +152,18 @@ record UpcastAppends(
 
     /** The conflicts that stand, or else the first failure of a check. */
     private CompletionStage<List<AppendOutcome.Refused>> real(List<AppendOutcome.Refused> all) {
-      CompletionStage<List<AppendOutcome.Refused>> checked = completedFuture(new ArrayList<>());
-      for (AppendOutcome.Refused one : all) {
-        checked =
-            checked.thenCombine(
-                check(one.exception()),
-                (real, refusal) -> {
-                  refusal.ifPresent(e -> real.add((AppendOutcome.Refused) AppendOutcome.of(e)));
-                  return real;
-                });
-      }
-      return checked.thenApply(
-          real -> {
-            List<AppendOutcome.Refused> conflicts =
-                real.stream().filter(AppendOutcome.Conflict.class::isInstance).toList();
-            return conflicts.isEmpty() ? real.stream().limit(1).toList() : conflicts;
-          });
+      return Stages.results(all, one -> check(one.exception()))
+          .thenApply(
+              refusals -> {
+                List<AppendOutcome.Refused> real =
+                    refusals.stream()
+                        .flatMap(Optional::stream)
+                        .map(refusal -> (AppendOutcome.Refused) AppendOutcome.of(refusal))
+                        .toList();
+                List<AppendOutcome.Refused> conflicts =
+                    real.stream().filter(AppendOutcome.Conflict.class::isInstance).toList();
+                return conflicts.isEmpty() ? real.stream().limit(1).toList() : conflicts;
+              });
     }
 
     private CompletionStage<Optional<EventStoreException>> check(EventStoreException refusal) {

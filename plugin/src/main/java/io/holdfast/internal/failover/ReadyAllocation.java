@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.failover;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.failover.Readiness.State;
 import java.time.Duration;
 import java.util.Collections;
@@ -149,9 +150,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     }
     balancedNanos = System.nanoTime();
     ask(regions);
-    return after(
-        CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new)),
-        () -> toMove(regions, inProgress));
+    return after(Stages.all(requests.values()), () -> toMove(regions, inProgress));
   }
 
   /**

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.log.CopyFormat;
@@ -25,7 +26,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -169,11 +169,7 @@ final class CopyReads {
       }
       Map<Key, Page<StoredCopies>> mine =
           pages.shareAll(places, since, unread -> readPlaces(unread, lanes));
-      return CompletableFuture.allOf(
-              mine.values().stream()
-                  .map(page -> page.content().toCompletableFuture())
-                  .toArray(CompletableFuture<?>[]::new))
-          .thenRun(() -> take(mine));
+      return Stages.all(mine.values(), page -> page.content()).thenRun(() -> take(mine));
     }
 
     private Key keyOf(LogEntry batch) {

@@ -7,11 +7,11 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.fence.EntryResolver;
 import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.fence.FenceStorage;
-import io.holdfast.internal.fence.Parallel;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Decides log entries that no later row has settled, once for all readers of an actor system.
+ * Decides log entries that no later row has decided, once for all readers of an actor system.
  * Thread-safe.
  */
 final class EntryVerdicts {
@@ -95,7 +95,7 @@ final class EntryVerdicts {
         rows ->
             rows.isEmpty()
                 ? clocks.pause(retryDelay).thenApply(passed -> Optional.<List<Verdict>>empty())
-                : Parallel.forEach(
+                : Stages.tryEach(
                         needed,
                         index ->
                             decide(writer, rows.get(0), index)

@@ -12,6 +12,7 @@ import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.DurableStateStorage;
@@ -168,31 +169,27 @@ public final class Feed {
 
   private CompletionStage<MergedReads> mergedReads(String id, FeedFilter filter, FeedOffset from) {
     SliceRange slices = filter.sliceRange();
-    SeenStreams seen = new SeenStreams();
     return find(FeedPosition.of(from).merged().orElseThrow().within(slices))
-        .thenApply(FeedPosition::of)
-        .thenApply(
-            begin ->
-                begin
-                    .merged()
-                    .map(SliceOffsets::ranges)
-                    .orElse(List.of(new SliceOffsets.Range(slices.min(), slices.max(), begin))))
+        .thenApply(begin -> rangesOf(FeedPosition.of(begin), slices))
         .thenCompose(
-            ranges ->
-                snapshots
-                    .get()
-                    .thenCompose(
-                        end ->
-                            startAt(end, settings.settleDelay())
-                                .thenApply(
-                                    after ->
-                                        new MergedReads(
-                                            id,
-                                            filter,
-                                            ranges,
-                                            end,
-                                            after,
-                                            (part, range) -> events(part, range, seen)))));
+            ranges -> snapshots.get().thenCompose(end -> mergedReadsTo(end, id, filter, ranges)));
+  }
+
+  private static List<SliceOffsets.Range> rangesOf(FeedPosition begin, SliceRange slices) {
+    return begin
+        .merged()
+        .map(SliceOffsets::ranges)
+        .orElse(List.of(new SliceOffsets.Range(slices.min(), slices.max(), begin)));
+  }
+
+  private CompletionStage<MergedReads> mergedReadsTo(
+      FeedSnapshot end, String id, FeedFilter filter, List<SliceOffsets.Range> ranges) {
+    SeenStreams seen = new SeenStreams();
+    return startAt(end, settings.settleDelay())
+        .thenApply(
+            after ->
+                new MergedReads(
+                    id, filter, ranges, end, after, (part, range) -> events(part, range, seen)));
   }
 
   /**
@@ -346,13 +343,12 @@ public final class Feed {
 
   private CompletionStage<FeedOffset> find(SliceOffsets merged) {
     Map<FeedPosition, FeedOffset> found = new ConcurrentHashMap<>();
-    CompletionStage<?> all = completedFuture(null);
-    for (FeedPosition offset :
-        merged.ranges().stream().map(SliceOffsets.Range::offset).distinct().toList()) {
-      all = all.thenCompose(done -> find(offset)).thenAccept(place -> found.put(offset, place));
-    }
-    return all.thenApply(
-        done -> merged.map(offset -> FeedPosition.of(requireNonNull(found.get(offset)))));
+    List<FeedPosition> offsets =
+        merged.ranges().stream().map(SliceOffsets.Range::offset).distinct().toList();
+    return Stages.oneByOne(
+            offsets, offset -> find(offset).thenAccept(place -> found.put(offset, place)))
+        .thenApply(
+            done -> merged.map(offset -> FeedPosition.of(requireNonNull(found.get(offset)))));
   }
 
   private CompletionStage<LogPositions> logPositions(FeedPosition from) {

@@ -3,6 +3,7 @@ package io.holdfast.internal.feed;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogReads;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -58,22 +58,21 @@ record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> posit
       LogReads storage, Logs logs, KnownWriters writers) {
     long last = writers.last();
     List<RegisteredWriter> living = writers.living(RegisteredWriter.FIRST_NUMBER, last + 1);
-    return ends(logs, living)
+    CompletionStage<Map<UUID, Long>> firstEnds = ends(logs, living);
+    return firstEnds
+        .thenCompose(read -> logs.readWriters())
         .thenCompose(
-            first ->
-                logs.readWriters()
-                    .thenCompose(
-                        now ->
-                            now != writers || now.last() > last
-                                ? atPresent(storage, logs, now)
-                                : ends(logs, living)
-                                    .thenCompose(
-                                        second ->
-                                            addDependencies(
-                                                storage,
-                                                new EndsWithDependencies(
-                                                    writers, last, first, second)))
-                                    .thenCompose(complete -> snapshot(storage, logs, complete))));
+            now -> {
+              if (now != writers || now.last() > last) {
+                return atPresent(storage, logs, now);
+              }
+              return firstEnds
+                  .thenCombine(
+                      ends(logs, living),
+                      (first, second) -> new EndsWithDependencies(writers, last, first, second))
+                  .thenCompose(ends -> addDependencies(storage, ends))
+                  .thenCompose(complete -> snapshot(storage, logs, complete));
+            });
   }
 
   private static CompletionStage<FeedSnapshot> snapshot(
@@ -85,15 +84,11 @@ record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> posit
   }
 
   private static CompletionStage<Map<UUID, Long>> ends(Logs logs, List<RegisteredWriter> writers) {
-    Map<UUID, CompletableFuture<Long>> reads = new HashMap<>();
-    for (RegisteredWriter writer : writers) {
-      reads.put(writer.id(), logs.readEnd(writer).toCompletableFuture());
-    }
-    return CompletableFuture.allOf(reads.values().toArray(CompletableFuture[]::new))
+    return Stages.resultsByItem(writers, logs::readEnd)
         .thenApply(
-            done -> {
+            byWriter -> {
               Map<UUID, Long> ends = new HashMap<>();
-              reads.forEach((writer, end) -> ends.put(writer, end.join()));
+              byWriter.forEach((writer, end) -> ends.put(writer.id(), end));
               return ends;
             });
   }

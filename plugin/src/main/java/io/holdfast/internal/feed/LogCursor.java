@@ -66,7 +66,7 @@ final class LogCursor {
   private final ReadingPositions positions;
   private final RowSelection selection;
   private final Stalls stalls;
-  private final Settling settling;
+  private final Settling undecidedRows;
   private final Lanes lanes;
   private final Moment began;
   private final Runnable listener = this::wake;
@@ -96,7 +96,7 @@ final class LogCursor {
             node.clocks(),
             node.measurements());
     this.stalls = new Stalls(node, range.end().isPresent(), this::fail, waits);
-    this.settling = new Settling(node, selection, stalls, this::then);
+    this.undecidedRows = new Settling(node, selection, stalls, this::then);
     this.lanes = Lanes.ofSlices(filter.slices().min(), filter.slices().max());
     this.began = node.clocks().now();
   }
@@ -173,10 +173,10 @@ final class LogCursor {
     }
     readAll(open);
     if (host.hasDemand()) {
-      settling.askForAwaited();
+      undecidedRows.askForAwaited();
     }
     boolean hasMore = host.hasDemand() && emit(open);
-    if (open.isAtEnd() && settling.mayEnd()) {
+    if (open.isAtEnd() && undecidedRows.mayEnd()) {
       stop();
       host.complete();
     } else if (hasMore) {
@@ -188,18 +188,18 @@ final class LogCursor {
 
   /** The reader wants more, and there are rows, but none can be taken now. */
   private void waitBehind(OpenLogs open) {
-    Optional<Duration> unsettled = settling.askForRows(open);
+    Optional<Duration> undecided = undecidedRows.askForRows(open);
     List<UUID> lacking = open.lacking();
     lacking.stream()
         .filter(id -> !reading.contains(id))
         .forEach(id -> stalls.notFound(id, open.nextToRead(id)));
-    if (unsettled.isEmpty() && lacking.isEmpty() && reading.isEmpty() && lookedFor.isEmpty()) {
+    if (undecided.isEmpty() && lacking.isEmpty() && reading.isEmpty() && lookedFor.isEmpty()) {
       stalls.unexplained(positions.current());
     }
     if (!hasTimer) {
       hasTimer = true;
       then(
-          node.clocks().pause(unsettled.orElse(node.settings().settleDelay())),
+          node.clocks().pause(undecided.orElse(node.settings().settleDelay())),
           passed -> hasTimer = false);
     }
   }
@@ -210,7 +210,7 @@ final class LogCursor {
    */
   private boolean emit(OpenLogs open) {
     List<WantedRow> rows = new ArrayList<>();
-    boolean hasMoved = settling.passDecided(open, rows);
+    boolean hasMoved = undecidedRows.passDecided(open, rows);
     if (hasMoved) {
       readAll(open);
     }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ final class LogPolls {
       RegisteredWriter writer = resting.get(Math.floorMod(samples++, resting.size()));
       reads.add(read(writer, !isIdle(writer)));
     }
-    return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new));
+    return Stages.all(reads);
   }
 
   private boolean isIdle(RegisteredWriter writer) {

@@ -215,16 +215,16 @@ final class OpenLogs {
   }
 
   /** The next row of a log, if it could be taken but is not final. */
-  Optional<LogRow> unsettled(UUID id) {
+  Optional<LogRow> undecided(UUID id) {
     UsedPart used = positions.usedPart();
     return open.containsKey(id) && (used == null || used.writer() == numberOf(id))
-        ? merged.unsettled(id)
+        ? merged.undecided(id)
         : Optional.empty();
   }
 
-  /** Takes the {@link #unsettled} row. */
-  Taken settle(UUID id, Set<Integer> voided) {
-    return merged.settle(id, voided);
+  /** Takes the {@link #undecided} row. */
+  Taken decide(UUID id, Set<Integer> voided) {
+    return merged.decide(id, voided);
   }
 
   /** Moves the positions behind a row that was taken. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import static io.holdfast.internal.Invariant.WHOLE_FEED;
+
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.NumberRanges;
@@ -79,6 +81,8 @@ final class ReadingPositions {
 
   /** Moves on behind a row. */
   void use(long writer, long position) {
+    assert position == of(writer) && !isFinished(writer)
+        : WHOLE_FEED.violated("an offset moves row by row", current());
     usedPart = null;
     unread = unread.without(writer);
     positions.put(writer, position + 1);

@@ -4,10 +4,10 @@ package io.holdfast.internal.feed;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.AwaitedEntries.Awaited;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.fence.EntryResolver.Verdict;
-import io.holdfast.internal.fence.Parallel;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets one reader past the rows that their writers do not settle, by asking the streams. It asks
+ * Gets one reader past the rows that their writers do not decide, by asking the streams. It asks
  * only for the entries that the reader wants, so no other stream can hold the reader up. Not
  * thread-safe.
  */
@@ -64,7 +64,7 @@ final class Settling {
   private final Map<UUID, Wait> waits = new HashMap<>();
   private boolean asksForAwaited;
 
-  /** The last row that was asked for although its writer might have settled it. */
+  /** The last row that was asked for although its writer might have decided it. */
   private @Nullable Wait lastSilent;
 
   Settling(LogCursor.Node node, RowSelection selection, Stalls stalls, Steps steps) {
@@ -78,17 +78,17 @@ final class Settling {
   /**
    * Asks for the rows whose writers have fallen silent. That costs some nine requests for each
    * entry, and an overloaded Cassandra makes all writers seem silent. So of the rows that their
-   * writers may still settle, it asks for one at a time.
+   * writers may still decide, it asks for one at a time.
    *
-   * @return when to call again; empty if no log waits at an unsettled row
+   * @return when to call again; empty if no log waits at an undecided row
    */
   Optional<Duration> askForRows(OpenLogs open) {
-    forgetSettled(open);
+    forgetDecided(open);
     Duration delay = node.settings().settleDelay();
     Duration soonest = delay;
     Wait longestSilent = null;
     for (UUID id : open.ids()) {
-      Optional<LogRow> row = open.unsettled(id);
+      Optional<LogRow> row = open.undecided(id);
       if (row.isPresent()) {
         Wait wait = waitAt(open, id, row.get());
         Duration left = node.clocks().remaining(delay, wait.since);
@@ -117,12 +117,12 @@ final class Settling {
     return wait;
   }
 
-  private void forgetSettled(OpenLogs open) {
+  private void forgetDecided(OpenLogs open) {
     waits.entrySet().removeIf(one -> !isNext(open, one.getKey(), one.getValue()));
   }
 
   private static boolean isNext(OpenLogs open, UUID id, Wait wait) {
-    return open.unsettled(id).filter(row -> row.position() == wait.row.position()).isPresent();
+    return open.undecided(id).filter(row -> row.position() == wait.row.position()).isPresent();
   }
 
   private void ask(OpenLogs open, Wait wait) {
@@ -174,7 +174,7 @@ final class Settling {
     asksForAwaited = true;
     Map<EntryPlace, Verdict> found = new ConcurrentHashMap<>();
     steps.then(
-        Parallel.forEach(
+        Stages.tryEach(
             open,
             one ->
                 node.verdicts()
@@ -212,7 +212,7 @@ final class Settling {
     if (selection.positions().usedPart() == null) {
       selection.deliver(awaited.with(Verdict.VALID::equals), wanted);
     }
-    forgetSettled(open);
+    forgetDecided(open);
     boolean hasPassed = false;
     for (Map.Entry<UUID, Wait> one : waits.entrySet()) {
       List<Verdict> verdicts = one.getValue().verdicts;
@@ -236,6 +236,6 @@ final class Settling {
         missing.add(new Awaited(new EntryPlace(open.numberOf(id), row.position(), index), id, row));
       }
     }
-    selection.pass(open.settle(id, leftOut), missing, open, wanted);
+    selection.pass(open.decide(id, leftOut), missing, open, wanted);
   }
 }

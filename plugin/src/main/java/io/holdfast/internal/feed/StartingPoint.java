@@ -9,12 +9,12 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Polling;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.fence.FenceStorage;
-import io.holdfast.internal.fence.Parallel;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
@@ -50,26 +49,29 @@ record StartingPoint(FenceStorage<?> storage, LogPages pages, Clocks clocks, Dur
   private CompletionStage<FeedSnapshot> await(
       FeedSnapshot place, BiFunction<UUID, LogRow, CompletionStage<Void>> ifOpen) {
     Moment began = clocks.now();
-    CompletableFuture<?>[] logs =
-        place.positions().entrySet().stream()
-            .filter(log -> log.getValue() > LogRow.FIRST_POSITION)
-            .map(
-                log ->
-                    polling()
-                        .until(
-                            began,
-                            () ->
-                                readOpen(
-                                    log.getKey(),
-                                    log.getValue() - 1,
-                                    log.getValue(),
-                                    LogRow.FIRST_POSITION),
-                            open -> open.stream().allMatch(this::isOld))
-                        .thenCompose(
-                            open -> Parallel.forEach(open, row -> ifOpen.apply(log.getKey(), row)))
-                        .toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(logs).thenApply(done -> place);
+    return Stages.all(
+            place.positions().entrySet(),
+            log -> awaitRows(log.getKey(), log.getValue(), began, ifOpen))
+        .thenApply(done -> place);
+  }
+
+  private CompletionStage<Void> awaitRows(
+      UUID writer, long end, Moment began, BiFunction<UUID, LogRow, CompletionStage<Void>> ifOpen) {
+    if (end <= LogRow.FIRST_POSITION) {
+      return completedFuture(null);
+    }
+    return polling()
+        .until(
+            began,
+            () -> readOpen(writer, end - 1, end, LogRow.FIRST_POSITION),
+            open -> open.stream().allMatch(this::isOld))
+        .thenCompose(open -> Stages.tryEach(open, row -> ifOpen.apply(writer, row)));
+  }
+
+  private static List<EntryPlace> placesIn(long writer, LogRow row) {
+    return IntStream.range(0, row.entries().size())
+        .mapToObj(index -> new EntryPlace(writer, row.position(), index))
+        .toList();
   }
 
   private Polling polling() {
@@ -87,15 +89,11 @@ record StartingPoint(FenceStorage<?> storage, LogPages pages, Clocks clocks, Dur
             place,
             (writer, row) -> {
               long number = place.writers().numberOf(writer).orElseThrow();
-              return Parallel.forEach(
-                  IntStream.range(0, row.entries().size()).boxed().toList(),
-                  index ->
-                      mayArrive(writer, row, index, verdicts)
-                          .thenApply(
-                              may ->
-                                  may
-                                      && awaited.add(
-                                          new EntryPlace(number, row.position(), index))));
+              return Stages.tryEach(
+                  placesIn(number, row),
+                  entry ->
+                      mayArrive(writer, row, entry.index(), verdicts)
+                          .thenApply(may -> may && awaited.add(entry)));
             })
         .thenApply(waited -> place.logPositions().awaiting(awaited));
   }

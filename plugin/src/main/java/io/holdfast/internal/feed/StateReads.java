@@ -42,7 +42,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * <p>Every write is logged before it is made. For each entry, the reader reads the state. If that
  * has the write's revision or a later one, it is what the reader wants: entries of later writes
  * follow. Otherwise the write is on its way, or its node has died. The reader waits for it, and
- * finally {@linkplain DurableStateStorage#settle refuses} it. So it never passes an entry whose
+ * finally {@linkplain DurableStateStorage#decide refuses} it. So it never passes an entry whose
  * write takes effect later.
  *
  * <p>A reader that begins has a position in each log. It reads all stored states first, and then
@@ -157,19 +157,19 @@ final class StateReads {
           .thenCompose(
               writers ->
                   (isFirst ? certain(range.begin(), writers) : completedFuture(range.begin()))
-                      .thenCompose(
-                          positions ->
-                              states
-                                  .readIds(
-                                      isFirst
-                                          ? Optional.empty()
-                                          : Optional.of(place.persistenceId()))
-                                  .thenApply(
-                                      ids ->
-                                          stored(ids, place, positions)
-                                              .concatLazy(
-                                                  Source.lazyCompletionStageSource(
-                                                      () -> afterStored(positions, writers))))));
+                      .thenCompose(positions -> storedThenLogged(place, positions, writers)));
+    }
+
+    private CompletionStage<Source<StateChange, NotUsed>> storedThenLogged(
+        StreamPlace place, LogPositions positions, KnownWriters writers) {
+      Source<StateChange, ?> logged =
+          Source.lazyCompletionStageSource(() -> afterStored(positions, writers));
+      return states
+          .readIds(
+              place.equals(StreamPlace.BEGINNING)
+                  ? Optional.empty()
+                  : Optional.of(place.persistenceId()))
+          .thenApply(ids -> stored(ids, place, positions).concatLazy(logged));
     }
 
     /** Moves the positions back to where the outcome of all earlier writes is certain. */
@@ -229,7 +229,7 @@ final class StateReads {
           .mapAsync(
               PARALLEL_READS,
               write ->
-                  settled(write.entry(), write.met())
+                  decided(write.entry(), write.met())
                       .thenApply(state -> new StateChange(state, write.offset())))
           .filter(change -> isNews(change.state()));
     }
@@ -261,19 +261,19 @@ final class StateReads {
     }
 
     /** The latest revision of a state when the outcome of a write is certain. */
-    private CompletionStage<DurableStateRow> settled(LogEntry write, Moment began) {
+    private CompletionStage<DurableStateRow> decided(LogEntry write, Moment began) {
       return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
           .until(
               began,
               () -> states.read(write.persistenceId(), use),
               found ->
-                  found.isSettled(write)
+                  found.isDecided(write)
                       || found.latest().revision() != write.firstSequenceNr() - 1)
           .thenCompose(
               found ->
-                  found.isSettled(write)
+                  found.isDecided(write)
                       ? completedFuture(found.latest())
-                      : states.settle(write, use));
+                      : states.decide(write, use));
     }
   }
 }

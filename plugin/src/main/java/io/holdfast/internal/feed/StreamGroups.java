@@ -122,7 +122,7 @@ final class StreamGroups {
     List<String> ids = List.copyOf(group.streams().keySet());
     return firstRows
         .read(group.streams())
-        .thenCompose(found -> settle(found, new GroupChecks(ids, group.isDense())))
+        .thenCompose(found -> findSettled(found, new GroupChecks(ids, group.isDense())))
         .exceptionally(StreamGroups::nothing)
         .thenApply(
             read -> ids.stream().map(id -> read.computeIfAbsent(id, Stream::unread)).toList());
@@ -137,13 +137,13 @@ final class StreamGroups {
     return new HashMap<>();
   }
 
-  private static CompletionStage<Map<String, Stream>> settle(
+  private static CompletionStage<Map<String, Stream>> findSettled(
       List<FirstRows.Found> found, GroupChecks checks) {
     Map<String, Stream> streams = new HashMap<>();
     if (found.isEmpty()) {
       return completedFuture(streams);
     }
-    return ScannedStreams.settle(found.stream().map(FirstRows.Found::scan).toList(), checks)
+    return ScannedStreams.findSettled(found.stream().map(FirstRows.Found::scan).toList(), checks)
         .thenApply(
             settled -> {
               for (int i = 0; i < found.size(); i++) {

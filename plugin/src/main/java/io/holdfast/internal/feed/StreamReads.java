@@ -111,22 +111,16 @@ final class StreamReads {
 
   /** Waits until all streams of a group are settled. */
   CompletionStage<List<FoundStream>> find(List<StreamGroups.Stream> group, WaitListener waits) {
-    CompletionStage<List<FoundStream>> all = completedFuture(new ArrayList<>(group.size()));
-    for (StreamGroups.Stream stream : group) {
-      all =
-          all.thenCombine(
-              stream.settled().complete()
-                  ? completedFuture(stream.settled())
-                  : settle(stream.persistenceId(), waits),
-              (found, settled) -> {
-                found.add(new FoundStream(stream, settled));
-                return found;
-              });
-    }
-    return all;
+    return Stages.results(
+        group,
+        stream ->
+            stream.settled().complete()
+                ? completedFuture(new FoundStream(stream, stream.settled()))
+                : awaitSettled(stream.persistenceId(), waits)
+                    .thenApply(settled -> new FoundStream(stream, settled)));
   }
 
-  private CompletionStage<SettledStream> settle(String persistenceId, WaitListener waits) {
+  private CompletionStage<SettledStream> awaitSettled(String persistenceId, WaitListener waits) {
     CompletableFuture<SettledStream> result = new CompletableFuture<>();
     look(
         persistenceId,

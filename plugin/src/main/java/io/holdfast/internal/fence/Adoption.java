@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.writerlog.LogProof;
 import java.time.Duration;
 import java.util.Collection;
@@ -216,7 +217,7 @@ public final class Adoption {
 
   private <T> CompletionStage<Void> forEach(
       Collection<T> items, Function<T, CompletionStage<?>> step) {
-    return Parallel.forEach(items, step)
+    return Stages.tryEach(items, step)
         .exceptionally(
             failed -> {
               failure = failed;

@@ -103,21 +103,24 @@ final class BatchWrite<R> {
                     decided ->
                         decided == Decision.COMMIT
                             ? log.append(entry, copy, completedFuture(null))
-                            : failedFuture(
-                                new StorageException(
-                                    "transaction %s was aborted, so its events of stream '%s' are not stored"
-                                        .formatted(part.transaction(), stream.persistenceId),
-                                    Effect.NONE))));
+                            : failedFuture(aborted(part))));
+  }
+
+  private static StorageException aborted(Batch<?> part) {
+    return new StorageException(
+        "transaction %s was aborted, so its events of stream '%s' are not stored"
+            .formatted(part.transaction(), part.persistenceId()),
+        Effect.NONE);
   }
 
   private CompletionStage<Void> run(
       CachedStream stream, Batch<R> batch, Acknowledgement acknowledgement) {
-    long next = stream.highestSequenceNr + 1;
+    long next = stream.highestSequenceNr() + 1;
     if (batch.firstSequenceNr() < next) {
       return misplaced(stream, batch, "another actor wrote to this stream; recover it first");
     }
     long gap = batch.firstSequenceNr() - next;
-    if (gap >= maxBatchSize && stream.highestSequenceNr == stream.deletedTo) {
+    if (gap >= maxBatchSize && stream.highestSequenceNr() == stream.deletedTo()) {
       return StorageException.withoutEffect(
               change
                   .erase(stream)
@@ -133,31 +136,29 @@ final class BatchWrite<R> {
               "at most %,d sequence numbers may be missing between two events. If a snapshot has the state, delete the earlier events first (deleteMessages)",
               MAX_GAP));
     }
-    stream.inDoubt = true;
-    SizeBound sizes = stream.sizes.then(storage.sizesOf(batch));
-    CompletionStage<Long> epoch =
-        stream.epoch == 0
-            ? StorageException.withoutEffect(bidding.create(stream))
-            : completedFuture(stream.epoch);
-    return epoch.thenCompose(
-        mine -> {
-          stream.writingEpoch = mine;
-          return insert(stream, batch.with(sizes), next, mine, acknowledgement)
-              .whenComplete(
-                  (done, failure) -> {
-                    stream.writingEpoch = Long.MAX_VALUE;
-                    if (failure == null) {
-                      stream.sizes = sizes;
-                      stream.advance(mine, batch.lastSequenceNr());
-                    }
-                  });
-        });
+    stream.beginWrite();
+    SizeBound sizes = stream.sizes().then(storage.sizesOf(batch));
+    return StorageException.withoutEffect(bidding.createIfNew(stream))
+        .thenCompose(
+            tenure -> {
+              stream.beginBatch(tenure.epoch());
+              return insert(stream, batch.with(sizes), next, tenure.epoch(), acknowledgement)
+                  .whenComplete(
+                      (done, failure) -> {
+                        stream.endBatch();
+                        if (failure == null) {
+                          stream.setSizes(sizes);
+                          stream.endWrite(
+                              tenure, stream.content().withHighest(batch.lastSequenceNr()));
+                        }
+                      });
+            });
   }
 
   private @Nullable BatchCopy copy(
       CachedStream stream, Batch<R> batch, LogEntry entry, long position) {
     ByteBuffer bytes =
-        stream.deletedTo > 0 || position == StoredBatch.UNLOGGED
+        stream.deletedTo() > 0 || position == StoredBatch.UNLOGGED
             ? null
             : storage.copyOf(batch, entry);
     return bytes == null
@@ -170,7 +171,7 @@ final class BatchWrite<R> {
         new StorageException(
             "stream '%s' stands at %s, but a write begins at %s: %s"
                 .formatted(
-                    stream.persistenceId, stream.highestSequenceNr, batch.firstSequenceNr(), why),
+                    stream.persistenceId, stream.highestSequenceNr(), batch.firstSequenceNr(), why),
             Effect.NONE));
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import static io.holdfast.internal.Invariant.ONE_OWNER;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
@@ -29,9 +30,9 @@ final class Bidding {
   /**
    * The writer's findings after it added a bid.
    *
-   * @param hasWon whether the writer owns the stream in the epoch of that bid
+   * @param won empty if the bid has lost
    */
-  record Outcome(boolean hasWon, Optional<StreamOwnership> row) {}
+  record Outcome(Optional<Tenure> won, Optional<StreamOwnership> row) {}
 
   private final FenceStorage<?> storage;
   private final UUID writer;
@@ -46,23 +47,22 @@ final class Bidding {
   }
 
   /**
-   * Creates a stream that a recovery has found to be new. Fails if another writer creates it too.
-   *
-   * @return the epoch in which this writer owns the stream
+   * The tenure in which a known stream is written. A new stream is created first; that fails if
+   * another writer creates it too.
    */
-  CompletionStage<Long> create(CachedStream stream) {
-    long epoch = epochs.next(0);
-    return bid(stream, Bid.birth(new Owner(writer, epoch)), null)
-        .thenApply(
-            outcome -> {
-              if (!outcome.hasWon()) {
-                throw new StreamTakenException(
-                    "stream '%s' was new, and another writer creates it too; recover it first"
-                        .formatted(stream.persistenceId),
-                    StorageException.Effect.NONE);
-              }
-              return epoch;
-            });
+  CompletionStage<Tenure> createIfNew(CachedStream stream) {
+    if (stream.epoch() > 0) {
+      return completedFuture(stream.tenure());
+    }
+    return bid(stream, Bid.birth(new Owner(writer, epochs.next(0))), null)
+        .thenApply(outcome -> outcome.won().orElseThrow(() -> lostBirth(stream)));
+  }
+
+  private static StreamTakenException lostBirth(CachedStream stream) {
+    return new StreamTakenException(
+        "stream '%s' was new, and another writer creates it too; recover it first"
+            .formatted(stream.persistenceId),
+        StorageException.Effect.NONE);
   }
 
   /**
@@ -71,29 +71,35 @@ final class Bidding {
    * @param before the row of the sealed stream; {@code null} for a birth
    */
   CompletionStage<Outcome> bid(CachedStream stream, Bid bid, @Nullable StreamOwnership before) {
+    ONE_OWNER.require(stream.isInDoubt(), "a bid puts its stream in doubt", stream);
     log.expectBatch();
     String id = stream.persistenceId;
     StreamOwnership alone = StreamOwnership.afterBids(before, List.of(bid));
     return storage
         .announce(id, bid)
-        .thenCompose(
-            mustBeClaimed ->
-                storage
-                    .readOwnership(id)
-                    .thenCompose(
-                        row ->
-                            row.equals(Optional.of(alone))
-                                ? win(stream, alone, mustBeClaimed)
-                                    .thenApply(won -> new Outcome(won, row))
-                                : completedFuture(new Outcome(false, row))));
+        .thenCompose(mustBeClaimed -> readOutcome(id, alone, mustBeClaimed));
   }
 
-  private CompletionStage<Boolean> win(
-      CachedStream stream, StreamOwnership row, boolean mustBeClaimed) {
-    stream.wonRow = mustBeClaimed ? null : row;
+  /**
+   * @param alone the row if nothing but the bid has changed it
+   */
+  private CompletionStage<Outcome> readOutcome(
+      String id, StreamOwnership alone, boolean mustBeClaimed) {
+    return storage
+        .readOwnership(id)
+        .thenCompose(
+            row ->
+                row.equals(Optional.of(alone))
+                    ? win(id, alone, mustBeClaimed).thenApply(won -> new Outcome(won, row))
+                    : completedFuture(new Outcome(Optional.empty(), row)));
+  }
+
+  private CompletionStage<Optional<Tenure>> win(
+      String id, StreamOwnership row, boolean mustBeClaimed) {
     return mustBeClaimed
-        ? storage.takeOwnership(
-            stream.persistenceId, row.takenBy(writer, row.epoch(), row.head()), row)
-        : completedFuture(true);
+        ? storage
+            .takeOwnership(id, row.takenBy(writer, row.epoch(), row.head()), row)
+            .thenApply(taken -> taken ? Optional.of(Tenure.byClaim(row.epoch())) : Optional.empty())
+        : completedFuture(Optional.of(Tenure.of(row)));
   }
 }

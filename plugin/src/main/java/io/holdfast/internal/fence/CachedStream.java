@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import static io.holdfast.internal.Invariant.NOTHING_LOST;
+import static io.holdfast.internal.Invariant.NO_LEFTOVERS;
+import static io.holdfast.internal.Invariant.ONE_OWNER;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.SizeBound;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,51 +18,50 @@ import org.jspecify.annotations.Nullable;
  * The state that a writer remembers of one stream, and the queue of its operations on the stream.
  * They run one at a time, in the order of arrival.
  *
- * <p>The queue is guarded by this object's monitor. Only the running operation uses the other
- * fields, except the lost epoch. Operations pass these fields on through the futures that order
- * them.
+ * <p>Each request that could change the stream puts it in doubt first, and only a certain outcome
+ * ends the doubt. So no failure needs handling to be safe: the stream just stays in doubt, and
+ * accepts no write until a claim has given it a new epoch.
+ *
+ * <pre>
+ *            foundNew, foundOwned            beginWrite
+ *   UNKNOWN ---------------------&gt; KNOWN -----------------&gt; IN_DOUBT
+ *      |    &lt;---------------------       &lt;-----------------    ^
+ *      |           forget               endWrite, endTakeover  |
+ *      +----------------------- beginTakeover -----------------+
+ * </pre>
+ *
+ * <p>Only the running operation uses the fields that are neither guarded nor volatile. Operations
+ * pass them on through the futures that order them.
  */
 final class CachedStream {
+  /** How far the tenure and the content can be trusted. */
+  private enum Status {
+    /** They must be read from storage. */
+    UNKNOWN,
+    /**
+     * They are valid unless the stream {@linkplain #isLost is lost}. In epoch 0, the stream is new.
+     */
+    KNOWN,
+    /** A request may have taken effect without this writer knowing. */
+    IN_DOUBT
+  }
+
+  private static final long NOT_WRITING = Long.MAX_VALUE;
+
   final String persistenceId;
 
-  /** Whether the fields below were read from storage and are valid. */
-  boolean known;
-
-  /** This writer's epoch; 0 while the stream is new and has no owner. */
-  long epoch;
-
-  /**
-   * The stream's row, if this writer owns the stream by a bid; {@code null} if it has claimed it.
-   * The writer claims it when something other than events must be stored.
-   */
-  @Nullable StreamOwnership wonRow;
-
-  /** The end at which the stream was last found while another writer had it. */
-  ColdStreams.@Nullable End coldEnd;
-
-  long highestSequenceNr;
-  long deletedTo;
+  private Status status = Status.UNKNOWN;
+  private Tenure tenure = Tenure.NONE;
+  private StreamContent content = StreamContent.EMPTY;
 
   /** From the last batch that this writer has read or written. */
-  SizeBound sizes = SizeBound.NONE;
+  private SizeBound sizes = SizeBound.NONE;
 
-  /**
-   * Events up to here are also deleted from storage. Below {@link #deletedTo} while a recorded
-   * deletion is incomplete.
-   */
-  long erasedTo;
+  /** The end at which the stream was last found while another writer had it. */
+  private ColdStreams.@Nullable End coldEnd;
 
-  /** The data that the stream's actor keeps with the stream. */
-  @Nullable String properties;
-
-  /**
-   * Whether an operation may have taken effect without this writer knowing. Only a claim ends the
-   * doubt.
-   */
-  boolean inDoubt;
-
-  /** The epoch that this writer's latest claim was to replace; 0 if it never claimed the stream. */
-  long replacedEpoch;
+  /** The epoch that this writer's latest takeover was to replace; 0 if there was none. */
+  private long replacedEpoch;
 
   /** The latest epoch of this writer that another writer has revoked; 0 if none is known. */
   private volatile long lostEpoch;
@@ -64,15 +69,16 @@ final class CachedStream {
   /** The latest epoch in which another writer was seen to own the stream; 0 if none was. */
   private volatile long othersEpoch;
 
-  /**
-   * The epoch of the batch in flight; the highest number if there is none. Any thread may read it.
-   */
-  volatile long writingEpoch = Long.MAX_VALUE;
+  /** The epoch of the batch in flight. */
+  private volatile long writingEpoch = NOT_WRITING;
 
-  /** The number of operations that wait or run. Guarded by {@link StreamCache}. */
+  /**
+   * The number of operations that wait or run. Only {@link StreamCache} uses it, under its lock.
+   */
   int operations;
 
-  private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+  @GuardedBy("this")
+  private CompletableFuture<?> last = completedFuture(null);
 
   CachedStream(String persistenceId) {
     this.persistenceId = persistenceId;
@@ -85,28 +91,108 @@ final class CachedStream {
     return next;
   }
 
+  /** The stream has no row. Nothing is claimed until its first write. */
+  CachedStream foundNew() {
+    return know(Tenure.NONE, StreamContent.EMPTY);
+  }
+
+  /** Storage shows that this writer still owns the stream, which it had forgotten. */
+  CachedStream foundOwned(Tenure found, StreamContent stored) {
+    ONE_OWNER.require(!isInDoubt(), "no read ends a doubt", this);
+    return know(found, isErased() ? stored : stored.withErasedTo(content.erasedTo()));
+  }
+
+  /** The next operation must read the stream. A doubt stays. */
+  void forget() {
+    status = isInDoubt() ? Status.IN_DOUBT : Status.UNKNOWN;
+  }
+
+  /** Must be called before the first request of a batch, a change or a check. */
+  void beginWrite() {
+    ONE_OWNER.require(isKnown(), "a write begins in a known state", this);
+    status = Status.IN_DOUBT;
+  }
+
+  /** The write has succeeded. Only the first write to a new stream brings another epoch. */
+  CachedStream endWrite(Tenure kept, StreamContent written) {
+    ONE_OWNER.require(
+        isInDoubt() && (epoch() == 0 || epoch() == kept.epoch()),
+        "a write ends in its epoch",
+        this);
+    NOTHING_LOST.require(
+        written.highestSequenceNr() >= highestSequenceNr(), "a write takes no number back", this);
+    return know(kept, written);
+  }
+
+  /** Must be called before the bid or the conditional write that takes the stream. */
+  void beginTakeover(StreamOwnership previous, long epoch, long head) {
+    NO_LEFTOVERS.require(epoch > previous.epoch(), "a takeover raises the epoch", this);
+    NOTHING_LOST.require(head >= previous.settledTo(), "a takeover keeps the former head", this);
+    replacedEpoch = previous.epoch();
+    status = Status.IN_DOUBT;
+  }
+
+  CachedStream endTakeover(Tenure taken, StreamContent found) {
+    NO_LEFTOVERS.require(
+        isInDoubt() && taken.epoch() > replacedEpoch, "a takeover ends in a new epoch", this);
+    return know(taken, found);
+  }
+
+  /** The stream accepts no write until it is claimed again. */
+  void putInDoubt() {
+    status = Status.IN_DOUBT;
+  }
+
+  private CachedStream know(Tenure newTenure, StreamContent newContent) {
+    status = Status.KNOWN;
+    tenure = newTenure;
+    content = newContent;
+    coldEnd = null;
+    return this;
+  }
+
+  /** Records that the rows of all deleted events are removed. */
+  CachedStream erased() {
+    content = content.withErasedTo(content.deletedTo());
+    return this;
+  }
+
+  void foundColdEnd(ColdStreams.@Nullable End end) {
+    coldEnd = end;
+  }
+
   /** Reads the last batch after the head of the stream's row, and notes the {@link #sizes}. */
   CompletionStage<Tail> readTail(FenceStorage<?> storage, StreamOwnership row) {
     return storage
         .readTail(persistenceId, row.head(), row.deletedTo())
         .thenCompose(
-            tail ->
-                // An owner that has written nothing leaves them with the row at its head.
-                (tail.sequenceNr() == 0 && row.head() > row.deletedTo()
-                        ? storage.readSizes(persistenceId, row.head())
-                        : CompletableFuture.completedFuture(tail.sizes()))
-                    .thenApply(
-                        found -> {
-                          sizes = found;
-                          return tail;
-                        }));
+            tail -> {
+              // An owner that has written nothing leaves them with the row at its head.
+              CompletionStage<SizeBound> found =
+                  tail.sequenceNr() == 0 && row.head() > row.deletedTo()
+                      ? storage.readSizes(persistenceId, row.head())
+                      : completedFuture(tail.sizes());
+              return found.thenAccept(this::setSizes).thenApply(noted -> tail);
+            });
   }
 
-  /** Empty if the stream is not in doubt, or if an operation on it waits or runs. */
-  synchronized Optional<Doubt> doubt() {
-    return last.isDone() && inDoubt
-        ? Optional.of(new Doubt(persistenceId, last))
-        : Optional.empty();
+  void setSizes(SizeBound latest) {
+    sizes = latest;
+  }
+
+  /** While a batch is in flight, the {@link RevocationInbox} keeps the revocation of its epoch. */
+  void beginBatch(long epoch) {
+    ONE_OWNER.require(epoch > 0 && isInDoubt(), "only an owner writes, after beginWrite", this);
+    writingEpoch = epoch;
+  }
+
+  void endBatch() {
+    writingEpoch = NOT_WRITING;
+  }
+
+  /** Whether a batch of that epoch, or of an earlier one, is in flight. */
+  boolean hasBatchUpTo(long epoch) {
+    return writingEpoch <= epoch;
   }
 
   /**
@@ -117,6 +203,11 @@ final class CachedStream {
     lostEpoch = Math.max(lostEpoch, epoch);
   }
 
+  /** Records that another writer owns the stream in that epoch. Not to be called concurrently. */
+  void takenByOther(long epoch) {
+    othersEpoch = Math.max(othersEpoch, epoch);
+  }
+
   /**
    * Whether this writer is known to have lost the stream, if it owned the stream in that epoch. A
    * new stream, in epoch 0, has no owner that could lose it.
@@ -125,9 +216,11 @@ final class CachedStream {
     return epoch > 0 && lostEpoch >= epoch;
   }
 
-  /** Records that another writer owns the stream in that epoch. Not to be called concurrently. */
-  void takenByOther(long epoch) {
-    othersEpoch = Math.max(othersEpoch, epoch);
+  /** Empty if the stream is not in doubt, or if an operation on it waits or runs. */
+  synchronized Optional<Doubt> doubt() {
+    return last.isDone() && isInDoubt()
+        ? Optional.of(new Doubt(persistenceId, last))
+        : Optional.empty();
   }
 
   /**
@@ -140,75 +233,82 @@ final class CachedStream {
    * the owner again, and a claim trusts no memory.
    */
   boolean mustBeRemembered() {
-    return !isErased() || (inDoubt && !isOthers());
+    return !isErased() || (isInDoubt() && !isOthers());
   }
 
   private boolean isOthers() {
-    return othersEpoch > Math.max(epoch, replacedEpoch);
-  }
-
-  /**
-   * Records that the stream has no row: it is new, and nothing is claimed until its first write.
-   */
-  CachedStream becomeNew() {
-    return become(0, 0, 0, null);
-  }
-
-  /** Records that this writer owns the stream, and that nothing is in doubt or half deleted. */
-  CachedStream become(
-      long epoch, long highestSequenceNr, long deletedTo, @Nullable String properties) {
-    this.known = true;
-    this.coldEnd = null;
-    this.inDoubt = false;
-    this.epoch = epoch;
-    this.highestSequenceNr = highestSequenceNr;
-    this.deletedTo = deletedTo;
-    this.erasedTo = deletedTo;
-    this.properties = properties;
-    return this;
-  }
-
-  /** Records that this writer still owns the stream, and has written to it. */
-  CachedStream advance(long epoch, long highestSequenceNr) {
-    return change(epoch, highestSequenceNr, deletedTo, properties);
-  }
-
-  /**
-   * Records that this writer still owns the stream, and has changed it. Deleted events may still be
-   * stored.
-   */
-  CachedStream change(
-      long epoch, long highestSequenceNr, long deletedTo, @Nullable String properties) {
-    long erased = erasedTo;
-    become(epoch, highestSequenceNr, deletedTo, properties);
-    erasedTo = erased;
-    return this;
+    return othersEpoch > Math.max(epoch(), replacedEpoch);
   }
 
   /** Whether forgetting the stream would cost nothing. */
   boolean isEmpty() {
-    return !known && !inDoubt && coldEnd == null && lostEpoch == 0;
+    return status == Status.UNKNOWN && coldEnd == null && lostEpoch == 0;
+  }
+
+  /**
+   * Whether the latest takeover has found just that state. The content alone does not tell: an
+   * owner in between may have given answers without changing the stream.
+   */
+  boolean continues(RecoveredStream before) {
+    return replacedEpoch == before.epoch() && recovered().hasContentOf(before);
+  }
+
+  boolean isKnown() {
+    return status == Status.KNOWN;
+  }
+
+  boolean isInDoubt() {
+    return status == Status.IN_DOUBT;
   }
 
   boolean isErased() {
-    return erasedTo == deletedTo;
+    return content.erasedTo() == content.deletedTo();
+  }
+
+  Tenure tenure() {
+    return tenure;
+  }
+
+  long epoch() {
+    return tenure.epoch();
+  }
+
+  StreamContent content() {
+    return content;
+  }
+
+  long highestSequenceNr() {
+    return content.highestSequenceNr();
+  }
+
+  long deletedTo() {
+    return content.deletedTo();
+  }
+
+  SizeBound sizes() {
+    return sizes;
+  }
+
+  ColdStreams.@Nullable End coldEnd() {
+    return coldEnd;
   }
 
   RecoveredStream recovered() {
-    return new RecoveredStream(highestSequenceNr, deletedTo, properties, epoch, sizes);
+    return new RecoveredStream(
+        highestSequenceNr(), deletedTo(), content.properties(), epoch(), sizes);
   }
 
+  /** All state that can make a difference later. */
   @Override
   public String toString() {
-    return persistenceId
-        + (known ? " known" : " unknown")
-        + (inDoubt ? " in doubt" : "")
+    StreamOwnership wonRow = tenure.wonRow();
+    return (persistenceId + " " + status)
         + (wonRow == null ? "" : " won after " + wonRow.claimedEpoch())
         + (coldEnd == null ? "" : " " + coldEnd)
-        + (" epoch " + epoch + ", lost " + lostEpoch)
-        + (inDoubt ? ", replaced " + replacedEpoch : "")
+        + (" epoch " + epoch() + ", lost " + lostEpoch)
+        + (isInDoubt() ? ", replaced " + replacedEpoch : "")
         + (isOthers() ? ", another's" : "")
-        + (", at " + highestSequenceNr + ", deleted to " + deletedTo)
-        + (isErased() ? "" : ", erased to " + erasedTo);
+        + (", at " + highestSequenceNr() + ", deleted to " + deletedTo())
+        + (isErased() ? "" : ", erased to " + content.erasedTo());
   }
 }

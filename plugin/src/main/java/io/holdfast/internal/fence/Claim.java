@@ -102,9 +102,12 @@ final class Claim {
 
   CompletionStage<CachedStream> run(CachedStream stream, StreamOwnership previous) {
     Moment began = clocks.now();
-    stream.known = false;
+    stream.forget();
     boolean mayBid =
-        storage.hasBids() && !stream.inDoubt && !previous.isContested() && !previous.names(writer);
+        storage.hasBids()
+            && !stream.isInDoubt()
+            && !previous.isContested()
+            && !previous.names(writer);
     CompletionStage<Optional<ColdStreams.SealedEnd>> sealedEnd =
         mayBid ? cold.findSealedEnd(stream, previous) : completedFuture(Optional.empty());
     return sealedEnd
@@ -119,17 +122,16 @@ final class Claim {
   private CompletionStage<CachedStream> bid(CachedStream stream, ColdStreams.SealedEnd end) {
     StreamOwnership previous = end.row();
     long epoch = epochs.next(previous.epoch());
-    stream.replacedEpoch = previous.epoch();
-    stream.inDoubt = true;
+    stream.beginTakeover(previous, epoch, end.head());
     log.addDependencies(end.after());
     return bidding
         .bid(stream, new Bid(new Owner(writer, epoch), previous.epoch(), end.head()), previous)
         .thenCompose(
             outcome ->
-                outcome.hasWon()
+                outcome.won().isPresent()
                     ? completedFuture(
-                        stream.become(
-                            epoch, end.head(), previous.deletedTo(), previous.properties()))
+                        stream.endTakeover(
+                            outcome.won().get(), StreamContent.of(previous, end.head())))
                     : attempt(stream, outcome.row().orElseThrow(), 1));
   }
 
@@ -149,7 +151,6 @@ final class Claim {
   private CompletionStage<CachedStream> attemptFrom(
       CachedStream stream, StreamOwnership previous, int attempt) {
     String persistenceId = stream.persistenceId;
-    stream.replacedEpoch = previous.epoch();
     Moment began = clocks.now();
     return revoke(persistenceId, previous)
         .thenCompose(revoked -> endCheck(previous))
@@ -166,12 +167,8 @@ final class Claim {
   }
 
   private CompletionStage<Void> revoke(String persistenceId, StreamOwnership previous) {
-    CompletionStage<Void> revoked = completedFuture(null);
-    for (Owner owner : previous.owners()) {
-      revoked =
-          revoked.thenCompose(done -> revoker.revoke(owner.writer(), persistenceId, owner.epoch()));
-    }
-    return revoked;
+    return Stages.oneByOne(
+        previous.owners(), owner -> revoker.revoke(owner.writer(), persistenceId, owner.epoch()));
   }
 
   /**
@@ -204,11 +201,11 @@ final class Claim {
   }
 
   private CompletionStage<End> endOf(String persistenceId, StreamOwnership previous, Tail tail) {
-    long known = Math.max(previous.head(), previous.deletedTo());
+    long known = previous.settledTo();
     CompletionStage<Optional<StoredBatch>> whole =
         tail.sequenceNr() <= known
             ? completedFuture(Optional.empty())
-            : storage.settleTail(persistenceId, tail, previous.deletedTo());
+            : storage.readWholeTail(persistenceId, tail, previous.deletedTo());
     return whole
         .thenCompose(
             batch ->
@@ -281,7 +278,7 @@ final class Claim {
       int attempt) {
     String persistenceId = stream.persistenceId;
     long epoch = epochs.next(previous.epoch());
-    stream.inDoubt = true;
+    stream.beginTakeover(previous, epoch, head);
     log.addDependencies(proved.after());
     CompletionStage<?> listed =
         proved.unproved().isEmpty() ? completedFuture(null) : log.register();
@@ -297,19 +294,22 @@ final class Claim {
                     ? completedFuture(false)
                     : CompletableFuture.failedFuture(failure))
         .thenCompose(
-            taken ->
-                taken
-                    ? storage
-                        .clearAfter(persistenceId, head, epoch - 1)
-                        .thenCompose(cleared -> endDeletion(persistenceId, previous, epoch))
-                        .thenCompose(erased -> log.adopt(proved.unproved()))
-                        .thenApply(
-                            adopted -> {
-                              stream.wonRow = null;
-                              return stream.become(
-                                  epoch, head, previous.deletedTo(), previous.properties());
-                            })
-                    : again(stream, attempt));
+            taken -> taken ? clear(stream, previous, epoch, head, proved) : again(stream, attempt));
+  }
+
+  /** Step 5. */
+  private CompletionStage<CachedStream> clear(
+      CachedStream stream,
+      StreamOwnership previous,
+      long epoch,
+      long head,
+      LogProof.Result proved) {
+    return storage
+        .clearAfter(stream.persistenceId, head, epoch - 1)
+        .thenCompose(cleared -> endDeletion(stream.persistenceId, previous, epoch))
+        .thenCompose(erased -> log.adopt(proved.unproved()))
+        .thenApply(
+            adopted -> stream.endTakeover(Tenure.byClaim(epoch), StreamContent.of(previous, head)));
   }
 
   private CompletionStage<Void> endDeletion(

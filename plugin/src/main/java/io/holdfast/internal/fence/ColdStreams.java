@@ -4,6 +4,8 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.fence.LastBatch.Evidence;
+import io.holdfast.internal.fence.LastBatch.Verdict;
 import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.HashMap;
@@ -17,10 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the state of a stream that another writer owns, or has {@linkplain Sealing sealed}. Writes
  * nothing. Thread-safe.
  *
- * <p>The reads have this order: the stream's row; the owner's seal; the whole last batch; without a
- * seal, the revocations of that batch; the row again. If the row is unchanged and the batch is not
- * revoked, every later owner keeps the batch, as for {@link SettledReads}. The end is remembered,
- * so that a further read need only find the stream unchanged.
+ * <p>The reads are those that {@link LastBatch} demands, and the owner's seal is read before the
+ * batch. The end is remembered, so that a further read need only find the stream unchanged.
  *
  * <p>Only this plain case is decided. A full {@link Claim} decides all others.
  */
@@ -60,12 +60,12 @@ final class ColdStreams {
     return seals
         .covering(stream.persistenceId, row)
         .thenCompose(seal -> findEnd(stream, row, seal.orElse(null)))
-        .thenApply(end -> end.map(found -> found.state(stream.sizes)));
+        .thenApply(end -> end.map(found -> found.state(stream.sizes())));
   }
 
   /** The state that the last read has found, if the stream still has it. */
   CompletionStage<Optional<RecoveredStream>> readAgain(CachedStream stream) {
-    End end = stream.coldEnd;
+    End end = stream.coldEnd();
     if (end == null) {
       return none();
     }
@@ -78,12 +78,12 @@ final class ColdStreams {
     return later
         .thenCompose(tail -> tail.equals(Tail.NONE) ? storage.readOwnership(id) : none())
         .thenApply(
-            now -> now.filter(end.row()::isUnchangedIn).map(same -> end.state(stream.sizes)));
+            now -> now.filter(end.row()::isUnchangedIn).map(same -> end.state(stream.sizes())));
   }
 
   /** Empty unless the stream is sealed, and as its seal promises. */
   CompletionStage<Optional<SealedEnd>> findSealedEnd(CachedStream stream, StreamOwnership row) {
-    if (stream.coldEnd instanceof SealedEnd known && known.row().equals(row)) {
+    if (stream.coldEnd() instanceof SealedEnd known && known.row().equals(row)) {
       return completedFuture(Optional.of(known));
     }
     return seals
@@ -94,28 +94,29 @@ final class ColdStreams {
 
   private CompletionStage<Optional<End>> findEnd(
       CachedStream stream, StreamOwnership row, @Nullable Seal seal) {
+    return stream.readTail(storage, row).thenCompose(tail -> confirmEnd(stream, row, tail, seal));
+  }
+
+  private CompletionStage<Optional<End>> confirmEnd(
+      CachedStream stream, StreamOwnership row, Tail tail, @Nullable Seal seal) {
     String id = stream.persistenceId;
-    return stream
-        .readTail(storage, row)
-        .thenCompose(
-            tail ->
-                isSettled(id, row, tail, seal != null)
-                    .thenCompose(settled -> settled ? isErased(id, row) : completedFuture(false))
-                    .thenCompose(plain -> plain ? storage.readOwnership(id) : none())
-                    .thenApply(
-                        now -> {
-                          stream.coldEnd =
-                              now.filter(row::isUnchangedIn).isPresent()
-                                  ? end(row, tail, seal)
-                                  : null;
-                          return Optional.ofNullable(stream.coldEnd);
-                        }));
+    return isSettledIfUnchanged(id, row, tail, seal != null)
+        .thenCompose(settled -> settled ? isErased(id, row) : completedFuture(false))
+        .thenCompose(plain -> plain ? storage.readOwnership(id) : none())
+        .thenApply(
+            now -> {
+              Optional<End> end = now.filter(row::isUnchangedIn).map(same -> end(row, tail, seal));
+              stream.foundColdEnd(end.orElse(null));
+              return end;
+            });
   }
 
   private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {
-    long known = Math.max(row.head(), row.deletedTo());
+    long known = row.settledTo();
     long head = Math.max(known, tail.sequenceNr());
-    // A writer forgets a failed birth if it then finds no row. Only a batch shows that a birth won.
+    // A birth may arrive after its writer gave it up, found no row, and sealed itself without
+    // naming
+    // the stream. So a seal covers a created stream only if a batch shows that the birth has won.
     if (seal == null || (head == known && row.hasOnlyBirths())) {
       return new OpenEnd(row, head);
     }
@@ -126,17 +127,20 @@ final class ColdStreams {
     return new SealedEnd(row, head, Map.copyOf(after));
   }
 
-  private CompletionStage<Boolean> isSettled(
+  private CompletionStage<Boolean> isSettledIfUnchanged(
       String id, StreamOwnership row, Tail tail, boolean isSealed) {
-    if (tail.hasHeaderlessRows() || tail.sequenceNr() <= Math.max(row.head(), row.deletedTo())) {
+    if (tail.hasHeaderlessRows() || tail.sequenceNr() <= row.settledTo()) {
       return completedFuture(!tail.hasHeaderlessRows());
     }
     CompletionStage<Optional<StoredBatch>> whole =
         tail.single() == null
-            ? storage.settleTail(id, tail, row.deletedTo())
+            ? storage.readWholeTail(id, tail, row.deletedTo())
             : completedFuture(Optional.of(tail.single()));
     return whole.thenCompose(
-        batch -> batch.isPresent() ? stays(batch.get(), row, isSealed) : completedFuture(false));
+        batch ->
+            batch.isPresent()
+                ? stays(LastBatch.of(batch.get()), row, isSealed)
+                : completedFuture(false));
   }
 
   /** A claim must complete an interrupted deletion, because no write may ever follow it. */
@@ -146,22 +150,13 @@ final class ColdStreams {
         : storage.firstUndeleted(id, row.deletedTo()).thenApply(first -> first == 0);
   }
 
-  private CompletionStage<Boolean> stays(StoredBatch batch, StreamOwnership row, boolean isSealed) {
-    String id = batch.entry().persistenceId();
-    long epoch = batch.entry().epoch();
-    if (!row.owners().contains(new Owner(batch.writer(), epoch))) {
-      return completedFuture(false);
-    }
-    UUID transaction = batch.transaction();
-    if (transaction != null) {
-      // A part has passed the fence before its transaction is committed.
-      return storage.readDecision(transaction).thenApply(Optional.of(Decision.COMMIT)::equals);
-    }
-    return isSealed
-        ? completedFuture(true)
-        : storage
-            .readRevocations(batch.writer(), id)
-            .thenApply(all -> all.stream().noneMatch(one -> one.covers(id, epoch)));
+  private CompletionStage<Boolean> stays(LastBatch batch, StreamOwnership row, boolean isSealed) {
+    // No evidence can settle a batch of another epoch.
+    CompletionStage<Evidence> evidence =
+        row.hasEpoch(batch.epoch())
+            ? batch.readEvidence(storage, isSealed)
+            : completedFuture(Evidence.NONE);
+    return evidence.thenApply(found -> batch.verdictIfUnchanged(row, found) == Verdict.SETTLED);
   }
 
   private static <T> CompletionStage<Optional<T>> none() {

@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Decides a log entry that no later row settles, because its writer has died or is cut off. It goes
+ * Decides a log entry that no later row decides, because its writer has died or is cut off. It goes
  * by how far the entry's stream {@linkplain SettledReads is settled}.
  *
  * <p>The batch of an early entry may be missing only because its writer is slow. So an entry is

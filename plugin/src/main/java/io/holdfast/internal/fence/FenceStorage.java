@@ -82,17 +82,22 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
             update ->
                 update.wasApplied() || !update.wasRepeated()
                     ? CompletableFuture.completedFuture(update.wasApplied())
-                    : StorageException.ofUnknownEffect(readOwnership(persistenceId))
-                        .thenApply(
-                            row -> {
-                              if (row.filter(next::isUnchangedIn).isEmpty()) {
-                                throw new StreamTakenException(
-                                    "another writer has changed stream '%s' while a write of its row got no answer"
-                                        .formatted(persistenceId),
-                                    StorageException.Effect.UNKNOWN);
-                              }
-                              return true;
-                            }));
+                    : confirmEarlierAttempt(persistenceId, next));
+  }
+
+  private CompletionStage<Boolean> confirmEarlierAttempt(
+      String persistenceId, StreamOwnership next) {
+    return StorageException.ofUnknownEffect(readOwnership(persistenceId))
+        .thenApply(
+            row -> {
+              if (row.filter(next::isUnchangedIn).isEmpty()) {
+                throw new StreamTakenException(
+                    "another writer has changed stream '%s' while a write of its row got no answer"
+                        .formatted(persistenceId),
+                    StorageException.Effect.UNKNOWN);
+              }
+              return true;
+            });
   }
 
   /** Sets {@code deleted_to} and the properties if the stream still has the expected epoch. */

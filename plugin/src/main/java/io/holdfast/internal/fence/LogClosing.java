@@ -2,6 +2,7 @@
 package io.holdfast.internal.fence;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.Collection;
 import java.util.Map;
@@ -37,11 +38,11 @@ public record LogClosing(FenceStorage<?> storage, Clocks clocks) {
    */
   public CompletionStage<Void> run(
       Collection<RegisteredWriter> writers, Supplier<CompletionStage<Void>> sweep, Adoption lost) {
-    return Parallel.forEach(writers, writer -> begin(writer.id()))
+    return Stages.tryEach(writers, writer -> begin(writer.id()))
         .thenCompose(begun -> sweep.get())
-        .thenCompose(swept -> Parallel.forEach(writers, writer -> lost.inspectLost(writer.id())))
+        .thenCompose(swept -> Stages.tryEach(writers, writer -> lost.inspectLost(writer.id())))
         .thenCompose(inspected -> lost.finish())
-        .thenCompose(adopted -> Parallel.forEach(writers, this::end));
+        .thenCompose(adopted -> Stages.tryEach(writers, this::end));
   }
 
   private CompletionStage<Void> begin(UUID writer) {

@@ -55,7 +55,7 @@ public final class LostBatches {
    */
   CompletionStage<Optional<Lost>> find(
       String persistenceId, StreamOwnership row, Tail tail, boolean isWhole) {
-    long known = Math.max(row.head(), row.deletedTo());
+    long known = row.settledTo();
     CompletionStage<Optional<Lost>> lost =
         isWhole || tail.sequenceNr() <= known
             ? none()
@@ -150,7 +150,7 @@ public final class LostBatches {
     Predicate<StreamOwnership> isUnchanged =
         now -> now.hasEpoch(batch.epoch()) && now.deletedTo() == row.deletedTo();
     return storage
-        .settleTail(
+        .readWholeTail(
             persistenceId,
             new Tail(batch.firstSequenceNr(), batch.lastSequenceNr()),
             row.deletedTo())

@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -94,29 +95,25 @@ final class RevocationInbox {
     synchronized (this) {
       revocations = isFull() ? List.of() : List.copyOf(open.keySet());
     }
-    CompletionStage<Void> all = completedFuture(null);
-    for (UUID revocation : revocations) {
-      all = all.thenCompose(done -> settle(revocation)).exceptionally(failure -> null);
-    }
-    return all;
+    return Stages.oneByOne(
+        revocations, one -> removeIfObsolete(one).exceptionally(failure -> null));
   }
 
-  private CompletionStage<Void> settle(UUID revocation) {
-    CompletionStage<Void> all = completedFuture(null);
-    for (Map.Entry<CachedStream, Long> lost : streams(revocation).entrySet()) {
-      all = all.thenCompose(done -> settle(revocation, lost.getKey(), lost.getValue()));
-    }
-    return all.thenCompose(
-        done ->
-            streams(revocation).isEmpty()
-                ? storage
-                    .deleteRevocation(writer, revocation)
-                    .thenAccept(deleted -> forget(revocation))
-                : completedFuture(null));
+  private CompletionStage<Void> removeIfObsolete(UUID revocation) {
+    return Stages.oneByOne(
+            streams(revocation).entrySet(),
+            lost -> releaseIfClaimed(revocation, lost.getKey(), lost.getValue()))
+        .thenCompose(
+            done ->
+                streams(revocation).isEmpty()
+                    ? storage
+                        .deleteRevocation(writer, revocation)
+                        .thenAccept(deleted -> forget(revocation))
+                    : completedFuture(null));
   }
 
-  private CompletionStage<Void> settle(UUID revocation, CachedStream stream, long epoch) {
-    if (stream.writingEpoch <= epoch) {
+  private CompletionStage<Void> releaseIfClaimed(UUID revocation, CachedStream stream, long epoch) {
+    if (stream.hasBatchUpTo(epoch)) {
       // The batch may still be acknowledged, and a LogClosing finds it through the revocation.
       return completedFuture(null);
     }

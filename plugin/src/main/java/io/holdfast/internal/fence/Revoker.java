@@ -17,7 +17,7 @@ final class Revoker {
   private record Lost(String persistenceId, long epoch) {}
 
   private final FenceStorage<?> storage;
-  private final Map<UUID, GroupCommit<Lost>> outboxes = new HashMap<>();
+  private final Map<UUID, GroupCommit<Lost>> groups = new HashMap<>();
 
   Revoker(FenceStorage<?> storage) {
     this.storage = storage;
@@ -25,16 +25,16 @@ final class Revoker {
 
   /** Completes when the revocation is stored. */
   CompletionStage<Void> revoke(UUID owner, String persistenceId, long epoch) {
-    GroupCommit<Lost> outbox;
+    GroupCommit<Lost> group;
     CompletionStage<Void> revoked;
-    synchronized (outboxes) {
-      outbox = outboxes.computeIfAbsent(owner, this::outbox);
+    synchronized (groups) {
+      group = groups.computeIfAbsent(owner, this::group);
     }
-    revoked = outbox.join(new Lost(persistenceId, epoch));
-    return revoked.whenComplete((done, failure) -> discard(owner, outbox));
+    revoked = group.join(new Lost(persistenceId, epoch));
+    return revoked.whenComplete((done, failure) -> discard(owner, group));
   }
 
-  private GroupCommit<Lost> outbox(UUID owner) {
+  private GroupCommit<Lost> group(UUID owner) {
     return new GroupCommit<>(
         1,
         MAX_STREAMS,
@@ -45,10 +45,10 @@ final class Revoker {
         });
   }
 
-  private void discard(UUID owner, GroupCommit<Lost> outbox) {
-    synchronized (outboxes) {
-      if (outbox.isIdle()) {
-        outboxes.remove(owner, outbox);
+  private void discard(UUID owner, GroupCommit<Lost> group) {
+    synchronized (groups) {
+      if (group.isIdle()) {
+        groups.remove(owner, group);
       }
     }
   }

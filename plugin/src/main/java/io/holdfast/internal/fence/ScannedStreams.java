@@ -3,6 +3,9 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.fence.LastBatch.Evidence;
+import io.holdfast.internal.fence.LastBatch.Verdict;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,10 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells how far rows are settled that were read before their check, for many streams at a time.
  *
- * <p>The reads are those of {@link SettledReads}, in the same order: the stream's row in {@code
- * streams}; its events, with all columns; the revocations of the last batch's writer; the row in
- * {@code streams} again. The events need no second read: rows up to the head were settled before
- * the first read, and an owner never writes other content at one place in one epoch.
+ * <p>The reads are those that {@link LastBatch} demands, in the same order, but each request serves
+ * many streams. The events need no second read: rows up to the head were settled before the first
+ * read, and an owner never writes other content at one place in one epoch.
  *
  * <p>Only the plain case is decided. In any other, the result is not {@linkplain
  * SettledStream#complete complete}, and {@link SettledReads} must be asked for the rest.
@@ -63,9 +65,9 @@ public final class ScannedStreams {
    *
    * @param settledTo the end of the last batch that another one follows
    * @param end the last sequence number of the stream; -1 if the rows do not show it
-   * @param tail the last row, if the stream ends with it and it is of the present epoch
+   * @param tail the last batch, if the stream ends with it and it is of the present epoch
    */
-  private record Shown(Scan scan, long settledTo, long end, @Nullable Row tail) {
+  private record Shown(Scan scan, long settledTo, long end, @Nullable LastBatch tail) {
     static Shown by(Scan scan) {
       StreamOwnership owner = scan.before();
       long end = owner.deletedTo();
@@ -82,28 +84,28 @@ public final class ScannedStreams {
         tail = isAfterHead ? row : null;
       }
       boolean isWhole = tail == null ? end >= owner.head() : end >= tail.batchLastSequenceNr();
-      return scan.isAll() && isWhole
-          ? new Shown(scan, settledTo, end, tail)
-          : new Shown(scan, settledTo, -1, null);
+      if (!scan.isAll() || !isWhole) {
+        return new Shown(scan, settledTo, -1, null);
+      }
+      return new Shown(
+          scan,
+          settledTo,
+          end,
+          tail == null
+              ? null
+              : new LastBatch(
+                  scan.persistenceId(), tail.writer(), tail.epoch(), tail.transaction()));
     }
 
-    SettledStream settled(
-        Set<UUID> committed, List<Revocation> revocations, @Nullable StreamOwnership after) {
+    SettledStream judge(Evidence evidence, Map<String, StreamOwnership> rowsAfter) {
       StreamOwnership before = scan.before();
+      Optional<StreamOwnership> after = Optional.ofNullable(rowsAfter.get(scan.persistenceId()));
       boolean complete =
           end >= 0
-              && after != null
-              && before.isUnchangedIn(after)
-              && isTailSettled(committed, revocations);
+              && after.filter(before::isUnchangedIn).isPresent()
+              && (tail == null || tail.verdict(before, evidence, after) == Verdict.SETTLED);
       return new SettledStream(
           before.deletedTo(), complete ? end : settledTo, complete, before.properties(), null);
-    }
-
-    private boolean isTailSettled(Set<UUID> committed, List<Revocation> revocations) {
-      Row last = tail;
-      return last == null
-          || ((last.transaction() == null || committed.contains(last.transaction()))
-              && revocations.stream().noneMatch(r -> r.covers(scan.persistenceId(), last.epoch())));
     }
   }
 
@@ -113,56 +115,37 @@ public final class ScannedStreams {
    * How far the scanned rows of each stream are settled, in the order of the scans. A result that
    * is not complete may lack the latest deletion.
    */
-  public static CompletionStage<List<SettledStream>> settle(List<Scan> scans, Checks checks) {
+  public static CompletionStage<List<SettledStream>> findSettled(List<Scan> scans, Checks checks) {
     List<Shown> shown = scans.stream().map(Shown::by).toList();
+    return readEvidence(shown, checks).thenCompose(evidence -> judge(shown, evidence, checks));
+  }
+
+  private static CompletionStage<Evidence> readEvidence(List<Shown> shown, Checks checks) {
     Map<String, UUID> writers = new HashMap<>();
     Set<UUID> transactions = new HashSet<>();
     for (Shown stream : shown) {
-      Row tail = stream.tail();
-      if (tail != null) {
-        writers.put(stream.scan().persistenceId(), tail.writer());
-        if (tail.transaction() != null) {
-          transactions.add(tail.transaction());
-        }
+      LastBatch tail = stream.tail();
+      if (tail != null && tail.transaction() != null) {
+        transactions.add(tail.transaction());
+      } else if (tail != null) {
+        writers.put(tail.persistenceId(), tail.writer());
       }
     }
-    return committed(transactions, checks)
-        .thenCompose(committed -> settle(shown, committed, writers, checks));
-  }
-
-  private static CompletionStage<List<SettledStream>> settle(
-      List<Shown> shown, Set<UUID> committed, Map<String, UUID> writers, Checks checks) {
-    CompletionStage<List<Revocation>> read =
+    CompletionStage<List<Revocation>> revocations =
         writers.isEmpty() ? completedFuture(List.of()) : checks.readRevocations(writers);
-    return read.thenCompose(
-        revocations ->
-            checks
-                .readOwnerships()
-                .thenApply(
-                    after ->
-                        shown.stream()
-                            .map(
-                                one ->
-                                    one.settled(
-                                        committed,
-                                        revocations,
-                                        after.get(one.scan().persistenceId())))
-                            .toList()));
+    return Stages.resultsByItem(transactions, checks::readDecision)
+        .thenCombine(
+            revocations,
+            (decisions, found) -> {
+              decisions.values().retainAll(Set.of(Optional.of(Decision.COMMIT)));
+              return new Evidence(decisions.keySet(), found);
+            });
   }
 
-  private static CompletionStage<Set<UUID>> committed(Set<UUID> transactions, Checks checks) {
-    CompletionStage<Set<UUID>> all = completedFuture(new HashSet<>());
-    for (UUID transaction : transactions) {
-      all =
-          all.thenCombine(
-              checks.readDecision(transaction),
-              (committed, decision) -> {
-                if (decision.equals(Optional.of(Decision.COMMIT))) {
-                  committed.add(transaction);
-                }
-                return committed;
-              });
-    }
-    return all;
+  private static CompletionStage<List<SettledStream>> judge(
+      List<Shown> shown, Evidence evidence, Checks checks) {
+    return checks
+        .readOwnerships()
+        .thenApply(after -> shown.stream().map(one -> one.judge(evidence, after)).toList());
   }
 }

@@ -3,11 +3,12 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.fence.LastBatch.Evidence;
+import io.holdfast.internal.fence.LastBatch.Verdict;
 import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.LogSearch.Outcome;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -15,17 +16,8 @@ import java.util.function.Supplier;
  * Tells a reader without the stream's actor how far the stream's history is settled. No event up to
  * there will change or vanish. Thread-safe.
  *
- * <p>In each epoch, all batches except the last are settled, since a batch begins only after the
- * previous one was acknowledged. The last batch is in doubt until it is checked. The check reads,
- * in this order: the stream's row in {@code streams}; every row of the last batch; the owner's
- * revocations of the stream; the row in {@code streams} again. The order matters: the owner removes
- * a revocation when it sees a later epoch. So if a revocation was removed before it could be read,
- * the second read of {@code streams} shows that later epoch. If the stream's epoch is the same and
- * not revoked, any later claim will find the same tail as this check.
- *
- * <p>If the last batch is a part of a transaction, it is not history before the transaction is
- * committed. Every other batch of a transaction was decided: its writer waited for the decision
- * before it went on.
+ * <p>This class finds the last batch, and makes the reads on which {@link LastBatch} judges it. If
+ * the batch is in doubt, its writer's log may still show that it was acknowledged.
  *
  * <p>A last batch that has {@linkplain LostBatches lost data} is settled, because no claim clears
  * it. The read of its events reports the damage.
@@ -157,8 +149,7 @@ public final class SettledReads {
 
   /** No event of this epoch was acknowledged, or all of them are deleted, perhaps just now. */
   private CompletionStage<SettledStream> endAtHead(String persistenceId, StreamOwnership owner) {
-    return isSame(persistenceId, owner)
-        .thenApply(same -> settled(owner, Math.max(owner.head(), owner.deletedTo()), same));
+    return endAt(persistenceId, owner, owner.settledTo());
   }
 
   private CompletionStage<SettledStream> unlessLost(
@@ -178,10 +169,10 @@ public final class SettledReads {
 
   private CompletionStage<SettledStream> check(
       String persistenceId, StreamOwnership owner, Tail tail) {
-    return tail.sequenceNr() <= Math.max(owner.head(), owner.deletedTo())
+    return tail.sequenceNr() <= owner.settledTo()
         ? unlessLost(persistenceId, owner, tail, false, () -> endAtHead(persistenceId, owner))
         : storage
-            .settleTail(persistenceId, tail, owner.deletedTo())
+            .readWholeTail(persistenceId, tail, owner.deletedTo())
             .thenCompose(
                 whole ->
                     unlessLost(
@@ -192,41 +183,43 @@ public final class SettledReads {
                         () -> checkBatch(persistenceId, owner, tail, whole)));
   }
 
+  /**
+   * @param whole the last batch; empty if some of its rows are missing
+   */
   private CompletionStage<SettledStream> checkBatch(
       String persistenceId, StreamOwnership owner, Tail tail, Optional<StoredBatch> whole) {
-    long known = Math.max(owner.head(), owner.deletedTo());
-    long beforeTail = Math.max(known, tail.batchFirstSequenceNr() - 1);
-    return committed(whole)
+    long beforeTail = Math.max(owner.settledTo(), tail.batchFirstSequenceNr() - 1);
+    if (whole.isEmpty()) {
+      return endAt(persistenceId, owner, beforeTail);
+    }
+    LastBatch batch = LastBatch.of(whole.get());
+    return batch
+        .readEvidence(storage, false)
+        .thenCompose(evidence -> judge(batch, owner, evidence))
         .thenCompose(
-            batch ->
-                batch.isPresent()
-                    ? isStillOwned(persistenceId, owner, batch.get())
-                        .thenApply(
-                            owned ->
-                                owned
-                                    ? settled(owner, tail.sequenceNr(), true)
-                                    : new SettledStream(
-                                        owner.deletedTo(),
-                                        beforeTail,
-                                        false,
-                                        owner.properties(),
-                                        batch.get()))
-                    : isSame(persistenceId, owner)
-                        .thenApply(same -> settled(owner, beforeTail, same)));
+            verdict ->
+                switch (verdict) {
+                  case SETTLED -> completedFuture(settled(owner, tail.sequenceNr(), true));
+                  case UNCOMMITTED -> endAt(persistenceId, owner, beforeTail);
+                  case IN_DOUBT ->
+                      completedFuture(
+                          new SettledStream(
+                              owner.deletedTo(),
+                              beforeTail,
+                              false,
+                              owner.properties(),
+                              whole.get()));
+                });
   }
 
-  /** The batch, unless it is a part of a transaction that is not committed. */
-  private CompletionStage<Optional<StoredBatch>> committed(Optional<StoredBatch> batch) {
-    UUID transaction = batch.isPresent() ? batch.get().transaction() : null;
-    return transaction == null
-        ? completedFuture(batch)
-        : storage
-            .readDecision(transaction)
-            .thenApply(
-                decision ->
-                    decision.filter(Decision.COMMIT::equals).isPresent()
-                        ? batch
-                        : Optional.empty());
+  private CompletionStage<Verdict> judge(
+      LastBatch batch, StreamOwnership before, Evidence evidence) {
+    Verdict best = batch.verdictIfUnchanged(before, evidence);
+    return best == Verdict.SETTLED
+        ? storage
+            .readOwnership(batch.persistenceId())
+            .thenApply(after -> batch.verdict(before, evidence, after))
+        : completedFuture(best);
   }
 
   private static SettledStream settled(StreamOwnership row, long sequenceNr, boolean complete) {
@@ -234,33 +227,14 @@ public final class SettledReads {
   }
 
   /**
-   * Whether the batch's epoch is neither revoked nor over. Reads the revocations of the writer that
-   * the batch names: of several births, only one can have written the batch.
+   * Ends the stream before rows that are missing or uncommitted. These were never acknowledged,
+   * unless somebody has claimed the stream or deleted from it meanwhile. So the result is complete
+   * only if the stream's row is unchanged.
    */
-  private CompletionStage<Boolean> isStillOwned(
-      String persistenceId, StreamOwnership owner, StoredBatch batch) {
-    long epoch = batch.entry().epoch();
-    return storage
-        .readRevocations(batch.writer(), persistenceId)
-        .thenCompose(
-            revocations ->
-                revocations.stream().anyMatch(r -> r.covers(persistenceId, epoch))
-                    ? completedFuture(false)
-                    : storage
-                        .readOwnership(persistenceId)
-                        .thenApply(
-                            now ->
-                                owner.hasEpoch(epoch)
-                                    && now.filter(n -> n.hasEpoch(epoch)).isPresent()));
-  }
-
-  /**
-   * Whether the stream's row is unchanged. If nobody has claimed the stream or deleted from it,
-   * missing rows were never acknowledged. A check by a transaction changes nothing.
-   */
-  private CompletionStage<Boolean> isSame(String persistenceId, StreamOwnership owner) {
+  private CompletionStage<SettledStream> endAt(
+      String persistenceId, StreamOwnership owner, long sequenceNr) {
     return storage
         .readOwnership(persistenceId)
-        .thenApply(now -> now.filter(owner::isUnchangedIn).isPresent());
+        .thenApply(now -> settled(owner, sequenceNr, now.filter(owner::isUnchangedIn).isPresent()));
   }
 }

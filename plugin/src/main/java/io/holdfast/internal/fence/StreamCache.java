@@ -3,15 +3,14 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -70,22 +69,18 @@ final class StreamCache {
 
   /** Waits for the operations that wait or run now, and returns the streams in doubt after them. */
   CompletionStage<List<String>> awaitDoubts() {
-    Queue<String> inDoubt = new ConcurrentLinkedQueue<>();
-    return CompletableFuture.allOf(
-            pinned().stream()
-                .map(
-                    stream ->
-                        stream.enqueue(
-                            () ->
-                                completedFuture(
-                                    stream.inDoubt && inDoubt.add(stream.persistenceId))))
-                .toArray(CompletableFuture<?>[]::new))
-        .thenApply(idle -> List.copyOf(inDoubt));
+    return Stages.results(pinned(), stream -> stream.enqueue(() -> idIfInDoubt(stream)))
+        .thenApply(ids -> ids.stream().flatMap(Optional::stream).toList());
+  }
+
+  private static CompletionStage<Optional<String>> idIfInDoubt(CachedStream stream) {
+    return completedFuture(
+        stream.isInDoubt() ? Optional.of(stream.persistenceId) : Optional.empty());
   }
 
   /** Whether the writer has ever owned a stream. Exact only while no operation runs. */
   synchronized boolean hasOwnedAny() {
-    return hasReleasedOwned || pinned.values().stream().anyMatch(stream -> stream.epoch > 0);
+    return hasReleasedOwned || pinned.values().stream().anyMatch(stream -> stream.epoch() > 0);
   }
 
   /** The streams with an incomplete deletion. */
@@ -100,7 +95,7 @@ final class StreamCache {
     if (--stream.operations > 0 || stream.mustBeRemembered()) {
       return;
     }
-    hasReleasedOwned |= stream.epoch > 0;
+    hasReleasedOwned |= stream.epoch() > 0;
     pinned.remove(stream.persistenceId);
     if (!stream.isEmpty()) {
       idle.put(stream.persistenceId, stream);

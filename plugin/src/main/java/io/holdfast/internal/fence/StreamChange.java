@@ -53,7 +53,7 @@ final class StreamChange {
    * @param since when the deletion was asked for
    */
   CompletionStage<CachedStream> delete(CachedStream stream, long deleteTo, Moment since) {
-    return deleteTo <= stream.deletedTo
+    return deleteTo <= stream.deletedTo()
         ? erased(stream)
         : run(stream, deleteTo, Optional.empty(), since);
   }
@@ -68,18 +68,18 @@ final class StreamChange {
    */
   CompletionStage<CachedStream> run(
       CachedStream stream, long deleteTo, Optional<String> properties, Moment since) {
-    long to = Math.max(stream.deletedTo, Math.min(deleteTo, stream.highestSequenceNr));
+    long to = Math.max(stream.deletedTo(), Math.min(deleteTo, stream.highestSequenceNr()));
     CompletionStage<CachedStream> recorded =
-        to == stream.deletedTo && properties.isEmpty()
+        to == stream.deletedTo() && properties.isEmpty()
             ? confirmed(stream, since)
             : removeCopies(stream, to)
                 .thenCompose(
                     removed ->
                         record(
                             stream,
-                            stream.highestSequenceNr,
+                            stream.highestSequenceNr(),
                             to,
-                            properties.orElse(stream.properties)));
+                            properties.orElse(stream.content().properties())));
     return recorded.thenCompose(this::erased);
   }
 
@@ -88,16 +88,16 @@ final class StreamChange {
    * is recorded. If that fails, the stream is unchanged.
    */
   private CompletionStage<Void> removeCopies(CachedStream stream, long deleteTo) {
-    return stream.deletedTo == 0 && deleteTo > 0
+    return stream.deletedTo() == 0 && deleteTo > 0
         ? StorageException.withoutEffect(
-            storage.removeCopies(stream.persistenceId, stream.highestSequenceNr))
+            storage.removeCopies(stream.persistenceId, stream.highestSequenceNr()))
         : completedFuture(null);
   }
 
   private CompletionStage<CachedStream> confirmed(CachedStream stream, Moment since) {
-    return stream.epoch == 0
+    return stream.epoch() == 0
         ? completedFuture(stream)
-        : StorageException.withoutEffect(fence.pass(stream, stream.epoch, since))
+        : StorageException.withoutEffect(fence.pass(stream, stream.epoch(), since))
             .thenApply(owned -> stream);
   }
 
@@ -108,19 +108,18 @@ final class StreamChange {
 
   /** Lets a stream that has no events go on after a later sequence number. */
   CompletionStage<CachedStream> skipTo(CachedStream stream, long sequenceNr) {
-    if (stream.highestSequenceNr > stream.deletedTo
-        || stream.highestSequenceNr > sequenceNr
+    if (stream.highestSequenceNr() > stream.deletedTo()
+        || stream.highestSequenceNr() > sequenceNr
         || !stream.isErased()) {
       return failedFuture(
           new StorageException(
               "stream '%s' cannot go on after %s, since it has events up to %s"
-                  .formatted(stream.persistenceId, sequenceNr, stream.highestSequenceNr),
+                  .formatted(stream.persistenceId, sequenceNr, stream.highestSequenceNr()),
               Effect.NONE));
     }
-    return record(stream, sequenceNr, sequenceNr, stream.properties)
+    return record(stream, sequenceNr, sequenceNr, stream.content().properties())
         // There are no rows to delete.
-        .thenApply(
-            skipped -> skipped.become(skipped.epoch, sequenceNr, sequenceNr, skipped.properties));
+        .thenApply(CachedStream::erased);
   }
 
   /**
@@ -132,22 +131,26 @@ final class StreamChange {
     return claimed(stream)
         .thenCompose(
             own -> {
-              stream.inDoubt = true;
-              return storage.recordCheck(stream.persistenceId, transaction, stream.epoch);
+              stream.beginWrite();
+              return storage.recordCheck(stream.persistenceId, transaction, stream.epoch());
             })
         .thenCompose(
             update ->
                 update.wasApplied()
-                    ? decision.get().thenCompose(decided -> settle(stream, update))
+                    ? decision
+                        .get()
+                        .thenCompose(
+                            decided -> endWrite(stream, stream.tenure(), stream.content(), update))
                     : refused(stream, update))
-        .thenApply(settled -> null);
+        .thenApply(ended -> null);
   }
 
   /** Claims a stream that this writer owns by a bid, because conditions see only claims. */
   private CompletionStage<CachedStream> claimed(CachedStream stream) {
-    return stream.epoch > 0 && stream.wonRow == null
+    return stream.tenure().isClaimed()
         ? completedFuture(stream)
-        : record(stream, stream.highestSequenceNr, stream.deletedTo, stream.properties);
+        : record(
+            stream, stream.highestSequenceNr(), stream.deletedTo(), stream.content().properties());
   }
 
   /**
@@ -155,20 +158,20 @@ final class StreamChange {
    */
   private CompletionStage<CachedStream> record(
       CachedStream stream, long highest, long deleteTo, @Nullable String properties) {
-    stream.inDoubt = true;
-    CompletionStage<Long> owned =
-        stream.epoch == 0 ? bidding.create(stream) : completedFuture(stream.epoch);
-    return owned.thenCompose(
-        epoch ->
-            store(stream, epoch, deleteTo, properties)
-                .thenCompose(
-                    update -> {
-                      if (!update.wasApplied()) {
-                        return refused(stream, update);
-                      }
-                      stream.wonRow = null;
-                      return settle(stream.change(epoch, highest, deleteTo, properties), update);
-                    }));
+    stream.beginWrite();
+    StreamContent changed =
+        new StreamContent(highest, deleteTo, stream.content().erasedTo(), properties);
+    return bidding.createIfNew(stream).thenCompose(tenure -> recordAs(tenure, stream, changed));
+  }
+
+  private CompletionStage<CachedStream> recordAs(
+      Tenure tenure, CachedStream stream, StreamContent changed) {
+    return store(stream.persistenceId, tenure, changed.deletedTo(), changed.properties())
+        .thenCompose(
+            update ->
+                update.wasApplied()
+                    ? endWrite(stream, Tenure.byClaim(tenure.epoch()), changed, update)
+                    : refused(stream, update));
   }
 
   /** Another writer has the stream. It may have taken it after an earlier attempt. */
@@ -178,11 +181,13 @@ final class StreamChange {
   }
 
   /** Ends the doubt after an applied write, by a claim if the write was repeated. */
-  private CompletionStage<CachedStream> settle(CachedStream stream, RowUpdate update) {
-    stream.inDoubt = update.wasRepeated();
+  private CompletionStage<CachedStream> endWrite(
+      CachedStream stream, Tenure tenure, StreamContent written, RowUpdate update) {
+    stream.endWrite(tenure, written);
     if (!update.wasRepeated()) {
       return completedFuture(stream);
     }
+    stream.putInDoubt();
     RecoveredStream known = stream.recovered();
     return StorageException.ofUnknownEffect(
         storage
@@ -193,16 +198,8 @@ final class StreamChange {
                     row.claimedEpoch() == known.epoch()
                         ? claim.run(stream, row)
                         : StreamLoader.lost(stream, listener))
-            .thenCompose(
-                claimed -> {
-                  // The claim may have begun again, and taken the stream from another writer.
-                  stream.inDoubt =
-                      stream.replacedEpoch != known.epoch()
-                          || !stream.recovered().hasContentOf(known);
-                  return stream.inDoubt
-                      ? StreamLoader.lost(stream, listener)
-                      : completedFuture(stream);
-                }));
+            // The claim may have begun again, and taken the stream from another writer.
+            .thenCompose(claimed -> StreamLoader.unchanged(claimed, known, listener)));
   }
 
   /**
@@ -210,9 +207,9 @@ final class StreamChange {
    * in the same epoch. No other attempt of that claim can meet its condition afterwards.
    */
   private CompletionStage<RowUpdate> store(
-      CachedStream stream, long epoch, long deleteTo, @Nullable String properties) {
-    String persistenceId = stream.persistenceId;
-    StreamOwnership won = stream.wonRow;
+      String persistenceId, Tenure tenure, long deleteTo, @Nullable String properties) {
+    long epoch = tenure.epoch();
+    StreamOwnership won = tenure.wonRow();
     return won == null
         ? storage.recordChange(persistenceId, deleteTo, properties, epoch)
         : storage
@@ -228,11 +225,11 @@ final class StreamChange {
    * again: by the next change, by {@link Writer#maintain} or by the next claim of the stream.
    */
   CompletionStage<Void> erase(CachedStream stream) {
-    long to = stream.deletedTo;
+    long to = stream.deletedTo();
     return stream.isErased()
         ? completedFuture(null)
         : storage
-            .deleteEvents(stream.persistenceId, stream.erasedTo, to, stream.epoch)
-            .thenAccept(deleted -> stream.erasedTo = to);
+            .deleteEvents(stream.persistenceId, stream.content().erasedTo(), to, stream.epoch())
+            .thenRun(stream::erased);
   }
 }

@@ -91,8 +91,8 @@ final class StreamLoader {
    */
   private CompletionStage<FoundStream> read(CachedStream stream, Optional<StreamOwnership> row) {
     if (row.isEmpty()) {
-      FoundStream absent = asRecovered(stream.becomeNew());
-      stream.known = false; // so that the cache drops it
+      FoundStream absent = asRecovered(stream.foundNew());
+      stream.forget(); // so that the cache drops it
       return completedFuture(absent);
     }
     CompletionStage<Optional<RecoveredStream>> settled =
@@ -112,8 +112,8 @@ final class StreamLoader {
 
   /** Whether a fence read confirms the remembered state. */
   private CompletionStage<Boolean> isStillOwned(CachedStream stream, Moment asked) {
-    return stream.known && stream.epoch > 0 && !mustBeClaimed(stream)
-        ? fence.isOwned(stream, stream.epoch, asked)
+    return stream.isKnown() && stream.epoch() > 0 && !mustBeClaimed(stream)
+        ? fence.isOwned(stream, stream.epoch(), asked)
         : completedFuture(false);
   }
 
@@ -125,7 +125,7 @@ final class StreamLoader {
     if (mustBeClaimed(stream)) {
       return refuse(stream);
     }
-    return stream.known ? completedFuture(stream) : load(stream, false);
+    return stream.isKnown() ? completedFuture(stream) : load(stream, false);
   }
 
   /**
@@ -135,7 +135,7 @@ final class StreamLoader {
    */
   CompletionStage<CachedStream> reloaded(CachedStream stream) {
     return StorageException.withoutEffect(
-        stream.epoch == 0 && !stream.inDoubt ? load(stream, false) : loaded(stream));
+        stream.epoch() == 0 && !stream.isInDoubt() ? load(stream, false) : loaded(stream));
   }
 
   CompletionStage<CachedStream> loadedForWrite(CachedStream stream) {
@@ -143,7 +143,7 @@ final class StreamLoader {
   }
 
   private static boolean mustBeClaimed(CachedStream stream) {
-    return stream.inDoubt || (stream.known && stream.isLost(stream.epoch));
+    return stream.isInDoubt() || (stream.isKnown() && stream.isLost(stream.epoch()));
   }
 
   private CompletionStage<CachedStream> load(CachedStream stream, boolean mayClaim) {
@@ -155,10 +155,10 @@ final class StreamLoader {
   private CompletionStage<CachedStream> load(
       CachedStream stream, Optional<StreamOwnership> row, boolean mayClaim) {
     if (row.isEmpty()) {
-      return completedFuture(stream.becomeNew());
+      return completedFuture(stream.foundNew());
     }
     StreamOwnership current = row.get();
-    if (current.isOwnedBy(id) && !stream.inDoubt && !stream.isLost(current.epoch())) {
+    if (current.isOwnedBy(id) && !stream.isInDoubt() && !stream.isLost(current.epoch())) {
       return goOn(stream, current, mayClaim);
     }
     return mayClaim ? claim.run(stream, current) : follow(stream, current);
@@ -170,7 +170,7 @@ final class StreamLoader {
    */
   private CompletionStage<CachedStream> follow(CachedStream stream, StreamOwnership current) {
     StreamLoader former = predecessor;
-    return former == null || stream.inDoubt || !current.isOwnedBy(former.id)
+    return former == null || stream.isInDoubt() || !current.isOwnedBy(former.id)
         ? refuse(stream)
         : former
             .standing(stream.persistenceId)
@@ -179,7 +179,7 @@ final class StreamLoader {
                     known.epoch() == current.epoch()
                         ? claim
                             .run(stream, current)
-                            .thenCompose(claimed -> unchanged(claimed, known))
+                            .thenCompose(claimed -> unchanged(claimed, known, listener))
                         : refuse(stream));
   }
 
@@ -192,17 +192,21 @@ final class StreamLoader {
         persistenceId, stream -> loaded(stream).thenApply(CachedStream::recovered));
   }
 
-  /** An owner in between may have given answers without changing the stream. */
-  private CompletionStage<CachedStream> unchanged(CachedStream stream, RecoveredStream known) {
-    if (stream.replacedEpoch == known.epoch() && stream.recovered().hasContentOf(known)) {
+  /**
+   * After a claim that the stream's actor must not notice: fails unless the actor's state still
+   * holds.
+   */
+  static CompletionStage<CachedStream> unchanged(
+      CachedStream stream, RecoveredStream known, WriterListener listener) {
+    if (stream.continues(known)) {
       return completedFuture(stream);
     }
-    stream.inDoubt = true;
+    stream.putInDoubt();
     return lost(stream, listener);
   }
 
   private <T> CompletionStage<T> refuse(CachedStream stream) {
-    return stream.inDoubt
+    return stream.isInDoubt()
         ? failedFuture(
             new StorageException(
                 "an earlier request to stream '%s' has an unknown outcome; recover the stream first"
@@ -228,36 +232,30 @@ final class StreamLoader {
    */
   private CompletionStage<CachedStream> goOn(
       CachedStream stream, StreamOwnership current, boolean mayClaim) {
-    String persistenceId = stream.persistenceId;
-    if (stream.known && stream.epoch == current.epoch()) {
+    if (stream.isKnown() && stream.epoch() == current.epoch()) {
       return completedFuture(stream);
     }
     return stream
         .readTail(storage, current)
-        .thenCompose(
-            tail ->
-                storage
-                    .readOwnership(persistenceId)
-                    .thenCompose(
-                        still -> {
-                          if (!still.equals(Optional.of(current))) {
-                            return load(stream, mayClaim);
-                          }
-                          if (tail.hasHeaderlessRows()) {
-                            // The next batch would merge with them in this epoch.
-                            return mayClaim ? claim.run(stream, current) : refuse(stream);
-                          }
-                          return completedFuture(remember(stream, current, tail));
-                        }));
+        .thenCompose(tail -> goOnAfter(tail, stream, current, mayClaim));
   }
 
-  private static CachedStream remember(CachedStream stream, StreamOwnership current, Tail tail) {
-    long settled = Math.max(current.head(), current.deletedTo());
-    long highest = Math.max(tail.sequenceNr(), settled);
-    stream.wonRow = current.isClaimed() ? null : current;
-    // A stream with an incomplete deletion is never forgotten.
-    return stream.isErased()
-        ? stream.become(current.epoch(), highest, current.deletedTo(), current.properties())
-        : stream.change(current.epoch(), highest, current.deletedTo(), current.properties());
+  private CompletionStage<CachedStream> goOnAfter(
+      Tail tail, CachedStream stream, StreamOwnership current, boolean mayClaim) {
+    return storage
+        .readOwnership(stream.persistenceId)
+        .thenCompose(
+            still -> {
+              if (!still.equals(Optional.of(current))) {
+                return load(stream, mayClaim);
+              }
+              if (tail.hasHeaderlessRows()) {
+                // The next batch would merge with them in this epoch.
+                return mayClaim ? claim.run(stream, current) : refuse(stream);
+              }
+              long highest = Math.max(tail.sequenceNr(), current.settledTo());
+              return completedFuture(
+                  stream.foundOwned(Tenure.of(current), StreamContent.of(current, highest)));
+            });
   }
 }

@@ -112,6 +112,11 @@ public record StreamOwnership(
             false);
   }
 
+  /** The sequence number up to which this row alone shows the stream to be settled. */
+  long settledTo() {
+    return Math.max(head, deletedTo);
+  }
+
   /** Whether a conditional write has stored the present owner. */
   public boolean isClaimed() {
     return bids.isEmpty();

@@ -31,7 +31,7 @@ public interface TailReads extends LogReads {
    *
    * @return the batch; empty if some of its rows were missing or incomplete
    */
-  CompletionStage<Optional<StoredBatch>> settleTail(
+  CompletionStage<Optional<StoredBatch>> readWholeTail(
       String persistenceId, Tail tail, long deletedTo);
 
   /**

@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.writerlog.LogProof;
 import io.holdfast.internal.writerlog.LogProof.PreviousOwner;
 import io.holdfast.internal.writerlog.LogRow;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Finds out whether the feed may lack the last batch of a stream. If the feed has that batch, it
@@ -39,25 +41,31 @@ final class UnloggedTails {
     return storage
         .readLastBatches(streams)
         .thenCompose(this::certain)
-        .thenCompose(
-            certain ->
-                certain.isEmpty()
-                    ? completedFuture(streams)
-                    : storage
-                        .withUnloggedBatches(certain)
-                        .thenApply(
-                            unlogged -> {
-                              Map<String, StreamOwnership> rest = new HashMap<>(streams);
-                              rest.keySet()
-                                  .removeIf(id -> certain.contains(id) && !unlogged.contains(id));
-                              return rest;
-                            }))
+        .thenCompose(this::logged)
+        .thenApply(
+            logged -> {
+              Map<String, StreamOwnership> rest = new HashMap<>(streams);
+              rest.keySet().removeAll(logged);
+              return rest;
+            })
         .exceptionally(failure -> streams);
+  }
+
+  private CompletionStage<Set<String>> logged(Set<String> certain) {
+    return certain.isEmpty()
+        ? completedFuture(certain)
+        : storage
+            .withUnloggedBatches(certain)
+            .thenApply(
+                unlogged ->
+                    certain.stream()
+                        .filter(id -> !unlogged.contains(id))
+                        .collect(Collectors.toSet()));
   }
 
   private CompletionStage<Set<String>> certain(List<StoredBatch> batches) {
     Set<String> certain = ConcurrentHashMap.newKeySet();
-    return Parallel.forEach(
+    return Stages.tryEach(
             batches,
             batch ->
                 certainTo(batch.writer())
@@ -75,18 +83,22 @@ final class UnloggedTails {
   CompletionStage<LogProof.Result> proveHead(
       String persistenceId, StreamOwnership row, UUID writer) {
     return readBatch(persistenceId, row.head(), row)
+        .thenApply(head -> head.filter(batch -> batch.writer().equals(writer)))
+        .thenCompose(
+            head -> head.isEmpty() ? completedFuture(head) : unlessFollowed(head.get(), row))
         .thenCompose(
             head ->
-                head.isEmpty() || !head.get().writer().equals(writer)
+                head.isEmpty()
                     ? completedFuture(LogProof.Result.NOTHING)
-                    : storage
-                        .epochAfter(persistenceId, row.head())
-                        .thenCompose(
-                            epoch ->
-                                row.hasEpoch(epoch)
-                                    ? completedFuture(LogProof.Result.NOTHING)
-                                    : new LogProof(storage)
-                                        .search(new PreviousOwner(writer, row.deletedTo()), head)));
+                    : new LogProof(storage)
+                        .search(new PreviousOwner(writer, row.deletedTo()), head));
+  }
+
+  private CompletionStage<Optional<StoredBatch>> unlessFollowed(
+      StoredBatch head, StreamOwnership row) {
+    return storage
+        .epochAfter(head.entry().persistenceId(), row.head())
+        .thenApply(epoch -> row.hasEpoch(epoch) ? Optional.empty() : Optional.of(head));
   }
 
   /**
@@ -99,24 +111,23 @@ final class UnloggedTails {
   CompletionStage<Long> find(String persistenceId, StreamOwnership row) {
     return storage
         .readTail(persistenceId, row.head(), row.deletedTo())
+        .thenCompose(tail -> readLastWhole(persistenceId, tail, row))
         .thenCompose(
-            tail ->
-                readBatch(persistenceId, tail.sequenceNr(), row)
-                    .thenCompose(
-                        last ->
-                            last.isPresent()
-                                ? completedFuture(last)
-                                : readBatch(
-                                    persistenceId,
-                                    Math.max(tail.batchFirstSequenceNr() - 1, row.head()),
-                                    row)))
+            whole -> whole.isEmpty() ? completedFuture(0L) : endIfUnlogged(whole.get(), row));
+  }
+
+  private CompletionStage<Optional<StoredBatch>> readLastWhole(
+      String persistenceId, Tail tail, StreamOwnership row) {
+    long before = Math.max(tail.batchFirstSequenceNr() - 1, row.head());
+    return readBatch(persistenceId, tail.sequenceNr(), row)
         .thenCompose(
-            whole ->
-                whole.isEmpty()
-                    ? completedFuture(0L)
-                    : isUnlogged(whole.get(), row)
-                        .thenApply(
-                            unlogged -> unlogged ? whole.get().entry().lastSequenceNr() : 0L));
+            last ->
+                last.isPresent() ? completedFuture(last) : readBatch(persistenceId, before, row));
+  }
+
+  private CompletionStage<Long> endIfUnlogged(StoredBatch batch, StreamOwnership row) {
+    return isUnlogged(batch, row)
+        .thenApply(unlogged -> unlogged ? batch.entry().lastSequenceNr() : 0L);
   }
 
   private CompletionStage<Optional<StoredBatch>> readBatch(

@@ -3,10 +3,10 @@ package io.holdfast.internal.fence;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.writerlog.CommitLog;
@@ -150,7 +150,7 @@ public final class Writer<R> {
     return cache.inOrder(
         persistenceId,
         stream ->
-            stream.known && !stream.inDoubt
+            stream.isKnown()
                 ? completedFuture(stream.recovered())
                 : sealing.admit(stream, loader::loaded).thenApply(CachedStream::recovered));
   }
@@ -164,7 +164,7 @@ public final class Writer<R> {
     Moment asked = fence.now();
     CachedStream stream = cache.acquire(persistenceId);
     return stream
-        .enqueue(() -> sealing.admit(stream, loader::reloaded).thenApply(s -> s.epoch))
+        .enqueue(() -> sealing.admit(stream, loader::reloaded).thenApply(s -> s.epoch()))
         .thenCompose(epoch -> epoch == 0 ? completedFuture(null) : fence.pass(stream, epoch, asked))
         .whenComplete((result, failure) -> cache.release(stream));
   }
@@ -240,22 +240,23 @@ public final class Writer<R> {
       long sequenceNr,
       UUID transaction,
       Supplier<CompletionStage<Decision>> prepared) {
+    Supplier<CompletionStage<Decision>> decision = () -> decision(transaction, prepared);
     return inOrder(
         persistenceId,
         stream ->
             loader
                 .loaded(stream)
-                .thenCompose(
-                    known ->
-                        known.highestSequenceNr == sequenceNr
-                            ? streamChange.check(
-                                known, transaction, () -> decision(transaction, prepared))
-                            : failedFuture(
-                                new StorageException(
-                                    "stream '%s' stands at %s, but a transaction depends on %s: another actor wrote to this stream; recover it first"
-                                        .formatted(
-                                            persistenceId, known.highestSequenceNr, sequenceNr),
-                                    Effect.NONE))));
+                .thenAccept(known -> requireAt(known, sequenceNr))
+                .thenCompose(unchanged -> streamChange.check(stream, transaction, decision)));
+  }
+
+  private static void requireAt(CachedStream stream, long sequenceNr) {
+    if (stream.highestSequenceNr() != sequenceNr) {
+      throw new StorageException(
+          "stream '%s' stands at %s, but a transaction depends on %s: another actor wrote to this stream; recover it first"
+              .formatted(stream.persistenceId, stream.highestSequenceNr(), sequenceNr),
+          Effect.NONE);
+    }
   }
 
   private CompletionStage<Decision> decision(
@@ -320,15 +321,11 @@ public final class Writer<R> {
         stream ->
             loader
                 .reloaded(stream)
+                .thenCompose(known -> decide.apply(known.recovered()))
                 .thenCompose(
-                    known ->
-                        decide
-                            .apply(known.recovered())
-                            .thenCompose(
-                                change ->
-                                    streamChange.run(
-                                        known, change.deleteTo(), change.properties(), asked)))
-                .thenApply(changed -> stream.recovered()));
+                    change ->
+                        streamChange.run(stream, change.deleteTo(), change.properties(), asked))
+                .thenApply(CachedStream::recovered));
   }
 
   /**
@@ -370,12 +367,12 @@ public final class Writer<R> {
   }
 
   /**
-   * Like {@link #end()}, but the writer is retired only after its doubts are settled.
+   * Like {@link #end()}, but the writer is retired only after its streams in doubt are claimed.
    *
-   * @param settle gets the streams in doubt, when this writer can store no more batches
+   * @param claim gets the streams in doubt, when this writer can store no more batches
    */
-  public CompletionStage<Void> end(Function<List<String>, CompletionStage<Void>> settle) {
-    return log.end(() -> cache.awaitDoubts().thenCompose(settle));
+  public CompletionStage<Void> end(Function<List<String>, CompletionStage<Void>> claim) {
+    return log.end(() -> cache.awaitDoubts().thenCompose(claim));
   }
 
   /**
@@ -451,13 +448,8 @@ public final class Writer<R> {
   }
 
   private CompletionStage<Void> eraseHalfDeleted() {
-    CompletionStage<Void> all = completedFuture(null);
-    for (String persistenceId : cache.halfDeleted()) {
-      all =
-          all.thenCompose(done -> inOrder(persistenceId, streamChange::erase))
-              .exceptionally(later -> null);
-    }
-    return all;
+    return Stages.oneByOne(
+        cache.halfDeleted(), id -> inOrder(id, streamChange::erase).exceptionally(later -> null));
   }
 
   private <T> CompletionStage<T> inOrder(

@@ -65,25 +65,23 @@ public record ActorDeletions(
    */
   public CompletionStage<Void> eraseDeleted(Writer<?> owner, String persistenceId, long millis) {
     return owner
-        .change(
-            persistenceId,
-            stream ->
-                completedFuture(
-                    new Writer.Change(
-                        KeptDeletions.in(stream.properties()).madeBy(millis), Optional.empty())))
+        .change(persistenceId, stream -> deleteDue(stream, millis))
         .thenCompose(erased -> skipLost(owner, persistenceId, erased, millis))
         .thenCompose(
             erased ->
                 StorageException.ofUnknownEffect(
-                    owner.change(
-                        persistenceId,
-                        stream ->
-                            completedFuture(
-                                new Writer.Change(
-                                    0,
-                                    KeptDeletions.in(stream.properties())
-                                        .without(stream.deletedTo()))))))
+                    owner.change(persistenceId, ActorDeletions::forgetErased)))
         .thenAccept(changed -> own.note(persistenceId, changed));
+  }
+
+  private static CompletionStage<Writer.Change> deleteDue(RecoveredStream stream, long millis) {
+    long due = KeptDeletions.in(stream.properties()).madeBy(millis);
+    return completedFuture(new Writer.Change(due, Optional.empty()));
+  }
+
+  private static CompletionStage<Writer.Change> forgetErased(RecoveredStream stream) {
+    KeptDeletions kept = KeptDeletions.in(stream.properties());
+    return completedFuture(new Writer.Change(0, kept.without(stream.deletedTo())));
   }
 
   /**

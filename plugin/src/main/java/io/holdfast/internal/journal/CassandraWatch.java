@@ -4,7 +4,7 @@ package io.holdfast.internal.journal;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.cassandra.session.DiskUsage;
+import io.holdfast.internal.cassandra.session.Failures;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import java.time.Duration;
@@ -83,7 +83,7 @@ public final class CassandraWatch {
             : "The disks of these Cassandra nodes are almost full: "
                 + String.join(", ", fullNodes)
                 + ". "
-                + DiskUsage.REMEDY);
+                + Failures.FULL_DISK_REMEDY);
   }
 
   /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.StoreShutdown;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.fence.Writer;
@@ -8,7 +9,6 @@ import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -162,18 +162,12 @@ public final class CurrentWriter {
     endAgain();
     return use(
         writer ->
-            CompletableFuture.allOf(
-                    all().stream()
-                        .map(one -> one.writer.maintain().toCompletableFuture())
-                        .toArray(CompletableFuture[]::new))
-                .thenCombine(doubts.maintain(writer), (maintained, settled) -> null));
+            Stages.all(all(), one -> one.writer.maintain())
+                .thenCombine(doubts.maintain(writer), (maintained, adopted) -> null));
   }
 
   private CompletionStage<Void> end() {
-    return CompletableFuture.allOf(
-        all().stream()
-            .map(one -> doubts.end(one.writer).toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+    return Stages.all(all(), one -> doubts.end(one.writer));
   }
 
   /**

@@ -11,7 +11,6 @@ import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
-import io.holdfast.internal.fence.Parallel;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.time.Duration;
 import java.time.Instant;
@@ -117,7 +116,7 @@ public final class DeletionExpiry {
     }
 
     CompletionStage<Void> overOwn() {
-      return Parallel.forEach(
+      return Stages.tryEach(
           deletions.own().take(expiredMillis),
           id ->
               storage
@@ -159,7 +158,7 @@ public final class DeletionExpiry {
                     page.stream()
                         .filter(one -> one.owner().filter(this::isOverdue).isPresent())
                         .toList();
-                return Parallel.forEach(overdue, this::erase)
+                return Stages.tryEach(overdue, this::erase)
                     .exceptionally(
                         failed -> {
                           failure = failed;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.session.ReadAhead;
 import io.holdfast.internal.journal.ReplayBackpressure.Replay;
@@ -57,7 +58,7 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
               List<CompletableFuture<PersistentRepr>> events =
                   rows.stream().limit(max).map(mapper::toRepr).toList();
               measurements.add(Quantity.REPLAYED_EVENTS, events.size());
-              return CompletableFuture.allOf(events.toArray(CompletableFuture[]::new))
+              return Stages.all(events)
                   .handle((done, failure) -> readable(events))
                   .thenComposeAsync(
                       readable -> {

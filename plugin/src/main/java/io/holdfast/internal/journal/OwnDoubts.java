@@ -32,9 +32,9 @@ public final class OwnDoubts {
   private final Map<Doubt, Moment> since = new HashMap<>();
 
   /** The writer keeps a stream in doubt until it recovers it, also after an adoption. */
-  private final Set<Doubt> settled = new HashSet<>();
+  private final Set<Doubt> adopted = new HashSet<>();
 
-  private boolean settling;
+  private boolean isAdopting;
 
   /**
    * @param adoptions begins an adoption from the selected writers
@@ -48,45 +48,45 @@ public final class OwnDoubts {
 
   /** Must be called every few seconds, with the current writer. */
   synchronized CompletionStage<Void> maintain(Writer<?> writer) {
-    if (settling) {
+    if (isAdopting) {
       return completedFuture(null);
     }
     Set<Doubt> doubts = writer.doubts();
     since.keySet().retainAll(doubts);
-    settled.retainAll(doubts);
+    adopted.retainAll(doubts);
     Moment now = clocks.now();
     List<Doubt> due =
         doubts.stream()
-            .filter(doubt -> !settled.contains(doubt))
+            .filter(doubt -> !adopted.contains(doubt))
             .filter(
                 doubt ->
                     clocks
                         .remaining(SilentWriters.TIMEOUT, since.computeIfAbsent(doubt, one -> now))
                         .isZero())
             .toList();
-    settling = true;
-    return settle(writer, due.stream().map(Doubt::persistenceId).toList())
+    isAdopting = true;
+    return adopt(writer, due.stream().map(Doubt::persistenceId).toList())
         .whenComplete((done, failure) -> ended(due, failure));
   }
 
   private synchronized void ended(List<Doubt> due, @Nullable Throwable failure) {
-    settling = false;
+    isAdopting = false;
     due.forEach(since::remove);
     if (failure == null) {
-      settled.addAll(due);
+      adopted.addAll(due);
     }
   }
 
   /**
    * Ends and seals a writer. The seal names the doubts, so it need not wait for their claims, which
-   * may outlast a stop. If they cannot be settled, the writer is not retired: it falls silent, and
+   * may outlast a stop. If they cannot be adopted, the writer is not retired: it falls silent, and
    * other nodes {@linkplain StreamSweep sweep} its streams.
    */
   CompletionStage<Void> end(Writer<?> writer) {
-    return writer.end(doubts -> writer.seal().thenCompose(stored -> settle(writer, doubts)));
+    return writer.end(doubts -> writer.seal().thenCompose(stored -> adopt(writer, doubts)));
   }
 
-  private CompletionStage<Void> settle(Writer<?> writer, List<String> persistenceIds) {
+  private CompletionStage<Void> adopt(Writer<?> writer, List<String> persistenceIds) {
     if (!feed || persistenceIds.isEmpty()) {
       return completedFuture(null);
     }

@@ -14,7 +14,6 @@ import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.LogClosing;
-import io.holdfast.internal.fence.Parallel;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.writerlog.Closing;
 import io.holdfast.internal.writerlog.RegisteredWriter;
@@ -175,7 +174,7 @@ public final class StreamSweep {
             .filter(Silence::isLast)
             .flatMap(silence -> writers.entryOf(silence).stream())
             .toList();
-    return Parallel.forEach(
+    return Stages.tryEach(
             last, entry -> storage.with(tables -> tables.writers().recordSwept(entry)))
         .thenCompose(
             done ->
@@ -201,7 +200,7 @@ public final class StreamSweep {
               .thenCompose(open -> open.isEmpty() ? completedFuture(null) : sweep(open, part));
       all[part] = last;
     }
-    return CompletableFuture.allOf(all);
+    return Stages.all(List.of(all));
   }
 
   /**
@@ -209,7 +208,7 @@ public final class StreamSweep {
    */
   private CompletionStage<Set<Silence>> unswept(Set<Silence> due, int part) {
     Set<Silence> open = ConcurrentHashMap.newKeySet();
-    return Parallel.forEach(
+    return Stages.tryEach(
             due.stream().filter(this::lasts).toList(),
             silence -> {
               CompletionStage<Boolean> isSwept =
@@ -232,7 +231,7 @@ public final class StreamSweep {
                 .thenCompose(done -> adoption.finish())
                 .thenCompose(
                     done ->
-                        Parallel.forEach(
+                        Stages.tryEach(
                             open, silence -> tables.commitLog().recordSwept(silence, part))));
   }
 

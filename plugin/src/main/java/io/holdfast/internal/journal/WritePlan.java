@@ -102,8 +102,7 @@ public final class WritePlan {
     }
     return open.isEmpty()
         ? CompletableFuture.completedFuture(new WritePlan(settings, serialized, writes))
-        : CompletableFuture.allOf(open.toArray(CompletableFuture[]::new))
-            .handle((done, failure) -> new WritePlan(settings, serialized, writes));
+        : Stages.all(open).handle((done, failure) -> new WritePlan(settings, serialized, writes));
   }
 
   /** The batches, in the order in which they must be written, one after the other. */

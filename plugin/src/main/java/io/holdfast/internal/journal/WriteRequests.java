@@ -165,6 +165,6 @@ public final class WriteRequests {
       last.add(request.outcome().handle((result, failure) -> null));
       clocks.pause(clocks.remaining(callTimeout, request.began())).thenRun(() -> expire(request));
     }
-    return CompletableFuture.allOf(last.toArray(CompletableFuture[]::new));
+    return Stages.all(last);
   }
 }

@@ -95,7 +95,7 @@ public record EventHandling(
   CompletionStage<?> handle(Turn turn, List<FeedEvent> events, FeedBatchHandler through) {
     return events.size() == 1 || (maxEvents != ONE_BY_ONE && !events.isEmpty())
         ? handleTogether(turn, events, through)
-        : InTurn.each(events, event -> handleTogether(turn, List.of(event), through));
+        : Stages.oneByOne(events, event -> handleTogether(turn, List.of(event), through));
   }
 
   /** A failure quotes no payload of a subject. */
@@ -136,7 +136,7 @@ public record EventHandling(
                       done -> call(() -> handler.handle(event)),
                       earlier.isDone() ? Runnable::run : threads));
     }
-    return CompletableFuture.allOf(streams.values().toArray(CompletableFuture[]::new));
+    return Stages.all(streams.values());
   }
 
   /** Keeps a large batch from starting a thread for each stream. */

@@ -66,7 +66,7 @@ public final class HandlerException extends RuntimeException {
 
   private static boolean isOfLedger(@Nullable Throwable failure) {
     return failure instanceof LedgerStore.OutageException
-        || failure instanceof LedgerStore.UnsettledException;
+        || failure instanceof LedgerStore.EarlierEventParkedException;
   }
 
   /** A failure at events. If one of them has a subject, it has only text of Holdfast's own. */
@@ -97,16 +97,13 @@ public final class HandlerException extends RuntimeException {
         Blame.OUTAGE);
   }
 
-  /**
-   * @param ifGivenUp the reason if the call has timed out or was interrupted
-   */
-  ProgressStore.Commit refusal(Blame ifGivenUp) {
-    return new ProgressStore.Commit.Refused(
-        getCause() instanceof HandlerCalls.GivenUpException ? ifGivenUp : blame, this);
+  /** The blame for this failure, or the given one if the call has timed out or was interrupted. */
+  Blame blameOr(Blame ifGivenUp) {
+    return getCause() instanceof HandlerCalls.GivenUpException ? ifGivenUp : blame;
   }
 
-  Optional<LedgerStore.UnsettledException> unsettled() {
-    return getCause() instanceof LedgerStore.UnsettledException first
+  Optional<LedgerStore.EarlierEventParkedException> earlierParked() {
+    return getCause() instanceof LedgerStore.EarlierEventParkedException first
         ? Optional.of(first)
         : Optional.empty();
   }

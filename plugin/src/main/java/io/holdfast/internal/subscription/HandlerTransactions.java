@@ -9,6 +9,7 @@ import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.LedgerStore.OutageException;
@@ -86,11 +87,13 @@ final class HandlerTransactions {
 
   /** The offset, after the rows of its receipt are removed. */
   CompletionStage<Optional<String>> open(int instance) {
-    return stored(instance).thenCompose(text -> settle(instance, text)).thenApply(Receipt::without);
+    return stored(instance)
+        .thenCompose(text -> clearReceipt(instance, text))
+        .thenApply(Receipt::without);
   }
 
   /** The offset is read again, because a rebuild may have parked the event anew. */
-  private CompletionStage<Optional<String>> settle(int instance, Optional<String> text) {
+  private CompletionStage<Optional<String>> clearReceipt(int instance, Optional<String> text) {
     Receipt receipt = Receipt.in(text).orElse(null);
     if (receipt == null) {
       return completedFuture(text);
@@ -100,7 +103,7 @@ final class HandlerTransactions {
     return rows.ofStream(receipt.stream(), receipt.version(), receipt.version())
         .thenCompose(
             events ->
-                InTurn.each(
+                Stages.oneByOne(
                     events.stream()
                         .filter(
                             row -> receipt.part().isEmpty() || row.part().equals(receipt.part()))
@@ -111,7 +114,7 @@ final class HandlerTransactions {
             now ->
                 now.equals(text)
                     ? rows.removeRows(found).thenApply(removed -> text)
-                    : settle(instance, now));
+                    : clearReceipt(instance, now));
   }
 
   private CompletionStage<Void> inTurn(int instance, Supplier<CompletionStage<Void>> change) {
@@ -163,8 +166,8 @@ final class HandlerTransactions {
                   Receipt.without(last).equals(change.before()) ? last : change.before(),
                   after);
             })
-        .thenCompose(done -> settle(instance, Optional.of(after)))
-        .thenAccept(settled -> {});
+        .thenCompose(done -> clearReceipt(instance, Optional.of(after)))
+        .thenAccept(cleared -> {});
   }
 
   /** A replay on another node changes the receipt, which is no reason to fail. */
@@ -175,9 +178,9 @@ final class HandlerTransactions {
       String after) {
     int instance = change.instance();
     CompletionStage<Void> committed =
-        settle(instance, before)
+        clearReceipt(instance, before)
             .exceptionallyCompose(failure -> failedFuture(outage(failure)))
-            .thenCompose(settled -> transaction.apply(new OffsetChange(instance, before, after)));
+            .thenCompose(cleared -> transaction.apply(new OffsetChange(instance, before, after)));
     if (!handler.allowsOffsetsInReplays()) {
       // Only this instance writes receipts, and its caller reads the offset after a failure.
       return committed;
@@ -248,7 +251,7 @@ final class HandlerTransactions {
   private CompletionStage<Void> whileParked(
       int instance, ParkedEvent event, Function<Optional<String>, CompletionStage<Void>> apply) {
     return stored(instance)
-        .thenCompose(text -> settle(instance, text))
+        .thenCompose(text -> clearReceipt(instance, text))
         .thenCompose(
             text ->
                 local

@@ -5,6 +5,7 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
 import java.util.Collections;
@@ -44,13 +45,15 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
             now -> {
               requireSteady(now, instances);
               ParkedRows rows = local.parked(now);
-              return InTurn.each(
+              return Stages.oneByOne(
                   new TreeMap<>(parked).entrySet(),
-                  stream ->
-                      rows.ofStream(
-                              stream.getKey(), Collections.min(stream.getValue()), Long.MAX_VALUE)
-                          .thenCompose(found -> InTurn.each(found, row -> remove(rows, row))));
+                  stream -> removeFrom(rows, stream.getKey(), Collections.min(stream.getValue())));
             });
+  }
+
+  private CompletionStage<Void> removeFrom(ParkedRows rows, String streamId, long version) {
+    return rows.ofStream(streamId, version, Long.MAX_VALUE)
+        .thenCompose(found -> Stages.oneByOne(found, row -> remove(rows, row)));
   }
 
   @Override

@@ -227,14 +227,14 @@ final class LedgerProgress implements ProgressStore {
   private CompletionStage<Commit> replayAfter(
       HandlerException failure, ParkedEvent event, List<FeedEvent> parts, boolean isRetry) {
     return failure
-        .unsettled()
+        .earlierParked()
         .map(first -> copies.dropIfDiscarded(first.stream(), first.version()))
         .orElse(completedFuture(false))
         .thenCompose(
             isDropped ->
                 isDropped
                     ? replay(event, parts, isRetry)
-                    : completedFuture(failure.refusal(Blame.OUTAGE)));
+                    : completedFuture(Commit.refusedBy(failure, Blame.OUTAGE)));
   }
 
   @Override
@@ -243,30 +243,32 @@ final class LedgerProgress implements ProgressStore {
   }
 
   @Override
-  public CompletionStage<Optional<FeedOffset>> seal(
+  public CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, FeedOffset reported) {
-    return offsets.seal(old, instance, () -> new OffsetText(OffsetText.NONE, Optional.empty()));
+    return offsets.freeze(old, instance, () -> new OffsetText(OffsetText.NONE, Optional.empty()));
   }
 
   @Override
   public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
-    return reads
-        .get()
+    return reads.get().thenCompose(contents -> assignIfStillDue(contents, old, finals));
+  }
+
+  private CompletionStage<Optional<FeedOffset>> assignIfStillDue(
+      LedgerStore.Contents contents, Subscription old, List<FeedOffset> finals) {
+    return local
+        .read()
         .thenCompose(
-            contents ->
-                local
-                    .read()
-                    .thenCompose(
-                        now ->
-                            now.isHandoverOf(old)
-                                ? calls
-                                    .<Object>call(
-                                        Turn.NONE,
-                                        () ->
-                                            ledger.replaceOffsets(
-                                                contents.offsets(), firsts(contents, old, finals)))
-                                    .thenApply(done -> Optional.of(old.beginning()))
-                                : completedFuture(Optional.empty())));
+            now -> {
+              if (!now.isHandoverOf(old)) {
+                return completedFuture(Optional.empty());
+              }
+              return calls
+                  .<Object>call(
+                      Turn.NONE,
+                      () ->
+                          ledger.replaceOffsets(contents.offsets(), firsts(contents, old, finals)))
+                  .thenApply(done -> Optional.of(old.beginning()));
+            });
   }
 
   /** The divided offsets are right only if the ledger still has the final ones, or has these. */

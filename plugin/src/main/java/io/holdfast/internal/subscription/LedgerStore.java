@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each method is one transaction. It is called on a thread of its own, and may block. Offsets
  * are strings that the store only compares. A failure counts against the events of the call, unless
- * it is an {@link OutageException} or an {@link UnsettledException}.
+ * it is an {@link OutageException} or an {@link EarlierEventParkedException}.
  */
 public interface LedgerStore extends TransactionalFeedHandler {
   /**
@@ -46,7 +46,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
   }
 
   /** An event cannot be applied, because an earlier one of its stream is listed as parked. */
-  final class UnsettledException extends RuntimeException {
+  final class EarlierEventParkedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String stream;
@@ -55,7 +55,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
     /**
      * @param version of the stream's first parked event
      */
-    public UnsettledException(String stream, long version) {
+    public EarlierEventParkedException(String stream, long version) {
       super("the database has event %s of stream '%s' as parked".formatted(version, stream));
       this.stream = stream;
       this.version = version;
@@ -152,8 +152,8 @@ public interface LedgerStore extends TransactionalFeedHandler {
 
   /**
    * Replaces the offset, which the batch always has, and applies the events that are above the last
-   * handled version of their streams. Fails with an {@link UnsettledException} if such an event
-   * follows a parked one. An event that is itself the first parked one leaves the list.
+   * handled version of their streams. Fails with an {@link EarlierEventParkedException} if such an
+   * event follows a parked one. An event that is itself the first parked one leaves the list.
    */
   @Override
   CompletionStage<?> handle(FeedBatch batch) throws Exception;

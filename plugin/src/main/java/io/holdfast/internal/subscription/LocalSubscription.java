@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
@@ -49,6 +50,7 @@ public final class LocalSubscription {
   private boolean isClosed;
 
   public LocalSubscription(
+      Function<LocalSubscription, ProgressStore> progress,
       SubscriptionNode node,
       EventConsumer consumer,
       FeedReader feed,
@@ -67,7 +69,7 @@ public final class LocalSubscription {
             consumer.handling().policy().keepsOrder());
     this.definition = new KnownDefinition(consumer, build, first, this::readStored);
     this.retries = new Retries(node);
-    this.progress = ProgressStore.of(this);
+    this.progress = progress.apply(this);
   }
 
   private CompletionStage<Subscription> readStored() {

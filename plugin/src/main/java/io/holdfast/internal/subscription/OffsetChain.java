@@ -126,8 +126,8 @@ final class OffsetChain {
               if (unknown != null) {
                 throw failure.followedBy(HandlerException.of(unknown));
               }
-              return now.equals(change.before()) && failure.unsettled().isEmpty()
-                  ? failure.refusal(Blame.OUTAGE)
+              return now.equals(change.before()) && failure.earlierParked().isEmpty()
+                  ? ProgressStore.Commit.refusedBy(failure, Blame.OUTAGE)
                   : new ProgressStore.Commit.Displaced();
             });
   }

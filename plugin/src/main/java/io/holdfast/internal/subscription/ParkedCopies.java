@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.store.ParkedRows;
@@ -51,13 +52,13 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
         listed.stream()
             .filter(row -> !position.lists(row.streamId(), row.version(), row.version()))
             .toList();
-    return InTurn.each(surplus, row -> rows().rowsOf(row).thenCompose(rows()::removeRows))
+    return Stages.oneByOne(surplus, row -> rows().rowsOf(row).thenCompose(rows()::removeRows))
         .thenCompose(
             removed ->
-                InTurn.each(
+                Stages.oneByOne(
                     position.lacking(listed).entrySet(),
                     stream ->
-                        InTurn.each(
+                        Stages.oneByOne(
                             stream.getValue(),
                             version -> restore(stream.getKey(), version, position.offset()))))
         .thenApply(restored -> Optional.of(position.offset()));
@@ -70,8 +71,8 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
         .thenCompose(
             found -> found.isEmpty() ? dropIfMarked(stream, version) : completedFuture(true))
         .thenCompose(
-            isSettled ->
-                isSettled
+            needsNoRow ->
+                needsNoRow
                     ? completedFuture(null)
                     : rows()
                         .park(

@@ -59,6 +59,11 @@ public interface ProgressStore {
 
   /** The outcome of an attempt to pass events. */
   sealed interface Commit {
+    /** The outcome after a failure of the handler; see {@link HandlerException#blameOr}. */
+    static Commit refusedBy(HandlerException failure, Blame ifGivenUp) {
+      return new Refused(failure.blameOr(ifGivenUp), failure);
+    }
+
     /** The events are passed. */
     record Committed() implements Commit {}
 
@@ -109,19 +114,6 @@ public interface ProgressStore {
 
     /** The mark in the stored offset; empty if only reports have marks. */
     Optional<Mark> erased();
-  }
-
-  /** The store for a subscription's kind of handler. */
-  static ProgressStore of(LocalSubscription local) {
-    return local
-        .handling()
-        .transactional()
-        .<ProgressStore>map(
-            handler ->
-                handler instanceof LedgerStore ledger
-                    ? LedgerProgress.attachedTo(ledger, local)
-                    : new TransactionalProgress(local, handler))
-        .orElseGet(() -> new ReportedProgress(local));
   }
 
   /** Is called once, before the node runs an instance. */
@@ -185,7 +177,7 @@ public interface ProgressStore {
    * @param old the definition that asks for another number of instances
    * @return empty if that handover is over
    */
-  CompletionStage<Optional<FeedOffset>> seal(Subscription old, int instance, FeedOffset reported);
+  CompletionStage<Optional<FeedOffset>> freeze(Subscription old, int instance, FeedOffset reported);
 
   /**
    * Divides the final offsets among the next instances. May be retried.

@@ -100,11 +100,11 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
         (done, failure) ->
             failure == null
                 ? new Commit.Committed()
-                : HandlerException.of(failure).refusal(Blame.EVENT));
+                : Commit.refusedBy(HandlerException.of(failure), Blame.EVENT));
   }
 
   @Override
-  public CompletionStage<Optional<FeedOffset>> seal(
+  public CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, FeedOffset reported) {
     return completedFuture(Optional.of(reported));
   }

@@ -8,6 +8,7 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Polling;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.store.Retirement;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
@@ -66,7 +67,7 @@ record RetiredName(
             () ->
                 confirm()
                     .thenCompose(
-                        marked -> InTurn.together(row.instances(), i -> store.progress(name, i))),
+                        marked -> Stages.results(row.instances(), i -> store.progress(name, i))),
             reports -> reports.stream().flatMap(Optional::stream).noneMatch(this::mayRun));
   }
 
@@ -79,7 +80,7 @@ record RetiredName(
   /** Passes on each row of a parked event or a discard, after a guard for its partition. */
   CompletionStage<Void> eachParked(
       RetiredName guard, Function<ParkedEvent, CompletionStage<?>> action) {
-    return InTurn.each(
+    return Stages.oneByOne(
         IntStream.range(Discards.PARTITION, row.partitions()).boxed().toList(),
         partition ->
             store
@@ -88,7 +89,9 @@ record RetiredName(
                     (List<ParkedEvent> rows) ->
                         rows.isEmpty()
                             ? completedFuture(null)
-                            : guard.confirm().thenCompose(marked -> InTurn.each(rows, action))));
+                            : guard
+                                .confirm()
+                                .thenCompose(marked -> Stages.oneByOne(rows, action))));
   }
 
   /** Removes all rows but the one with the mark. Deleting a partition would hide later rows. */
@@ -100,7 +103,7 @@ record RetiredName(
                 confirm()
                     .thenCompose(
                         marked ->
-                            InTurn.each(
+                            Stages.oneByOne(
                                 owners.entrySet(),
                                 one -> store.removeInstance(name, one.getKey(), one.getValue()))))
         .thenCompose(removed -> eachParked(this, event -> store.removeParked(name, event)));

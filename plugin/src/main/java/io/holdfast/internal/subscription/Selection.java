@@ -241,7 +241,7 @@ public final class Selection {
       return completedFuture(events);
     }
     List<List<Delivery>> sorted = new ArrayList<>();
-    return InTurn.each(
+    return Stages.oneByOne(
             events, event -> sort(event).thenApply(parts -> !parts.isEmpty() && sorted.add(parts)))
         .thenApply(done -> sorted);
   }

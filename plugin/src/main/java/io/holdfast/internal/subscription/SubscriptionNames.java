@@ -17,6 +17,7 @@ import io.holdfast.internal.subscription.store.Retirement.Stage;
 import io.holdfast.internal.subscription.store.SubscriptionStore;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -149,21 +150,20 @@ public record SubscriptionNames(
       return completedFuture(Optional.ofNullable(row.stillRescaling().getMessage()));
     }
     CompletionStage<Optional<String>> inLedger =
-        ledger
-            .map(
-                sql ->
-                    sql.has(from)
-                        .thenCombine(
-                            sql.has(to),
-                            (hasOld, hasNew) ->
-                                hasOld
-                                    ? Optional.of(taken(to)).filter(any -> hasNew)
-                                    : Optional.of(
-                                        "this database has none of its offsets. Name the right one; or, if it has never handled an event, delete it")))
-            .orElse(completedFuture(Optional.empty()));
+        ledger.map(sql -> obstacleIn(sql, from, to)).orElse(completedFuture(Optional.empty()));
     return store
         .find(to)
         .thenCombine(inLedger, (other, sql) -> other.map(any -> taken(to)).or(() -> sql));
+  }
+
+  private CompletionStage<Optional<String>> obstacleIn(LedgerRows sql, String from, String to) {
+    String missing =
+        "this database has none of its offsets. Name the right one; or, if it has never handled an event, delete it";
+    return sql.has(from)
+        .thenCombine(
+            sql.has(to),
+            (hasOld, hasNew) ->
+                hasOld ? Optional.of(taken(to)).filter(any -> hasNew) : Optional.of(missing));
   }
 
   private static String taken(String name) {
@@ -197,30 +197,29 @@ public record SubscriptionNames(
 
   /** The offsets are fenced first, so each event that they have passed has its row by then. */
   private CompletionStage<Void> copy(RetiredName old, RetiredName next) {
+    List<Integer> rows =
+        IntStream.range(0, next.row().instances())
+            .flatMap(instance -> IntStream.of(instance, ErasureReport.rowOf(instance)))
+            .boxed()
+            .toList();
     return store
         .owners(next.name())
         .thenCompose(
             owners ->
-                InTurn.each(
-                    IntStream.range(0, next.row().instances())
-                        .flatMap(instance -> IntStream.of(instance, ErasureReport.rowOf(instance)))
-                        .boxed()
-                        .toList(),
-                    instance ->
-                        store
-                            .take(old.name(), instance, ids.get())
-                            .thenCompose(
-                                last ->
-                                    last.isEmpty()
-                                        ? completedFuture(null)
-                                        : copy(
-                                            next,
-                                            instance,
-                                            Optional.ofNullable(owners.get(instance)),
-                                            last.get()))))
+                Stages.oneByOne(
+                    rows, row -> takeAndCopy(old, next, row, Optional.ofNullable(owners.get(row)))))
         .thenCompose(
             copied ->
                 old.eachParked(next, row -> store.park(next.name(), copyOf(row, old.mark()))));
+  }
+
+  private CompletionStage<?> takeAndCopy(
+      RetiredName old, RetiredName next, int instance, Optional<UUID> owner) {
+    return store
+        .take(old.name(), instance, ids.get())
+        .thenCompose(
+            last ->
+                last.isEmpty() ? completedFuture(null) : copy(next, instance, owner, last.get()));
   }
 
   /** If another owner has come, another caller has stored the same offset. */

@@ -96,6 +96,7 @@ public final class SubscriptionRegistry {
   public LocalSubscription local(
       ActorSystem<?> system, EventConsumer consumer, Subscription stored) {
     return new LocalSubscription(
+        ProgressStores::of,
         node,
         consumer,
         new StreamedFeed(system, consumer.store()),

@@ -191,7 +191,7 @@ record TransactionalProgress(
                 (done, failure) ->
                     failure == null
                         ? new Commit.Committed()
-                        : HandlerException.at(parts, failure).refusal(Blame.OUTAGE));
+                        : Commit.refusedBy(HandlerException.at(parts, failure), Blame.OUTAGE));
   }
 
   @Override
@@ -208,9 +208,9 @@ record TransactionalProgress(
   }
 
   @Override
-  public CompletionStage<Optional<FeedOffset>> seal(
+  public CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, FeedOffset reported) {
-    return seal(
+    return freeze(
         old,
         instance,
         () -> {
@@ -221,7 +221,7 @@ record TransactionalProgress(
   /**
    * @param foreign replaces an offset that is meant for another number of instances
    */
-  CompletionStage<Optional<FeedOffset>> seal(
+  CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, Supplier<OffsetText> foreign) {
     return replace(
             old,

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * batch is acknowledged when it has passed the fence and its log row and all earlier log rows are
  * stored. A later row publishes the outcome of each entry: the next row or, if no other row follows
  * soon, an empty one, a <em>marker</em>. For this reason a row is sent only when all but a few of
- * the rows before it are settled. A row that gets no answer is sent again, unchanged, until it has
+ * the rows before it are decided. A row that gets no answer is sent again, unchanged, until it has
  * one; meanwhile the batches that wait for it fail.
  *
  * <p>A row is limited in its entries, in their bytes and in the rows that must be read before it.
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An {@linkplain #appendEarly early entry} joins a row while the rows of its batch are in
  * flight.
  *
- * <p>When a row is settled, the {@linkplain BatchCopy copies} of its acknowledged batches are sent
+ * <p>When a row is decided, the {@linkplain BatchCopy copies} of its acknowledged batches are sent
  * together with the next row, and share its sync.
  *
  * <p>A claim leaves its results here. The next row, whichever stream it is for, says how far
@@ -86,7 +86,7 @@ public final class CommitLog {
   private final Deque<OpenRow> open = new ArrayDeque<>();
   private final NextRow next = new NextRow();
 
-  /** The copies of settled rows that are not sent yet. */
+  /** The copies of decided rows that are not sent yet. */
   private final List<BatchCopy> copies = new ArrayList<>();
 
   /**
@@ -109,7 +109,7 @@ public final class CommitLog {
   private boolean closed;
 
   /**
-   * Whether a row without an answer is no longer sent again, so that no later row can be settled.
+   * Whether a row without an answer is no longer sent again, so that no later row can be decided.
    */
   private boolean abandoned;
 
@@ -268,7 +268,7 @@ public final class CommitLog {
       }
       overdue.forEach(Pending::fail);
     }
-    settle();
+    closeDecidedRows();
   }
 
   /**
@@ -338,14 +338,14 @@ public final class CommitLog {
       lastOfRow = acknowledged && batch.isRowDecided();
     }
     if (lastOfRow) {
-      settle();
+      closeDecidedRows();
     }
     if (acknowledged) {
       batch.answer.complete(null);
     }
   }
 
-  /** Sends the next row, if there is something to send and not too many rows are unsettled. */
+  /** Sends the next row, if there is something to send and not too many rows are undecided. */
   private void send() {
     OpenRow row;
     synchronized (this) {
@@ -472,7 +472,7 @@ public final class CommitLog {
   }
 
   /**
-   * Ends the log. It accepts no more batches. When all accepted batches are settled and a row has
+   * Ends the log. It accepts no more batches. When all accepted batches are decided and a row has
    * published this, the writer is retired. Fails if a row is left without an answer after {@link
    * #close}, because then nobody knows where the log ends.
    */
@@ -546,7 +546,7 @@ public final class CommitLog {
         }
       }
     }
-    settle();
+    closeDecidedRows();
     failed.forEach(batch -> batch.answer.completeExceptionally(Stages.unwrap(failure)));
   }
 
@@ -576,12 +576,12 @@ public final class CommitLog {
       Duration delay = Duration.ofNanos(Math.max(minVoidDelay.toNanos(), nanos));
       clocks.pause(delay).thenAccept(paused -> withdraw(stored));
     }
-    settle();
+    closeDecidedRows();
     acknowledged.forEach(batch -> batch.answer.complete(null));
   }
 
-  /** Settles the rows in which every batch is decided, and continues with the next ones. */
-  private void settle() {
+  /** Closes the rows in which every batch is decided, and continues with the next ones. */
+  private void closeDecidedRows() {
     synchronized (this) {
       while (!open.isEmpty() && open.element().isDecided()) {
         OpenRow row = open.remove();
@@ -590,7 +590,7 @@ public final class CommitLog {
             copies.add(batch.copy);
           }
         }
-        next.settle(row);
+        next.decide(row);
       }
     }
     send();

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import static io.holdfast.internal.Invariant.WHOLE_FEED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +51,8 @@ final class IssuedBatches {
   }
 
   private void remove(long position) {
+    assert positions.containsKey(position)
+        : WHOLE_FEED.violated("a batch keeps its log position until it ends", this);
     positions.computeIfPresent(position, (at, batches) -> batches == 1 ? null : batches - 1);
   }
 
@@ -72,11 +76,9 @@ final class IssuedBatches {
       recording = true;
       batches = List.copyOf(failed.keySet());
     }
-    CompletionStage<Void> all = completedFuture(null);
-    for (LogEntry batch : batches) {
-      all = all.thenCompose(done -> storage.recordUnlogged(batch)).thenRun(() -> recorded(batch));
-    }
-    return all.whenComplete((done, failure) -> endRecording());
+    return Stages.oneByOne(
+            batches, batch -> storage.recordUnlogged(batch).thenRun(() -> recorded(batch)))
+        .whenComplete((done, failure) -> endRecording());
   }
 
   private synchronized void endRecording() {

@@ -135,17 +135,16 @@ public final class LogProof {
         .thenCompose(
             place ->
                 place.isEmpty()
-                    ? searchBefore(previous, batch, unproved)
+                    ? completedFuture(place)
                     : isAdoptedAt(place.get(), batch)
-                        .thenCompose(
-                            adopted ->
-                                adopted
-                                    ? completedFuture(
-                                        new Result(
-                                            Map.of(
-                                                place.get().writer(), place.get().position() + 1),
-                                            unproved))
-                                    : searchBefore(previous, batch, unproved)));
+                        .thenApply(adopted -> place.filter(any -> adopted)))
+        .thenCompose(
+            place ->
+                place.isEmpty()
+                    ? searchBefore(previous, batch, unproved)
+                    : completedFuture(
+                        new Result(
+                            Map.of(place.get().writer(), place.get().position() + 1), unproved)));
   }
 
   /** Reads the row, because a restored keyspace may have the record without it. */

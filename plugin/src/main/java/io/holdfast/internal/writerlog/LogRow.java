@@ -9,13 +9,13 @@ import java.util.UUID;
 
 /**
  * A row of one writer's log. A row with entries logs batches whose writes had been answered, or
- * were in flight if they have one row. It is <em>final</em> once a later row settles it. A row
+ * were in flight if they have one row. It is <em>final</em> once a later row decides it. A row
  * without entries is final immediately.
  *
  * @param position 1, 2, 3, … without gaps
  * @param entries the batches of one round
- * @param settledTo all rows below this position are settled by this row or by an earlier one
- * @param voided the entries that were not acknowledged, of the rows that this one settles: their
+ * @param settledTo all rows below this position are decided by this row or by an earlier one
+ * @param voided the entries that were not acknowledged, of the rows that this one decides: their
  *     indexes, by the row's position
  * @param after for other writers' logs, the position that a reader must have reached before it
  *     takes this row

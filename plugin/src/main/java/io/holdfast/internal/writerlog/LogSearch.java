@@ -23,7 +23,7 @@ public final class LogSearch {
    */
   private static final int MAX_ROWS = 1_000;
 
-  /** The fewest rows that can show an outcome: one with the entry, and one that settles it. */
+  /** The fewest rows that can show an outcome: one with the entry, and one that decides it. */
   private static final int FIRST_PAGE_ROWS = 2;
 
   /** The further rows that are read to find a successor. */
@@ -34,7 +34,7 @@ public final class LogSearch {
 
   /** The outcome of an entry, as far as the log shows it. */
   public enum Outcome {
-    /** No row settles the entry yet. Its batch may have been acknowledged. */
+    /** No row decides the entry yet. Its batch may have been acknowledged. */
     OPEN,
     VOID,
     ACKNOWLEDGED

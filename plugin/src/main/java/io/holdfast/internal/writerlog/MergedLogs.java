@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import static io.holdfast.internal.Invariant.TRUE_ANSWERS;
+import static io.holdfast.internal.Invariant.WHOLE_FEED;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayDeque;
@@ -23,8 +25,8 @@ import java.util.function.Predicate;
  *
  * <p>The rows of each log are taken in the order of their positions. A row is taken when it is
  * final and the reader has come as far in other logs as the row requires. Its void entries are left
- * out. If the last row of a log stays last, {@link #unsettled} returns it, so that it can be
- * settled by other means. Of several rows that may be taken, the one that was logged first by its
+ * out. If the last row of a log stays last, {@link #undecided} returns it, so that it can be
+ * decided by other means. Of several rows that may be taken, the one that was logged first by its
  * writer's clock is taken. This affects order only, not correctness. Not thread-safe.
  */
 public final class MergedLogs {
@@ -172,6 +174,9 @@ public final class MergedLogs {
 
   private Taken take(UUID writer, Log log) {
     LogRow row = log.rows.remove();
+    assert log.isFinal(row) : TRUE_ANSWERS.violated("a reader takes only final rows", row);
+    assert row.position() == log.position && isBehind(row)
+        : WHOLE_FEED.violated("a reader takes a row after all that precede it", row);
     log.position++;
     Set<Integer> voided = requireNonNull(log.voided.getOrDefault(row.position(), Set.of()));
     log.voided.remove(row.position());
@@ -183,7 +188,7 @@ public final class MergedLogs {
    *
    * @return empty if the row must wait for other logs in any case
    */
-  public Optional<LogRow> unsettled(UUID writer) {
+  public Optional<LogRow> undecided(UUID writer) {
     LogRow row = log(writer).rows.peek();
     return row == null
             || row.position() >= log(writer).end
@@ -194,11 +199,11 @@ public final class MergedLogs {
   }
 
   /**
-   * Takes the row that {@link #unsettled} returned.
+   * Takes the row that {@link #undecided} returned.
    *
    * @param voided the indexes of the row's entries that are not history and never will be
    */
-  public Taken settle(UUID writer, Set<Integer> voided) {
+  public Taken decide(UUID writer, Set<Integer> voided) {
     Log log = log(writer);
     LogRow row = log.rows.element();
     log.settledTo = Math.max(log.settledTo, row.position() + 1);

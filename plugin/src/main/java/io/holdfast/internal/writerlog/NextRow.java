@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import static io.holdfast.internal.Invariant.WHOLE_FEED;
+
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
@@ -22,7 +24,7 @@ final class NextRow {
   private final Map<Long, Set<Integer>> voided = new TreeMap<>();
   private long position = LogRow.FIRST_POSITION;
 
-  /** The position after the last settled row that has entries. */
+  /** The position after the last decided row that has entries. */
   private long settledTo = LogRow.FIRST_POSITION;
 
   /** The value of {@code settledTo} in the last row that was made. */
@@ -50,7 +52,10 @@ final class NextRow {
   }
 
   /** Notes the outcome of the earliest open row. */
-  void settle(OpenRow open) {
+  void decide(OpenRow open) {
+    assert open.isDecided() && open.row.position() >= settledTo
+        : WHOLE_FEED.violated(
+            "rows become final in order, when all their batches are decided", this);
     if (!open.row.entries().isEmpty()) {
       settledTo = open.row.position() + 1;
     }
@@ -66,6 +71,10 @@ final class NextRow {
 
   /** Makes the row, and moves on to the next position. */
   LogRow make(List<LogEntry> batches, boolean adopts, long deletableTo, Instant now) {
+    assert batches.isEmpty() || namesAllDependencies()
+        : WHOLE_FEED.violated("a row with batches names all logs that precede them", this);
+    assert deletableTo <= position
+        : WHOLE_FEED.violated("a row lets only earlier rows be deleted", this);
     loggedAt = now.isBefore(loggedAt) ? loggedAt : now;
     LogRow row =
         new LogRow(

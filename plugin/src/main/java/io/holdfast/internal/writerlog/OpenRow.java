@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A row that was made and is not settled yet. Guarded by its {@link CommitLog}. */
+/** A row that was made and is not decided yet. Guarded by its {@link CommitLog}. */
 final class OpenRow {
   LogRow row;
   final Moment made;

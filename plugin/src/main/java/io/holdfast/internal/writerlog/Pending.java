@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import static io.holdfast.internal.Invariant.NOTHING_LOST;
+import static io.holdfast.internal.Invariant.WHOLE_FEED;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,9 @@ final class Pending {
     if (decided || !fencePassed || row == null || !row.stands) {
       return false;
     }
+    assert !awaitsRows : NOTHING_LOST.violated("the fence read follows the rows of a batch", row);
+    assert row.stored && row.undecided > 0
+        : WHOLE_FEED.violated("an acknowledged batch has a stored, open row", row);
     decided = true;
     row.undecided--;
     return true;

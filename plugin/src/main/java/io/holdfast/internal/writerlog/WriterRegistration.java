@@ -212,18 +212,11 @@ final class WriterRegistration {
   private CompletionStage<Void> retireDead() {
     WriterListReader list = new WriterListReader(storage);
     return list.read()
+        .thenApply(read -> list.known().living().stream().filter(this::isDead).toList())
         .thenCompose(
-            read -> {
-              CompletionStage<Void> all = completedFuture(null);
-              for (RegisteredWriter other : list.known().living()) {
-                if (isDead(other)) {
-                  all =
-                      all.thenCompose(
-                          done -> new WriterList(storage).end(other, clocks.wall().instant()));
-                }
-              }
-              return all;
-            });
+            dead ->
+                Stages.oneByOne(
+                    dead, other -> new WriterList(storage).end(other, clocks.wall().instant())));
   }
 
   private boolean isDead(RegisteredWriter other) {

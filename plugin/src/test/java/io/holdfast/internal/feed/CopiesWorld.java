@@ -437,7 +437,7 @@ final class CopiesWorld {
                 .orElse(0L);
         case "readTail" ->
             events.isEmpty() ? Tail.NONE : new Tail(events.lastKey(), events.lastKey());
-        case "settleTail" -> Optional.ofNullable(events.get(((Tail) a[1]).sequenceNr()));
+        case "readWholeTail" -> Optional.ofNullable(events.get(((Tail) a[1]).sequenceNr()));
         case "readBatch" -> Optional.ofNullable(events.get((long) a[1]));
         case "firstUndeleted" ->
             events.isEmpty() || events.firstKey() > (long) a[1] ? 0L : events.firstKey();

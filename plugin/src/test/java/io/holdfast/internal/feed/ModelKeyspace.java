@@ -173,7 +173,8 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
   }
 
   @Override
-  public CompletionStage<Optional<StoredBatch>> settleTail(String id, Tail tail, long deletedTo) {
+  public CompletionStage<Optional<StoredBatch>> readWholeTail(
+      String id, Tail tail, long deletedTo) {
     return readBatch(id, tail.sequenceNr())
         .thenApply(
             found ->
@@ -183,7 +184,7 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
 
   @Override
   public CompletionStage<Optional<StoredBatch>> readRemains(String id, Tail tail) {
-    return settleTail(id, tail, 0);
+    return readWholeTail(id, tail, 0);
   }
 
   @Override

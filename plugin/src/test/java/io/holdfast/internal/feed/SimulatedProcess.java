@@ -20,7 +20,7 @@ final class SimulatedProcess {
   interface Connection extends FenceStorage<String>, LogPages {}
 
   private static final Set<String> OTHER_READS =
-      Set.of("contains", "settleTail", "epochAfter", "isUnlogged", "firstUndeleted");
+      Set.of("contains", "readWholeTail", "epochAfter", "isUnlogged", "firstUndeleted");
 
   final Clocks clocks;
   final Connection storage;

@@ -2,9 +2,12 @@
 package io.holdfast.internal.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.test.ViolatedInvariants;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -60,12 +63,30 @@ class CachedStreamTest {
 
   @Test
   void aNewStreamIsNotLost() {
-    stream.becomeNew();
-    assertThat(stream.isLost(stream.epoch)).isFalse();
-    stream.become(5, 1, 0, null);
+    stream.foundNew();
+    assertThat(stream.isLost(stream.epoch())).isFalse();
+    stream.foundOwned(Tenure.byClaim(5), StreamContent.EMPTY.withHighest(1));
     assertThat(stream.isLost(5)).isFalse();
     stream.lose(5);
     assertThat(stream.isLost(5)).isTrue();
     assertThat(stream.isLost(7)).isFalse();
+  }
+
+  @Test
+  void aStreamInDoubtAcceptsNoWriteBeforeItHasANewEpoch() {
+    StreamOwnership row = new StreamOwnership(new UUID(0, 1), 5, 2, 0, null);
+    StreamContent content = StreamContent.of(row, 3);
+    stream.foundOwned(Tenure.of(row), content).beginWrite();
+    stream.forget();
+
+    assertThatThrownBy(stream::beginWrite).hasMessageContaining("ONE_OWNER");
+    assertThatThrownBy(() -> stream.foundOwned(Tenure.of(row), content))
+        .hasMessageContaining("ONE_OWNER");
+    assertThatThrownBy(() -> stream.beginTakeover(row, 5, 3)).hasMessageContaining("NO_LEFTOVERS");
+    assertThatThrownBy(() -> stream.beginTakeover(row, 6, 1)).hasMessageContaining("NOTHING_LOST");
+    assertThat(ViolatedInvariants.take()).hasSize(4);
+
+    stream.beginTakeover(row, 6, 3);
+    assertThat(stream.endTakeover(Tenure.byClaim(6), content).isKnown()).isTrue();
   }
 }

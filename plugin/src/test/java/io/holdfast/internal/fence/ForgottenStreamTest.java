@@ -35,7 +35,7 @@ class ForgottenStreamTest {
         yield completedFuture(new Tail(3, 4));
       }
       // Not all of the batch is there.
-      case "settleTail", "readRemains", "readSeal" -> completedFuture(Optional.empty());
+      case "readWholeTail", "readRemains", "readSeal" -> completedFuture(Optional.empty());
       case "epochAfter" -> completedFuture(8L);
       case "takeOwnership" -> {
         ownership = new StreamOwnership(WRITER, 9, 2, 0, null);
@@ -64,7 +64,7 @@ class ForgottenStreamTest {
   @Test
   void claimsWhatAnotherWriterHasTakenWhileItsEndWasRead() {
     assertThat(writer.recover("s").toCompletableFuture().join().highestSequenceNr()).isEqualTo(2);
-    assertThat(requests).contains("settleTail", "takeOwnership");
+    assertThat(requests).contains("readWholeTail", "takeOwnership");
   }
 
   @Test

@@ -253,7 +253,7 @@ final class ModelActor {
 
   private boolean knowsNothing() {
     CachedStream stream = writer.cache().find(World.STREAM);
-    return !asking && (stream == null || (stream.epoch == 0 && !stream.inDoubt));
+    return !asking && (stream == null || (stream.epoch() == 0 && !stream.isInDoubt()));
   }
 
   /**
@@ -268,10 +268,10 @@ final class ModelActor {
         .inOrder(
             World.STREAM,
             stream -> {
-              stream.inDoubt = true;
+              stream.putInDoubt();
               return bidding
-                  .create(stream)
-                  .thenApply(won -> stream.become(won, 0, 0, null).recovered());
+                  .createIfNew(stream)
+                  .thenApply(won -> stream.endWrite(won, StreamContent.EMPTY).recovered());
             })
         .exceptionallyCompose(
             failure -> {
@@ -348,7 +348,7 @@ final class ModelActor {
   private long epochOf(Writer<String> owner) {
     CachedStream stream = owner.cache().find(World.STREAM);
     if (stream != null) {
-      return stream.epoch;
+      return stream.epoch();
     }
     StreamOwnership row = world.storage.ownership();
     return row != null && row.isOwnedBy(owner.id()) ? row.epoch() : 0;
@@ -392,8 +392,12 @@ final class ModelActor {
     world.requestDeletion(history.size() + 1L);
     CachedStream stream = writer.cache().find(World.STREAM);
     if (fault == Fault.SKIP_OVER_EVENTS && stream != null) {
-      stream.deletedTo = stream.highestSequenceNr;
-      stream.erasedTo = stream.highestSequenceNr;
+      long highest = stream.highestSequenceNr();
+      if (stream.isKnown()) {
+        stream
+            .foundOwned(stream.tenure(), new StreamContent(highest, highest, highest, null))
+            .erased();
+      }
     }
     write(List.of(ModelEvents.FILLER), 1);
   }
@@ -479,7 +483,7 @@ final class ModelActor {
             CachedStream stream = writing.cache().find(World.STREAM);
             boolean aborted = world.storage.decision(transaction) == Decision.ABORT;
             if (fault == Fault.EPOCH_KEPT_AFTER_ABORT && aborted && stream != null) {
-              stream.inDoubt = false;
+              dropDoubt(stream);
             }
             stop();
           }
@@ -559,15 +563,21 @@ final class ModelActor {
   private void skipDeletionIfPlanted() {
     CachedStream stream = writer.cache().find(World.STREAM);
     if (fault == Fault.REPEATED_DELETION_SKIPPED && stream != null) {
-      stream.erasedTo = stream.deletedTo;
+      stream.erased();
+    }
+  }
+
+  private static void dropDoubt(CachedStream stream) {
+    if (stream.isInDoubt()) {
+      stream.endWrite(stream.tenure(), stream.content());
     }
   }
 
   private void keepEpochIfPlanted(Writer<String> writing) {
     CachedStream stream = writing.cache().find(World.STREAM);
     if (fault == Fault.EPOCH_KEPT_IN_DOUBT && stream != null) {
-      stream.inDoubt = false;
-      stream.known = false;
+      dropDoubt(stream);
+      stream.forget();
     }
   }
 
@@ -603,7 +613,7 @@ final class ModelActor {
   private void cleanUpDuringBatch() {
     CachedStream stream = writer.cache().find(World.STREAM);
     if (fault == Fault.REVOCATION_REMOVED_DURING_BATCH && stream != null) {
-      stream.writingEpoch = Long.MAX_VALUE;
+      stream.endBatch();
     }
     view.immediate = true;
     writer.fence().isOwned(new CachedStream("other"), 1, writer.fence().now());

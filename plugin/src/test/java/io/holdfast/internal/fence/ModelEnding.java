@@ -43,7 +43,10 @@ final class ModelEnding {
     step = Step.ENDING_LOG;
     // A writer that has never owned a stream stores no seal, which would hide its doubts from the
     // search.
-    writer.cache().release(writer.cache().acquire("other").become(1, 0, 0, null));
+    writer
+        .cache()
+        .release(
+            writer.cache().acquire("other").foundOwned(Tenure.byClaim(1), StreamContent.EMPTY));
     writer.end().thenCompose(ended -> seal()).whenComplete((stored, failure) -> step = Step.OVER);
   }
 
@@ -70,7 +73,7 @@ final class ModelEnding {
   void describe(StringBuilder state) {
     if (step != Step.OVER) {
       CachedStream stream = writer.cache().find(World.STREAM);
-      state.append(step).append(stream != null && stream.inDoubt);
+      state.append(step).append(stream != null && stream.isInDoubt());
     }
   }
 }

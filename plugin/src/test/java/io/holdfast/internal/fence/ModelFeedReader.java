@@ -267,10 +267,10 @@ final class ModelFeedReader {
       if (taken.isPresent()) {
         return taken.get();
       }
-      Optional<LogRow> unsettled = merged.unsettled(writer);
+      Optional<LogRow> unsettled = merged.undecided(writer);
       return unsettled
           .flatMap(row -> settled.computeIfAbsent(row, last -> settle(writer, last)))
-          .map(voided -> merged.settle(writer, voided))
+          .map(voided -> merged.decide(writer, voided))
           .orElse(null);
     }
 

@@ -112,11 +112,11 @@ final class ModelReader {
                       fault == Fault.READER_TRUSTS_LATE_ROWS
                           ? currentEpoch()
                           : sound.epochAfter(World.STREAM, (long) arguments[1]);
-                  case "settleTail" ->
+                  case "readWholeTail" ->
                       fault == Fault.READER_TAKES_TAIL_FOR_WHOLE
                           ? lastBatch()
                           : sound
-                              .settleTail(World.STREAM, (Tail) arguments[1], (long) arguments[2])
+                              .readWholeTail(World.STREAM, (Tail) arguments[1], (long) arguments[2])
                               .thenApply(batch -> batch.map(this::ownersIfPlanted));
                   default -> method.invoke(sound, arguments);
                 });

@@ -47,7 +47,7 @@ record ModelScanner(ModelStorage.View view, FenceStorage<?> storage, Fault fault
       all.add(new Row(all.size() + 1, 0, ModelStorage.DELETED, 0, 0, before.owner(), 0, null));
     }
     all.addAll(rows);
-    return ScannedStreams.settle(
+    return ScannedStreams.findSettled(
             List.of(new ScannedStreams.Scan(World.STREAM, before, scanned, true)), this)
         .thenApply(settled -> new Found(settled.get(0), all));
   }

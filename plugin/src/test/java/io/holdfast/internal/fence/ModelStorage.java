@@ -1535,7 +1535,7 @@ final class ModelStorage {
     }
 
     @Override
-    public CompletionStage<Optional<StoredBatch>> settleTail(
+    public CompletionStage<Optional<StoredBatch>> readWholeTail(
         String persistenceId, Tail tail, long deletedTo) {
       if (fault == Fault.LATE_BATCH_TAKEN_FOR_DAMAGED && suspecting) {
         return completedFuture(Optional.empty());

@@ -83,8 +83,11 @@ class RevocationInboxTest {
   }
 
   private void letAStreamBeInDoubt() {
-    CachedStream stream = cache.acquire("s").become(CREATOR.epoch(), 1, 0, null);
-    stream.inDoubt = true;
+    CachedStream stream =
+        cache
+            .acquire("s")
+            .foundOwned(Tenure.byClaim(CREATOR.epoch()), StreamContent.EMPTY.withHighest(1));
+    stream.putInDoubt();
     cache.release(stream);
   }
 

@@ -9,7 +9,7 @@ class StreamCacheTest {
   private final StreamCache cache = new StreamCache(2);
 
   private CachedStream use(String persistenceId) {
-    CachedStream stream = cache.acquire(persistenceId).becomeNew();
+    CachedStream stream = cache.acquire(persistenceId).foundNew();
     cache.release(stream);
     return stream;
   }
@@ -63,11 +63,11 @@ class StreamCacheTest {
   void keepsStreamsInDoubtWhateverTheBound() {
     StreamCache forgetful = new StreamCache(0);
     CachedStream doubtful = forgetful.acquire("a");
-    doubtful.inDoubt = true;
+    doubtful.putInDoubt();
     forgetful.release(doubtful);
     assertThat(forgetful.acquire("a")).isSameAs(doubtful);
 
-    doubtful.become(1, 2, 0, null);
+    doubtful.endTakeover(Tenure.byClaim(1), StreamContent.EMPTY.withHighest(2));
     forgetful.release(doubtful);
     assertThat(forgetful.acquire("a")).isNotSameAs(doubtful);
   }

@@ -45,6 +45,8 @@ final class StreamPages {
   private final int limit;
   private int events;
   private long bytes;
+
+  /** The version that follows the last event sent, in the direction of the read. */
   private long next;
 
   /** Whether the response ends before its events do. */
@@ -129,25 +131,39 @@ final class StreamPages {
   }
 
   private ByteString end() {
-    boolean isSearched = !range.query().isAll() && !isCut && events < limit;
-    // Upcasters may turn one event into several or none. With maxAge, some versions may be missing.
-    boolean isRead = range.query().isAll() && !isCut && stream.metadata().maxAge().isEmpty();
-    if (isSearched) {
-      next = range.reverse() ? part.fromVersion() - 1 : part.toVersion() + 1;
-    } else if (isRead) {
-      next =
-          range.reverse()
-              ? Math.min(next, range.toVersion() - limit)
-              : Math.max(next, range.fromVersion() + limit);
-    }
-    boolean hasMore = next >= range.fromVersion() && next <= range.toVersion();
-    OptionalLong continueFrom =
-        hasMore && (isCut || isRead || isSearched || events >= limit)
-            ? OptionalLong.of(next)
-            : OptionalLong.empty();
+    OptionalLong from = continueFrom();
     return ByteString.fromString(
         "],\"continueFrom\":%s}"
-            .formatted(
-                continueFrom.isPresent() ? Long.toString(continueFrom.getAsLong()) : "null"));
+            .formatted(from.isPresent() ? Long.toString(from.getAsLong()) : "null"));
+  }
+
+  /** The version at which the next request must begin; empty if the range has no more events. */
+  private OptionalLong continueFrom() {
+    if (isCut) {
+      return ifInRange(next);
+    }
+    boolean isFiltered = !range.query().isAll();
+    if (!isFiltered && stream.metadata().maxAge().isEmpty()) {
+      // The limit has counted stored events. Upcasters may have dropped the last ones: with a limit
+      // of 10
+      // from version 1, the next request begins at 11, even if the last event sent has version 8.
+      return ifInRange(
+          range.reverse()
+              ? Math.min(next, range.toVersion() - limit)
+              : Math.max(next, range.fromVersion() + limit));
+    }
+    if (events >= limit) {
+      return ifInRange(next);
+    }
+    // The read has reached the end of its part. Without a filter, that part was the whole range.
+    return isFiltered
+        ? ifInRange(range.reverse() ? part.fromVersion() - 1 : part.toVersion() + 1)
+        : OptionalLong.empty();
+  }
+
+  private OptionalLong ifInRange(long version) {
+    return version >= range.fromVersion() && version <= range.toVersion()
+        ? OptionalLong.of(version)
+        : OptionalLong.empty();
   }
 }

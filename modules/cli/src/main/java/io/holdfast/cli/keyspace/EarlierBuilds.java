@@ -15,6 +15,7 @@ import io.holdfast.internal.cassandra.schema.NodesTable.NodeRow;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.session.Failures;
+import io.holdfast.internal.cassandra.session.NodeQuery;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -71,9 +72,7 @@ public final class EarlierBuilds implements AutoCloseable {
       }
     }
     if (members.isEmpty() && !version.showsIdleNodes()) {
-      try (EveryServer servers = EveryServer.connect(keyspace)) {
-        found.addAll(otherClients(servers));
-      }
+      found.addAll(otherClients());
     }
     nodes.forEach(node -> members.remove(node.address()));
     members.forEach(
@@ -86,8 +85,8 @@ public final class EarlierBuilds implements AutoCloseable {
     if (version.recordsNodes()) {
       return Optional.empty();
     }
-    try (EveryServer servers = EveryServer.connect(keyspace)) {
-      return !otherClients(servers).isEmpty() && new FormerProbe(keyspace, servers).isSent()
+    try {
+      return !otherClients().isEmpty() && new FormerProbe(keyspace).isSent()
           ? Optional.of(
               "an idle node of an earlier build, outside the cluster, reads this keyspace")
           : Optional.empty();
@@ -101,21 +100,22 @@ public final class EarlierBuilds implements AutoCloseable {
     }
   }
 
-  private List<String> otherClients(EveryServer servers) {
-    Set<String> known = new HashSet<>(List.of(NodesTable.clientIdOf(session), servers.clientId()));
+  private List<String> otherClients() {
+    Set<String> known = new HashSet<>(List.of(NodesTable.clientIdOf(session)));
     scan(NodesTable.SCAN).forEach(row -> known.add(NodesTable.node(row).clientId()));
     List<String> others = new ArrayList<>();
     try {
-      for (Row row : servers.read("SELECT address, client_options FROM system_views.clients")) {
+      for (NodeQuery.Cells row :
+          keyspace.askEachServer("SELECT address, client_options FROM system_views.clients")) {
         Map<String, String> options =
-            requireNonNull(
-                row.getMap("client_options", String.class, String.class), "client_options");
+            requireNonNull(row.maps().apply("client_options"), "client_options");
         if (options.getOrDefault("DRIVER_NAME", "").contains("Java")
             && !known.contains(options.get(NodesTable.CLIENT_ID))) {
           others.add(
               "a Java program at %s is connected to Cassandra, and has recorded no version"
                   .formatted(
-                      requireNonNull(row.getInetAddress("address"), "address").getHostAddress()));
+                      requireNonNull(row.addresses().apply("address"), "address")
+                          .getHostAddress()));
         }
       }
     } catch (DriverException e) {

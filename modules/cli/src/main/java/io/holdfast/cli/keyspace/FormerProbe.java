@@ -13,7 +13,7 @@ import java.util.List;
  * is the only trace of such a node while it is idle: if Cassandra forgets the prepared statement,
  * the node prepares it again. Methods block, and throw the driver's exceptions.
  */
-record FormerProbe(KeyspaceSession keyspace, EveryServer servers) {
+record FormerProbe(KeyspaceSession keyspace) {
   private static final Duration WATCH = Duration.ofSeconds(40);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -34,8 +34,8 @@ record FormerProbe(KeyspaceSession keyspace, EveryServer servers) {
 
   private boolean isPrepared() {
     String text = "SELECT value, now() FROM %s.settings WHERE name = ?".formatted(name());
-    return servers.read("SELECT query_string FROM system.prepared_statements").stream()
-        .anyMatch(row -> text.equals(row.getString(0)));
+    return keyspace.askEachServer("SELECT query_string FROM system.prepared_statements").stream()
+        .anyMatch(row -> text.equals(row.string("query_string")));
   }
 
   /** Cassandra forgets the statements of a table when this option changes. */

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.keyspace;
 
+import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.internal.core.config.typesafe.DefaultDriverConfigLoader;
 import com.typesafe.config.Config;
@@ -18,10 +22,16 @@ import io.holdfast.internal.cassandra.session.ContactPoints;
 import io.holdfast.internal.cassandra.session.DriverCheck;
 import io.holdfast.internal.cassandra.session.DriverDefaults;
 import io.holdfast.internal.cassandra.session.Failures;
+import io.holdfast.internal.cassandra.session.NodeQuery;
 import io.holdfast.internal.cassandra.session.SetupRequests;
 import io.holdfast.internal.cassandra.table.Statements;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
 /**
  * The connection of a {@link KeyspaceReader}. Like a node, it refuses to read a quorum that is not
@@ -107,5 +117,39 @@ record KeyspaceSession(
         "read the settings of keyspace '%s'".formatted(settings.keyspace()),
         failure,
         Failures.Sent.PLAIN);
+  }
+
+  /**
+   * The rows that Cassandra nodes have in a table of their own. It asks each node that a node of
+   * the store can be connected to: those of its data centre, or with {@code consistency = quorum}
+   * those of all.
+   *
+   * @throws DriverException if one of them does not answer
+   */
+  List<NodeQuery.Cells> askEachServer(String query) {
+    Optional<String> datacenter = new DriverCheck(session(), settings()).run();
+    String profile = settings().driverProfile();
+    SimpleStatement select = SimpleStatement.newInstance(query).setExecutionProfileName(profile);
+    Duration timeout =
+        session()
+            .getContext()
+            .getConfig()
+            .getProfile(profile)
+            .getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
+    List<NodeQuery.Cells> rows = new ArrayList<>();
+    for (Node server : session().getMetadata().getNodes().values()) {
+      if (datacenter.isEmpty() || datacenter.get().equals(server.getDatacenter())) {
+        try {
+          rows.addAll(
+              NodeQuery.ask(session(), server, select, timeout).toCompletableFuture().join());
+        } catch (CompletionException e) {
+          Throwable cause = Stages.unwrap(e);
+          throw cause instanceof DriverException known
+              ? known
+              : AllNodesFailedException.fromErrors(List.of(Map.entry(server, cause)));
+        }
+      }
+    }
+    return rows;
   }
 }

@@ -34,9 +34,9 @@ record TableTailReads(Tables tables) implements TailReads {
   }
 
   @Override
-  public CompletionStage<Optional<StoredBatch>> settleTail(
+  public CompletionStage<Optional<StoredBatch>> readWholeTail(
       String persistenceId, Tail tail, long deletedTo) {
-    return tables.events().batches().settleTail(persistenceId, tail, deletedTo);
+    return tables.events().batches().readWholeTail(persistenceId, tail, deletedTo);
   }
 
   @Override

@@ -90,8 +90,8 @@ final class LogReader {
   /** If no more rows follow, the last ones count as they are. */
   private static Optional<Taken> take(MergedLogs log, UUID writer, boolean ended) {
     Optional<Taken> row = log.take(writer);
-    return row.isEmpty() && ended && log.unsettled(writer).isPresent()
-        ? Optional.of(log.settle(writer, Set.of()))
+    return row.isEmpty() && ended && log.undecided(writer).isPresent()
+        ? Optional.of(log.decide(writer, Set.of()))
         : row;
   }
 

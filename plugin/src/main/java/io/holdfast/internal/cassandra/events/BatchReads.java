@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.fence.StreamOwnership;
@@ -137,13 +138,11 @@ public final class BatchReads {
                     nr -> new HashMap<>())
                 .put(id, row));
     List<StoredBatch> found = new ArrayList<>();
-    CompletionStage<?> all = CompletableFuture.completedFuture(null);
-    for (Map.Entry<Long, Map<String, StreamOwnership>> partition : partitions.entrySet()) {
-      all =
-          all.thenCompose(done -> readLastBatches(partition.getKey(), partition.getValue()))
-              .thenApply(found::addAll);
-    }
-    return all.thenApply(done -> found);
+    return Stages.oneByOne(
+            partitions.entrySet(),
+            partition ->
+                readLastBatches(partition.getKey(), partition.getValue()).thenApply(found::addAll))
+        .thenApply(done -> found);
   }
 
   /** Cassandra orders several partitions only if the limit is not above the size of a page. */
@@ -187,7 +186,7 @@ public final class BatchReads {
         : Optional.empty();
   }
 
-  public CompletionStage<Optional<StoredBatch>> settleTail(
+  public CompletionStage<Optional<StoredBatch>> readWholeTail(
       String persistenceId, Tail tail, long deletedTo) {
     long partitionNr = table.partitions().after(tail.batchFirstSequenceNr() - 1);
     long first = Math.max(tail.batchFirstSequenceNr(), deletedTo + 1);

@@ -4,6 +4,7 @@ package io.holdfast.internal.cassandra.events;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.GroupedWrites;
 import io.holdfast.internal.cassandra.session.ReadBudget;
@@ -22,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /** The table {@code events}. */
 public final class EventsTable {
@@ -356,25 +358,21 @@ public final class EventsTable {
    */
   public CompletionStage<Void> deleteRange(
       String persistenceId, long deletedTo, long toSequenceNr, long epoch) {
-    CompletionStage<Void> all = CompletableFuture.completedFuture(null);
-    long last = partitions.highestOf(toSequenceNr);
-    for (long p = partitions.lowestOf(deletedTo + 1); p <= last; p++) {
-      long partitionNr = p;
-      all =
-          all.thenCompose(
-              done ->
-                  send(
-                          "delete events of",
-                          DELETE_RANGE,
-                          persistenceId,
-                          epoch + toSequenceNr,
-                          persistenceId,
-                          partitionNr,
-                          0L,
-                          toSequenceNr)
-                      .thenApply(deleted -> null));
-    }
-    return all;
+    LongStream touched =
+        LongStream.rangeClosed(
+            partitions.lowestOf(deletedTo + 1), partitions.highestOf(toSequenceNr));
+    return Stages.oneByOne(
+        touched.boxed().toList(),
+        partitionNr ->
+            send(
+                "delete events of",
+                DELETE_RANGE,
+                persistenceId,
+                epoch + toSequenceNr,
+                persistenceId,
+                partitionNr,
+                0L,
+                toSequenceNr));
   }
 
   /**

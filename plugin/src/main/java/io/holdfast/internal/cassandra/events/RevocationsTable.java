@@ -9,6 +9,7 @@ import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -76,15 +76,9 @@ public final class RevocationsTable {
     return insert(owner, streams)
         .thenCompose(
             stored ->
-                CompletableFuture.allOf(
-                    streams.entrySet().stream()
-                        .map(
-                            stream ->
-                                insert(
-                                        inboxOf(owner, stream.getKey()),
-                                        Map.of(stream.getKey(), stream.getValue()))
-                                    .toCompletableFuture())
-                        .toArray(CompletableFuture<?>[]::new)));
+                Stages.all(
+                    streams.entrySet(),
+                    stream -> insert(inboxOf(owner, stream.getKey()), Map.ofEntries(stream))));
   }
 
   /** The statement that fails all later fence reads of a writer. */

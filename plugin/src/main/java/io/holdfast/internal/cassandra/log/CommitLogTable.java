@@ -512,7 +512,7 @@ public final class CommitLogTable {
   }
 
   /**
-   * The first position without a row. The last row settles the log up to a position, and all rows
+   * The first position without a row. The last row decides the log up to a position, and all rows
    * below that position are stored. From there on, the rows are read with all columns, so that
    * those that count stay readable.
    */
@@ -578,7 +578,7 @@ public final class CommitLogTable {
             });
   }
 
-  /** The position to which the last row of a bucket settles the log; 0 if the bucket has no row. */
+  /** The position to which the last row of a bucket decides the log; 0 if the bucket has no row. */
   private CompletionStage<Long> readSettledTo(UUID writer, long bucket, long before) {
     return requests
         .send(

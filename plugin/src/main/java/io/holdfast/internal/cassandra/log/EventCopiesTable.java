@@ -2,12 +2,12 @@
 package io.holdfast.internal.cassandra.log;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
@@ -23,11 +23,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 
@@ -156,7 +154,8 @@ public final class EventCopiesTable {
   public CompletionStage<Void> remove(List<LogEntry> batches) {
     List<BatchCopy> empty =
         batches.stream().map(batch -> new BatchCopy(batch, ByteBuffer.allocate(0))).toList();
-    return forEach(writes(empty), write -> send(write, REMOVAL_TIME, "remove copies of events"));
+    return Stages.atATime(
+        PARALLELISM, writes(empty), write -> send(write, REMOVAL_TIME, "remove copies of events"));
   }
 
   private static List<Write> writes(List<BatchCopy> copies) {
@@ -230,7 +229,8 @@ public final class EventCopiesTable {
                 .splitRows(all)
                 .forEach(some -> parts.add(Map.entry(partition, some))));
     Map<CopyPlace, StoredCopies> found = new ConcurrentHashMap<>();
-    return forEach(
+    return Stages.atATime(
+            PARALLELISM,
             parts,
             part ->
                 requests
@@ -270,7 +270,8 @@ public final class EventCopiesTable {
     for (long bucket = from / BUCKET_SIZE; bucket * BUCKET_SIZE < to; bucket++) {
       deletions.add(statements.get(DELETE).bind(writer, bucket, to));
     }
-    return forEach(
+    return Stages.atATime(
+        PARALLELISM,
         deletions,
         deletion -> requests.send(deletion, "delete copies of events of writer %s", writer));
   }
@@ -280,19 +281,5 @@ public final class EventCopiesTable {
     return requests
         .send(DEFINITION.truncation(settings), "empty the table 'event_copies'")
         .thenApply(done -> null);
-  }
-
-  private static <T> CompletionStage<Void> forEach(
-      Collection<T> items, Function<T, CompletionStage<?>> request) {
-    List<CompletionStage<?>> sent = new ArrayList<>();
-    for (T item : items) {
-      CompletionStage<?> before =
-          sent.size() < PARALLELISM ? completedFuture(null) : sent.get(sent.size() - PARALLELISM);
-      sent.add(before.thenCompose(done -> request.apply(item)));
-    }
-    return CompletableFuture.allOf(
-        sent.stream()
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture<?>[]::new));
   }
 }

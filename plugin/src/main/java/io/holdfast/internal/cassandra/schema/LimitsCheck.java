@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the limits and guardrails of one Cassandra node with the requests of a store. A limit
@@ -40,8 +37,6 @@ final class LimitsCheck {
       "tables of Holdfast have maps that grow with what is written or moves at once";
   private static final String SMALL_TIMES =
       "rows of logs, revocations and snapshots have the write times 1 and 2";
-
-  private static final Pattern BYTES = Pattern.compile("([0-9]+)(B|KiB|MiB|GiB)?");
 
   private final CassandraSettings settings;
   private final StorageDemands demands;
@@ -187,7 +182,7 @@ final class LimitsCheck {
 
   private void atLeast(
       boolean refuses, Map<String, String> limits, String name, long least, String why) {
-    if (number(limits.get(name)) < least) {
+    if (ServerSettings.parseLimit(limits.get(name)) < least) {
       String advice = String.format(Locale.ROOT, "%s. Raise it to %,d or more", why, least);
       add(refuses, limits, name, advice);
     }
@@ -205,16 +200,5 @@ final class LimitsCheck {
 
   private static boolean namesAny(String list, Set<String> levels) {
     return Stream.of(list.split("[^A-Z_]+", -1)).anyMatch(levels::contains);
-  }
-
-  /** A count, or a size in bytes. Any other value, such as -1, is no limit. */
-  private static long number(@Nullable String value) {
-    Matcher matcher = BYTES.matcher(String.valueOf(value));
-    if (!matcher.matches()) {
-      return Long.MAX_VALUE;
-    }
-    String unit = String.valueOf(matcher.group(2));
-    int shift = "BKMG".indexOf(unit.charAt(0));
-    return Long.parseLong(matcher.group(1)) << (10 * Math.max(0, shift));
   }
 }

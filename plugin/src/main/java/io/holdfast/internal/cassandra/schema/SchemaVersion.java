@@ -6,8 +6,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The schema version of a keyspace, and what it allows nodes to do. A version allows a feature if
- * every build that can start on it knows that feature.
+ * The schema version of a keyspace, as switches for features.
+ *
+ * <p>In a rolling upgrade, old and new builds share a keyspace. A new build must not store anything
+ * that an old one would misread. For example, a build that does not know transactions would take an
+ * undecided batch for history. So the version does not say which tables exist. It says which builds
+ * may run: a node refuses a keyspace with a later version than its own, and {@code holdfast schema
+ * migrate} raises the version only when the old nodes are gone.
+ *
+ * <p>Each method names a feature, and after the colon what every node must do for it to be safe.
+ * {@code docs/glossary.md} has the terms.
  */
 public record SchemaVersion(int number) {
   /** The version in the rows of the table {@code settings}, which are given by name. */

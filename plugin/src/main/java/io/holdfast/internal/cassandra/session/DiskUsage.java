@@ -15,11 +15,6 @@ import java.util.concurrent.CompletionStage;
  * for disk usage is on.
  */
 public final class DiskUsage {
-  /** The remedy for a full disk. Cassandra's guardrail refuses deletions like other writes. */
-  public static final String REMEDY =
-      "Add disk space, or remove Cassandra's old snapshots. Deleting events does not help:"
-          + " a deletion is a write, too (docs/operations.md, Full disks)";
-
   private static final SimpleStatement SELECT =
       SimpleStatement.newInstance("SELECT address, disk_usage FROM system_views.gossip_info");
 

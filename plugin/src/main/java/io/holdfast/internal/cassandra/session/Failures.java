@@ -35,6 +35,11 @@ import java.util.concurrent.TimeoutException;
  * is not known to be harmless is uncertain.
  */
 public final class Failures {
+  /** The remedy for a full disk. Cassandra's guardrail refuses deletions like other writes. */
+  public static final String FULL_DISK_REMEDY =
+      "Add disk space, or remove Cassandra's old snapshots. Deleting events does not help:"
+          + " a deletion is a write, too (docs/operations.md, Full disks)";
+
   // Reason codes in the binary protocol.
   private static final int READ_TOO_MANY_TOMBSTONES = 1;
   private static final int READ_SIZE = 4;
@@ -71,7 +76,7 @@ public final class Failures {
             ? "Cassandra refused or never saw the request to %s: %s"
             : "Cassandra gave no clean answer to the request to %s: %s";
     String remedy =
-        problem(cause).equals(Optional.of(Problem.DISK_FULL)) ? ". " + DiskUsage.REMEDY : "";
+        problem(cause).equals(Optional.of(Problem.DISK_FULL)) ? ". " + FULL_DISK_REMEDY : "";
     return new StorageException(
         String.format(Locale.ROOT, message, operation, cause) + remedy,
         harmless ? Effect.NONE : Effect.UNKNOWN,

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.session;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
+import io.holdfast.internal.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -37,8 +36,8 @@ public record InLimits(int partitions, int rows) {
             server ->
                 Stream.of("_warn_threshold", "_fail_threshold")
                     .map(kind -> server.guardrails().getOrDefault(guardrail + kind, "")))
-        .filter(value -> value.matches("[1-9][0-9]{0,8}"))
-        .mapToInt(Integer::parseInt)
+        .mapToInt(value -> (int) Math.min(ServerSettings.parseLimit(value), Integer.MAX_VALUE))
+        .filter(limit -> limit > 0)
         .min()
         .orElse(Integer.MAX_VALUE);
   }
@@ -47,11 +46,9 @@ public record InLimits(int partitions, int rows) {
   public <K, T> CompletionStage<List<T>> readPartitions(
       List<K> keys, Function<List<K>, CompletionStage<List<T>>> query) {
     List<T> found = new ArrayList<>();
-    CompletionStage<?> all = completedFuture(found);
-    for (List<K> part : split(keys, partitions)) {
-      all = all.thenCompose(done -> query.apply(part)).thenApply(found::addAll);
-    }
-    return all.thenApply(done -> found);
+    return Stages.oneByOne(
+            split(keys, partitions), part -> query.apply(part).thenApply(found::addAll))
+        .thenApply(done -> found);
   }
 
   /** Divides clustering keys into as few lists as are allowed. */

@@ -100,7 +100,7 @@ final class NodeSearch {
         found.failures().add("%s: %s".formatted(point.getHostString(), e));
       }
     }
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+    return Stages.all(asked)
         .thenApplyAsync(
             done -> {
               found.nodes().forEach(this::move);

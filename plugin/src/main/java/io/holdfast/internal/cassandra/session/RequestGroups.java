@@ -37,7 +37,7 @@ final class RequestGroups<T> {
   }
 
   /** The items whose rows have the same replicas. */
-  private static final class Lane<T> {
+  private static final class ReplicaQueue<T> {
     List<T> gathering = new ArrayList<>();
     int gatheringBytes;
     long gatheringSinceNanos;
@@ -56,7 +56,7 @@ final class RequestGroups<T> {
   private final CassandraSettings settings;
   private final IntSupplier maxItems;
   private final Request<T> request;
-  private final Map<Set<Node>, Lane<T>> lanes = new ConcurrentHashMap<>();
+  private final Map<Set<Node>, ReplicaQueue<T>> queues = new ConcurrentHashMap<>();
 
   /**
    * @param maxItems the number of items that fill a request at present
@@ -73,77 +73,77 @@ final class RequestGroups<T> {
    * @param bytes its size in the request
    */
   void add(Set<Node> replicas, T item, int bytes) {
-    Lane<T> lane = lanes.computeIfAbsent(replicas, key -> new Lane<>());
+    ReplicaQueue<T> queue = queues.computeIfAbsent(replicas, key -> new ReplicaQueue<>());
     List<T> full = null;
     List<T> next;
-    synchronized (lane) {
-      if (!lane.gathering.isEmpty() && lane.gatheringBytes + bytes > settings.maxRequestBytes()) {
-        full = lane.take();
+    synchronized (queue) {
+      if (!queue.gathering.isEmpty() && queue.gatheringBytes + bytes > settings.maxRequestBytes()) {
+        full = queue.take();
       }
-      if (lane.gathering.isEmpty()) {
-        lane.gatheringSinceNanos = System.nanoTime();
+      if (queue.gathering.isEmpty()) {
+        queue.gatheringSinceNanos = System.nanoTime();
       }
-      lane.gathering.add(item);
-      lane.gatheringBytes += bytes;
-      next = due(lane);
+      queue.gathering.add(item);
+      queue.gatheringBytes += bytes;
+      next = due(queue);
     }
     if (full != null) {
-      send(lane, full);
+      send(queue, full);
     }
-    proceed(lane, next);
+    proceed(queue, next);
   }
 
   /** The items that must be sent now, if there are any. */
-  private @Nullable List<T> due(Lane<T> lane) {
+  private @Nullable List<T> due(ReplicaQueue<T> queue) {
     boolean go =
-        lane.gathering.size() >= maxItems.getAsInt()
-            || lane.gatheringBytes >= settings.maxRequestBytes()
-            || lane.underWay < settings.maxPartialRequests();
-    return go && !lane.gathering.isEmpty() ? lane.take() : null;
+        queue.gathering.size() >= maxItems.getAsInt()
+            || queue.gatheringBytes >= settings.maxRequestBytes()
+            || queue.underWay < settings.maxPartialRequests();
+    return go && !queue.gathering.isEmpty() ? queue.take() : null;
   }
 
-  private void proceed(Lane<T> lane, @Nullable List<T> next) {
+  private void proceed(ReplicaQueue<T> queue, @Nullable List<T> next) {
     if (next != null) {
-      send(lane, next);
+      send(queue, next);
     } else {
-      time(lane);
+      time(queue);
     }
   }
 
-  private void time(Lane<T> lane) {
+  private void time(ReplicaQueue<T> queue) {
     long waitNanos;
-    synchronized (lane) {
-      if (lane.timed || lane.gathering.isEmpty()) {
+    synchronized (queue) {
+      if (queue.timed || queue.gathering.isEmpty()) {
         return;
       }
-      lane.timed = true;
-      waitNanos = lane.gatheringSinceNanos + MAX_WAIT_NANOS - System.nanoTime();
+      queue.timed = true;
+      waitNanos = queue.gatheringSinceNanos + MAX_WAIT_NANOS - System.nanoTime();
     }
-    Stages.after(Duration.ofNanos(waitNanos), Runnable::run).thenRun(() -> waited(lane));
+    Stages.after(Duration.ofNanos(waitNanos), Runnable::run).thenRun(() -> waited(queue));
   }
 
-  private void waited(Lane<T> lane) {
+  private void waited(ReplicaQueue<T> queue) {
     List<T> late = null;
-    synchronized (lane) {
-      lane.timed = false;
-      if (!lane.gathering.isEmpty()
-          && System.nanoTime() - lane.gatheringSinceNanos >= MAX_WAIT_NANOS) {
-        late = lane.take();
+    synchronized (queue) {
+      queue.timed = false;
+      if (!queue.gathering.isEmpty()
+          && System.nanoTime() - queue.gatheringSinceNanos >= MAX_WAIT_NANOS) {
+        late = queue.take();
       }
     }
-    proceed(lane, late);
+    proceed(queue, late);
   }
 
-  private void send(Lane<T> lane, List<T> items) {
-    request.send(items, () -> answered(lane));
+  private void send(ReplicaQueue<T> queue, List<T> items) {
+    request.send(items, () -> answered(queue));
   }
 
-  private void answered(Lane<T> lane) {
+  private void answered(ReplicaQueue<T> queue) {
     List<T> next;
-    synchronized (lane) {
-      lane.underWay--;
-      next = due(lane);
+    synchronized (queue) {
+      queue.underWay--;
+      next = due(queue);
     }
-    proceed(lane, next);
+    proceed(queue, next);
   }
 }

@@ -10,7 +10,7 @@ import com.datastax.oss.driver.internal.core.adminrequest.AdminRequestHandler;
 import com.datastax.oss.driver.internal.core.session.throttling.ConcurrencyLimitingRequestThrottler;
 
 /**
- * Lets the requests of a session take {@link Turns}. Public because the driver creates it by name.
+ * Applies a {@link RequestLimit} to a session. Public because the driver creates it by name.
  * Thread-safe.
  *
  * <p>A request that holds a turn must never wait for one that needs a turn. So the requests that
@@ -27,13 +27,13 @@ public final class RequestQueue extends ConcurrencyLimitingRequestThrottler {
   /** The path of the settings that limit this queue, for messages. */
   static final DriverOption SETTINGS = () -> "advanced.throttler.holdfast-settings";
 
-  private final Turns turns;
+  private final RequestLimit turns;
 
   public RequestQueue(DriverContext context) {
     super(context);
     DriverExecutionProfile settings = context.getConfig().getDefaultProfile();
     this.turns =
-        new Turns(
+        new RequestLimit(
             settings.getInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_CONCURRENT_REQUESTS),
             settings.getInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_QUEUE_SIZE),
             settings.getString(SETTINGS, "holdfast.cassandra"));

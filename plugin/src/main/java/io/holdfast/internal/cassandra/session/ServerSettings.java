@@ -4,31 +4,25 @@ package io.holdfast.internal.cassandra.session;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
-import com.datastax.oss.driver.internal.core.adminrequest.AdminRequestHandler;
-import com.datastax.oss.driver.internal.core.adminrequest.AdminRow;
-import com.datastax.oss.driver.internal.core.channel.DriverChannelOptions;
-import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
-import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of one Cassandra node, from its table {@code system_views.settings}.
  *
  * <p>A node tells only its own settings. So each of the {@link QuorumNodes} is asked, all at the
- * same time. If the driver ignores a node, it gets a connection for this one query; the driver has
- * no public API for that.
+ * same time.
  *
  * @param address the node's own address, since several nodes may be behind one proxy
  * @param coordinates whether the driver sends requests to it
@@ -42,7 +36,7 @@ public record ServerSettings(
   private static final String VALUE = "value";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
-  private static final int ONE_PAGE = -1;
+  private static final Pattern LIMIT = Pattern.compile("([0-9]+)(B|KiB|MiB|GiB)?");
 
   /**
    * Reads all settings, since a list of names could itself exceed a guardrail. If no node answers,
@@ -77,30 +71,25 @@ public record ServerSettings(
     SimpleStatement select =
         SimpleStatement.newInstance(cql)
             .setConsistencyLevel(settings.consistency().level)
-            .setPageSize(Integer.MAX_VALUE)
-            .setTimeout(timeout);
-    List<CompletableFuture<ServerSettings>> answers =
+            .setPageSize(Integer.MAX_VALUE);
+    List<Node> nodes =
         QuorumNodes.of(session, settings).stream()
             .sorted(Comparator.comparing(ServerSettings::addressOf))
-            .map(node -> ask(session, node, select, column, timeout))
             .toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+    return Stages.results(nodes, node -> ask(session, node, select, column, timeout));
   }
 
-  private static CompletableFuture<ServerSettings> ask(
+  private static CompletionStage<ServerSettings> ask(
       CqlSession session, Node node, SimpleStatement select, String column, Duration timeout) {
     String address = addressOf(node);
     boolean coordinates = QuorumNodes.coordinates(node);
-    CompletableFuture<Map<String, String>> values =
-        completedFuture(node)
-            .thenCompose(
-                asked ->
-                    coordinates
-                        ? askConnected(session, select.setNode(asked), column)
-                        : askIgnored(session, asked, select.getQuery(), column, timeout));
-    return Stages.limited(timeout, values, SharedThreads.workers())
-        .thenApply(found -> new ServerSettings(address, coordinates, found, Optional.empty()))
+    return NodeQuery.ask(session, node, select, timeout)
+        .thenApply(
+            rows -> {
+              Map<String, String> values = new HashMap<>();
+              rows.forEach(row -> values.put(row.string("name"), row.string(column)));
+              return new ServerSettings(address, coordinates, values, Optional.empty());
+            })
         .exceptionally(
             failure ->
                 new ServerSettings(
@@ -108,46 +97,6 @@ public record ServerSettings(
                     coordinates,
                     Map.of(),
                     Optional.of(Stages.unwrap(failure).toString())));
-  }
-
-  private static CompletionStage<Map<String, String>> askConnected(
-      CqlSession session, SimpleStatement select, String column) {
-    return session
-        .executeAsync(select)
-        .thenCompose(page -> SetupRequests.rows(new ArrayList<>(), page))
-        .thenApply(
-            rows -> {
-              Map<String, String> values = new HashMap<>();
-              for (Row row : rows) {
-                values.put(
-                    String.valueOf(row.getString("name")), String.valueOf(row.getString(column)));
-              }
-              return values;
-            });
-  }
-
-  private static CompletionStage<Map<String, String>> askIgnored(
-      CqlSession session, Node node, String cql, String column, Duration timeout) {
-    return ((InternalDriverContext) session.getContext())
-        .getChannelFactory()
-        .connect(node, DriverChannelOptions.DEFAULT)
-        .thenCompose(
-            channel ->
-                AdminRequestHandler.query(channel, cql, timeout, ONE_PAGE, session.getName())
-                    .start()
-                    .whenComplete(
-                        (rows, failure) -> {
-                          var unused = channel.forceClose();
-                        }))
-        .thenApply(
-            rows -> {
-              Map<String, String> values = new HashMap<>();
-              for (AdminRow row : rows) {
-                values.put(
-                    String.valueOf(row.getString("name")), String.valueOf(row.getString(column)));
-              }
-              return values;
-            });
   }
 
   private static String addressOf(Node node) {
@@ -169,5 +118,16 @@ public record ServerSettings(
     return authenticator.equals("null") || authenticator.contains("AllowAllAuthenticator")
         ? Map.of()
         : values;
+  }
+
+  /** A count, or a size in bytes. Any other value, such as -1, is no limit. */
+  public static long parseLimit(@Nullable String value) {
+    Matcher matcher = LIMIT.matcher(String.valueOf(value));
+    if (!matcher.matches()) {
+      return Long.MAX_VALUE;
+    }
+    String unit = String.valueOf(matcher.group(2));
+    int shift = "BKMG".indexOf(unit.charAt(0));
+    return Long.parseLong(matcher.group(1)) << (10 * Math.max(0, shift));
   }
 }

@@ -28,7 +28,7 @@ final class SharedSession {
 
   private final CqlSession session;
   private final Duration timeout;
-  private final Turns turns;
+  private final RequestLimit turns;
 
   /**
    * @param timeout the longest time that a request waits for its turn
@@ -37,7 +37,7 @@ final class SharedSession {
     this.session = session;
     this.timeout = timeout;
     this.turns =
-        new Turns(
+        new RequestLimit(
             settings.maxConcurrentRequests(),
             settings.maxQueuedRequests(),
             settings.path("cassandra"));

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.session.ReadBudget.Need;
 import io.holdfast.internal.cassandra.session.ReadBudget.Reservation;
 import io.holdfast.internal.cassandra.session.Requests;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
@@ -168,15 +170,6 @@ public final class SnapshotChunksTable {
 
   /** Sends a request for each index below {@code count}, a few at a time. */
   static <T> CompletionStage<Void> forEach(int count, IntFunction<CompletionStage<T>> request) {
-    CompletionStage<Void> all = completedFuture(null);
-    for (int lane = 0; lane < PARALLEL; lane++) {
-      CompletionStage<Void> inLane = completedFuture(null);
-      for (int i = lane; i < count; i += PARALLEL) {
-        int index = i;
-        inLane = inLane.thenCompose(done -> request.apply(index)).thenApply(done -> null);
-      }
-      all = all.thenCombine(inLane, (others, mine) -> null);
-    }
-    return all;
+    return Stages.atATime(PARALLEL, IntStream.range(0, count).boxed().toList(), request::apply);
   }
 }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each write is logged before it is made. A reader of the log that does not find the write's
  * revision cannot know whether the write is still on its way. So it refuses the write ({@link
- * #settle}): a write whose number is in {@code refused_writes} is not stored any more.
+ * #decide}): a write whose number is in {@code refused_writes} is not stored any more.
  */
 public final class DurableStatesTable {
   public static final TableDefinition DEFINITION =
@@ -259,16 +259,16 @@ public final class DurableStatesTable {
    *
    * @return the latest revision at a moment after that
    */
-  public CompletionStage<DurableStateRow> settle(LogEntry write, Use use) {
+  public CompletionStage<DurableStateRow> decide(LogEntry write, Use use) {
     return read(write.persistenceId(), use)
         .thenCompose(
             found ->
-                found.isSettled(write)
+                found.isDecided(write)
                     ? completedFuture(found.latest())
                     : refuse(write, found.latest())
                         .thenCompose(
                             refused ->
-                                refused ? completedFuture(found.latest()) : settle(write, use)));
+                                refused ? completedFuture(found.latest()) : decide(write, use)));
   }
 
   /** Returns false if another revision is stored now. */

@@ -15,7 +15,7 @@ public record StoredState(DurableStateRow latest, Set<Long> refusedWrites) {
   }
 
   /** Whether a logged write is stored, or never will be. */
-  public boolean isSettled(LogEntry write) {
+  public boolean isDecided(LogEntry write) {
     return latest.revision() >= write.firstSequenceNr() || refusedWrites.contains(write.epoch());
   }
 }

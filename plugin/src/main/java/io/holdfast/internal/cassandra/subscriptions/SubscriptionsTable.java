@@ -198,21 +198,16 @@ public final class SubscriptionsTable {
             before ->
                 before.isEmpty() || before.get().nextInstances() != 0
                     ? completedFuture(false)
-                    : confirmed(
-                            () ->
-                                applied(
-                                    send(
-                                        "reset",
-                                        name,
-                                        RESET,
-                                        generation,
-                                        beginsAt,
-                                        name,
-                                        before.get().generation())),
-                            () -> isAt(name, generation))
-                        .thenCompose(
-                            done ->
-                                done ? completedFuture(true) : reset(name, generation, beginsAt)));
+                    : resetFrom(before.get().generation(), name, generation, beginsAt));
+  }
+
+  /** Begins again if another reset has replaced the former generation meanwhile. */
+  private CompletionStage<Boolean> resetFrom(
+      UUID former, String name, UUID generation, String beginsAt) {
+    return confirmed(
+            () -> applied(send("reset", name, RESET, generation, beginsAt, name, former)),
+            () -> isAt(name, generation))
+        .thenCompose(done -> done ? completedFuture(true) : reset(name, generation, beginsAt));
   }
 
   private CompletionStage<Boolean> isAt(String name, UUID generation) {

@@ -3,12 +3,12 @@ package io.holdfast.internal.cassandra.table;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The statements of all tables, each prepared once for a session. */
@@ -32,19 +32,20 @@ public final class Statements {
   public static CompletionStage<Statements> prepare(
       CqlSession session, CassandraSettings settings, List<TableDefinition> tables, boolean scans) {
     Map<TableStatement, PreparedStatement> prepared = new HashMap<>();
-    CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+    List<TableStatement> needed = new ArrayList<>();
     for (TableDefinition table : tables) {
-      List<TableStatement> needed = new ArrayList<>(table.statements());
+      needed.addAll(table.statements());
       if (scans) {
         needed.addAll(table.scans());
       }
-      for (TableStatement statement : needed) {
-        all =
-            all.thenCompose(done -> session.prepareAsync(statement.with(settings)))
-                .thenAccept(answer -> prepared.put(statement, answer));
-      }
     }
-    return all.thenApply(done -> new Statements(prepared));
+    return Stages.oneByOne(
+            needed,
+            statement ->
+                session
+                    .prepareAsync(statement.with(settings))
+                    .thenAccept(answer -> prepared.put(statement, answer)))
+        .thenApply(done -> new Statements(prepared));
   }
 
   public PreparedStatement get(TableStatement statement) {

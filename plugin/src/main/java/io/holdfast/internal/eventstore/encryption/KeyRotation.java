@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -65,11 +64,8 @@ final class KeyRotation {
             part ->
                 part.isEmpty()
                     ? result()
-                    : CompletableFuture.allOf(
-                            part.stream()
-                                .filter(key -> !key.isErased())
-                                .map(key -> reencrypt(key).toCompletableFuture())
-                                .toArray(CompletableFuture[]::new))
+                    : Stages.all(
+                            part.stream().filter(key -> !key.isErased()).toList(), this::reencrypt)
                         .thenCompose(done -> scan(parts)));
   }
 

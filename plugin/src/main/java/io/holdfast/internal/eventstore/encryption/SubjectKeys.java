@@ -90,14 +90,11 @@ public final class SubjectKeys {
 
   private static CompletionStage<Map<String, SubjectKey>> all(
       Set<String> subjects, Function<String, CompletionStage<Optional<SubjectKey>>> load) {
-    Map<String, CompletableFuture<Optional<SubjectKey>>> loading = new HashMap<>();
-    subjects.forEach(subject -> loading.put(subject, load.apply(subject).toCompletableFuture()));
-    return CompletableFuture.allOf(loading.values().toArray(CompletableFuture[]::new))
+    return Stages.resultsByItem(subjects, load)
         .thenApply(
-            done -> {
+            loaded -> {
               Map<String, SubjectKey> keys = new HashMap<>();
-              loading.forEach(
-                  (subject, key) -> key.join().ifPresent(found -> keys.put(subject, found)));
+              loaded.forEach((subject, key) -> key.ifPresent(found -> keys.put(subject, found)));
               return keys;
             });
   }

@@ -16,7 +16,6 @@ import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventsAhead;
 import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.HandledAnswer;
-import io.holdfast.internal.subscription.InTurn;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.SubscriptionFailures;
@@ -105,7 +104,7 @@ public final class CatchUp {
     local
         .read()
         .thenCompose(
-            now -> InTurn.together(now.instances(), instance -> catchUp(local, now, instance)))
+            now -> Stages.results(now.instances(), instance -> catchUp(local, now, instance)))
         .thenAccept(
             pauses -> {
               Optional<Duration> pause =
@@ -194,12 +193,12 @@ public final class CatchUp {
     }
     State state = state(local, reported);
     List<AwaitedEvents> events = List.copyOf(ahead.events().values());
-    int lanes = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / now.instances()));
-    return InTurn.together(
-            Math.min(lanes, events.size()),
-            lane ->
-                InTurn.each(
-                    IntStream.iterate(lane, i -> i < events.size(), i -> i + lanes)
+    int chains = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / now.instances()));
+    return Stages.results(
+            Math.min(chains, events.size()),
+            chain ->
+                Stages.oneByOne(
+                    IntStream.iterate(chain, i -> i < events.size(), i -> i + chains)
                         .mapToObj(events::get)
                         .toList(),
                     awaited -> handled(awaited.in(now.generation()))))
@@ -275,8 +274,8 @@ public final class CatchUp {
                     .thenApply(
                         due -> due.isEmpty() && rows.map(position::isCoveredBy).orElse(true)))
         .thenCompose(
-            isSettled ->
-                isSettled
+            hasCaughtUp ->
+                hasCaughtUp
                     ? completedFuture(Optional.empty())
                     : notYet(
                         local.settings().pollInterval(),

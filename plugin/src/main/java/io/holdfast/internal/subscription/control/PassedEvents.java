@@ -11,9 +11,9 @@ import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Polling;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.feed.offset.PassedOffsets;
-import io.holdfast.internal.subscription.InTurn;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.RangeReads;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
@@ -57,7 +57,7 @@ final class PassedEvents {
     Supplier<CompletionStage<Optional<Set<ParkedEvent>>>> look =
         () -> local.read().thenCompose(definition -> ahead(definition, events));
     return polling
-        .until(began, look, this::isSettled)
+        .until(began, look, this::isStable)
         .thenApply(
             found -> {
               Set<ParkedEvent> ahead =
@@ -68,7 +68,7 @@ final class PassedEvents {
   }
 
   /** Whether no instance is about to store an offset after one of these events. */
-  private boolean isSettled(Optional<Set<ParkedEvent>> ahead) {
+  private boolean isStable(Optional<Set<ParkedEvent>> ahead) {
     Instant recently = clocks.wall().instant().minus(storing);
     return local.isClosed()
         || (ahead.isPresent()
@@ -85,26 +85,28 @@ final class PassedEvents {
                 Collectors.groupingBy(
                     event -> InstanceSlices.instanceOf(event.streamId(), definition.instances())));
     Set<ParkedEvent> ahead = ConcurrentHashMap.newKeySet();
-    return InTurn.<Boolean>together(
+    return Stages.results(
             definition.instances(),
             instance ->
-                !byInstance.containsKey(instance)
-                    ? completedFuture(true)
-                    : local
-                        .report(instance)
-                        .thenCompose(
-                            reported -> local.progress().read(definition, instance, reported))
-                        .thenCompose(
-                            position ->
-                                position.isEmpty()
-                                    ? completedFuture(false)
-                                    : find(
-                                            definition,
-                                            position.get().offset(),
-                                            byInstance.getOrDefault(instance, List.of()),
-                                            ahead)
-                                        .thenApply(done -> true)))
+                addAhead(definition, instance, byInstance.getOrDefault(instance, List.of()), ahead))
         .thenApply(known -> known.contains(false) ? Optional.empty() : Optional.of(ahead));
+  }
+
+  /** Completes with false if the position of the instance is needed, but not known. */
+  private CompletionStage<Boolean> addAhead(
+      Subscription definition, int instance, List<ParkedEvent> events, Set<ParkedEvent> ahead) {
+    if (events.isEmpty()) {
+      return completedFuture(true);
+    }
+    return local
+        .report(instance)
+        .thenCompose(reported -> local.progress().read(definition, instance, reported))
+        .thenCompose(
+            position ->
+                position.isEmpty()
+                    ? completedFuture(false)
+                    : find(definition, position.get().offset(), events, ahead)
+                        .thenApply(done -> true));
   }
 
   /** Adds the events that come after an offset. If the offsets do not tell, the feed does. */

@@ -13,7 +13,6 @@ import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.EventsAhead;
 import io.holdfast.internal.subscription.FailureText;
-import io.holdfast.internal.subscription.InTurn;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.ProgressStore.Position;
 import io.holdfast.internal.subscription.RangeReads;
@@ -41,7 +40,7 @@ public record StatusReader(LocalSubscription local) {
         .read()
         .thenCompose(
             now ->
-                InTurn.together(now.instances(), instance -> read(instance, now))
+                Stages.results(now.instances(), instance -> read(instance, now))
                     .thenCompose(all -> withBlindSpot(all, now))
                     .thenApply(all -> new SubscriptionStatus(local.name(), now.paused(), all)));
   }

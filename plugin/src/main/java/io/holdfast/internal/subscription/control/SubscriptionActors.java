@@ -8,7 +8,7 @@ import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Polling;
 import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.subscription.InTurn;
+import io.holdfast.internal.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +69,6 @@ final class SubscriptionActors {
       isOver = true;
       all = List.copyOf(started);
     }
-    return InTurn.each(all, this::stop);
+    return Stages.oneByOne(all, this::stop);
   }
 }

@@ -15,7 +15,6 @@ import io.holdfast.internal.subscription.ErasureHandling;
 import io.holdfast.internal.subscription.EventHandling;
 import io.holdfast.internal.subscription.FailureText;
 import io.holdfast.internal.subscription.HandlerException.Blame;
-import io.holdfast.internal.subscription.InTurn;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.ProgressStore;
 import io.holdfast.internal.subscription.ProgressStore.Commit;
@@ -214,7 +213,7 @@ final class EventSteps {
       }
     }
     if (own.isEmpty() || !local.progress().mayPassParkedLate()) {
-      return InTurn.each(own, this::remove)
+      return Stages.oneByOne(own, this::remove)
           .thenCompose(removed -> decide(event, offer, Optional.empty()));
     }
     ParkedEvent row = own.get(0);

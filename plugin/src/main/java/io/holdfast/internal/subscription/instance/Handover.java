@@ -4,7 +4,7 @@ package io.holdfast.internal.subscription.instance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.subscription.InTurn;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.instance.Input.Signal;
 import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The part of one instance in a change of the number of instances. It handles no event meanwhile.
  *
  * <ol>
- *   <li>Each instance seals its offset, and reports it in the state {@link Progress#HANDED_OVER}.
+ *   <li>Each instance freezes its offset, and reports it in the state {@link Progress#HANDED_OVER}.
  *   <li>Instance 0 waits for all these offsets, and divides them among the new instances.
  *   <li>Instance 0 begins the next generation, with the new number.
  * </ol>
@@ -59,7 +59,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
                     ? collect(old)
                     : local
                         .progress()
-                        .seal(old, instance, reported)
+                        .freeze(old, instance, reported)
                         .thenCompose(last -> last.isEmpty() ? over() : report(old, last.get())));
   }
 
@@ -95,7 +95,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
     if (instance != 0) {
       return completedFuture(Signal.STILL_HANDING_OVER);
     }
-    return InTurn.together(old.instances(), other -> finalOffset(old, other))
+    return Stages.results(old.instances(), other -> finalOffset(old, other))
         .thenCompose(
             all ->
                 all.contains(Optional.<FeedOffset>empty())

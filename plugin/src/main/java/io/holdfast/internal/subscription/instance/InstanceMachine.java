@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
+import static io.holdfast.internal.Invariant.AT_MOST_ONCE;
+import static io.holdfast.internal.Invariant.WHOLE_FEED;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
@@ -408,6 +410,10 @@ record InstanceMachine(
     }
 
     private void begin(Effect.Step step) {
+      assert !(phase instanceof Busy || phase instanceof Ended)
+          : AT_MOST_ONCE.violated("an instance has one step in flight", machine.number);
+      assert !isLeaving() || step instanceof Effect.HandOver
+          : AT_MOST_ONCE.violated("only a handover follows the last report", machine.number);
       phase =
           new Busy(step, now.plus(settings.heartbeatInterval().multipliedBy(OVERDUE_HEARTBEATS)));
       effects.add(step);
@@ -483,6 +489,8 @@ record InstanceMachine(
     }
 
     private void work(Orders orders) {
+      assert progress.generation().equals(orders.generation())
+          : WHOLE_FEED.violated("no offset outlasts a reset", progress.offset());
       if (!orders.isOurs()) {
         return; // The node stops the instance.
       }

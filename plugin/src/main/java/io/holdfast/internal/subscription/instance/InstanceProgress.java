@@ -13,11 +13,17 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of an instance since its start on this node. Immutable.
+ * How far an instance of a subscription has come, and how it fares. Immutable.
  *
- * @param generation the subscription's generation that the offset belongs to
- * @param offset the offset after the last event that was handled or parked
- * @param events how many events were handled or parked, unless the handler stores the offset
+ * <p>The {@link InstanceMachine} changes this value in memory after each step. The {@link
+ * Checkpoint} compares it with the last value that was stored, and so decides when the instance
+ * reports again. For example, if {@code events} is 130 here and 100 in the last report, a crash
+ * would repeat 30 events.
+ *
+ * @param generation changes with each reset of the subscription; the offset belongs to this one
+ * @param offset the place from which a restart could continue
+ * @param events counts the events that only a report protects from being repeated. It stays 0 if
+ *     the handler stores the offset in its own transactions
  * @param state the state to report
  * @param attempts how often the present step has failed
  * @param error the last failure of the present step
@@ -45,6 +51,7 @@ record InstanceProgress(
    * @param isAtRisk whether a crash would repeat them until the offset is reported
    */
   InstanceProgress after(List<Delivery> passed, boolean isAtRisk) {
+    // The offset moves to the last delivery after which the feed can be resumed.
     int last = passed.size() - 1;
     while (last >= 0 && !passed.get(last).isResumable()) {
       last--;
@@ -76,6 +83,11 @@ record InstanceProgress(
         && Objects.equals(error, other.error);
   }
 
+  /**
+   * The report. Its row has no column for "idle", so a special number of attempts says that.
+   *
+   * @param pulse the node's sign of life, which then stands in for this instance's heartbeats
+   */
   Progress toStored(Instant now, boolean isIdle, Optional<UUID> pulse) {
     return new Progress(
         generation,

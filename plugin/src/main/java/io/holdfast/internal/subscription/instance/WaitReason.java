@@ -4,7 +4,7 @@ package io.holdfast.internal.subscription.instance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.InTurn;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.Selection;
 import io.holdfast.internal.subscription.store.ParkedRows;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ public sealed interface WaitReason {
           .add(row);
     }
     List<List<ParkedEvent>> due = new ArrayList<>();
-    return InTurn.each(
+    return Stages.oneByOne(
             queues.values(),
             queue ->
                 ofFirst(queue.get(0), selection)

@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -151,34 +152,27 @@ public final class LogRetention {
   }
 
   private CompletionStage<List<Place>> readPlaces() {
+    List<Place> places = new ArrayList<>();
     return storage
         .with(tables -> tables.subscriptions().readAll())
         .thenCompose(
-            rows -> {
-              List<Place> places = new ArrayList<>();
-              CompletionStage<Void> all = completedFuture(null);
-              for (Map.Entry<String, SubscriptionRow> stored : rows.entrySet()) {
-                String name = stored.getKey();
-                Subscription subscription = CassandraSubscriptions.subscription(stored.getValue());
-                if (Retirement.in(subscription.build())
-                    .filter(Retirement::needsNoEvents)
-                    .isPresent()) {
-                  continue;
-                }
-                for (int i = 0; i < subscription.instances(); i++) {
-                  int instance = i;
-                  all =
-                      all.thenCompose(
-                              read ->
-                                  storage.with(
-                                      tables ->
-                                          tables.subscriptionInstances().read(name, instance)))
-                          .thenAccept(
-                              row -> places.addAll(places(name, instance, subscription, row)));
-                }
-              }
-              return all.thenApply(read -> places);
-            });
+            rows ->
+                Stages.oneByOne(
+                    rows.entrySet(), row -> addPlaces(row.getKey(), row.getValue(), places)))
+        .thenApply(read -> places);
+  }
+
+  private CompletionStage<Void> addPlaces(String name, SubscriptionRow stored, List<Place> places) {
+    Subscription subscription = CassandraSubscriptions.subscription(stored);
+    if (Retirement.in(subscription.build()).filter(Retirement::needsNoEvents).isPresent()) {
+      return completedFuture(null);
+    }
+    return Stages.oneByOne(
+        IntStream.range(0, subscription.instances()).boxed().toList(),
+        instance ->
+            storage
+                .with(tables -> tables.subscriptionInstances().read(name, instance))
+                .thenAccept(row -> places.addAll(places(name, instance, subscription, row))));
   }
 
   private static List<Place> places(

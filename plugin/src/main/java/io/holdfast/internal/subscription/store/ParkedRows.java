@@ -111,7 +111,7 @@ public record ParkedRows(
         IntStream.rangeClosed(firstPartition, lastPartition)
             .mapToObj(partition -> store.parked(name, partition).toCompletableFuture())
             .toList();
-    return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+    return Stages.all(reads)
         .thenCompose(this::confirmed)
         .thenApply(done -> listed(reads.stream().flatMap(read -> read.join().stream()).toList()));
   }
@@ -175,9 +175,6 @@ public record ParkedRows(
 
   /** Removes rows of {@link #rowsOf}. Rows that were added since then stay. */
   public CompletionStage<Void> removeRows(List<ParkedEvent> rows) {
-    return CompletableFuture.allOf(
-        rows.stream()
-            .map(row -> store.removeParked(name, row).toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+    return Stages.all(rows, row -> store.removeParked(name, row));
   }
 }

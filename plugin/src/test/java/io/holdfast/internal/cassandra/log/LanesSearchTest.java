@@ -134,7 +134,7 @@ class LanesSearchTest {
     long taken = Stream.generate(merged::take).takeWhile(Optional::isPresent).count();
     next.accept(
         label,
-        state.store(found, quorum).reading(merged.unsettled(WRITER).stream().toList(), taken));
+        state.store(found, quorum).reading(merged.undecided(WRITER).stream().toList(), taken));
   }
 
   private static State settle(State state, int[] quorum, Bug bug) {

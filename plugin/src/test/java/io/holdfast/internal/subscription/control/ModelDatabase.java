@@ -230,7 +230,7 @@ final class ModelDatabase {
       }
       NavigableSet<Long> parked = draft.parked().getOrDefault(event.stream, new TreeSet<>());
       if (parked.lower(event.version) != null) {
-        throw new LedgerStore.UnsettledException(event.stream, parked.first());
+        throw new LedgerStore.EarlierEventParkedException(event.stream, parked.first());
       }
       parked.remove(event.version);
       draft.versions().put(event.stream, event.version);

@@ -15,12 +15,12 @@ import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.EventHandling;
 import io.holdfast.internal.subscription.FeedReader;
-import io.holdfast.internal.subscription.InTurn;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -244,7 +244,7 @@ final class ModelLog {
                 found ->
                     isStuck && !found.isEmpty()
                         ? failedFuture(new IllegalStateException(STALL))
-                        : InTurn.each(
+                        : Stages.oneByOne(
                             found,
                             event ->
                                 goesOn.get()

@@ -12,6 +12,7 @@ import io.holdfast.internal.subscription.Build;
 import io.holdfast.internal.subscription.EventConsumer;
 import io.holdfast.internal.subscription.HandlerCalls;
 import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.ProgressStores;
 import io.holdfast.internal.subscription.SubscriptionNode;
 import io.holdfast.internal.subscription.SubscriptionSettings;
 import io.holdfast.internal.subscription.control.World.Rule;
@@ -105,6 +106,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
             history.log.store(machine, isNewBuild));
     this.local =
         new LocalSubscription(
+            ProgressStores::of,
             new SubscriptionNode(
                 "shop",
                 settings(history.maxAttempts),

@@ -11,10 +11,10 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.FeedReader;
-import io.holdfast.internal.subscription.InTurn;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -100,7 +100,8 @@ public final class MemoryFeed implements FeedReader {
     looks++;
     List<Delivery> ahead =
         events.stream().skip(positionOf(from)).filter(event -> !deleted.contains(event)).toList();
-    return look.thenCompose(permitted -> InTurn.each(ahead, event -> reader.apply(List.of(event))));
+    return look.thenCompose(
+        permitted -> Stages.oneByOne(ahead, event -> reader.apply(List.of(event))));
   }
 
   /** The methods of the event store that an instance calls. */

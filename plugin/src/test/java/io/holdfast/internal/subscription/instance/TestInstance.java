@@ -12,6 +12,7 @@ import io.holdfast.internal.subscription.EventHandling;
 import io.holdfast.internal.subscription.HandledAnswer;
 import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.ManualLoop;
+import io.holdfast.internal.subscription.ProgressStores;
 import io.holdfast.internal.subscription.SubscriptionNode;
 import io.holdfast.internal.subscription.SubscriptionSettings;
 import java.time.Duration;
@@ -78,6 +79,7 @@ final class TestInstance {
             });
     return new InstanceRunner(
         new LocalSubscription(
+            ProgressStores::of,
             node,
             new EventConsumer("test", 1, FeedFilter.all(), handling, feed.store()),
             feed,

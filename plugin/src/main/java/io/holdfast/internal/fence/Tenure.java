@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.fence;
+
+import static io.holdfast.internal.Invariant.ONE_OWNER;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A writer's ownership of a stream, in one epoch.
+ *
+ * @param wonRow the stream's row if the writer has won it by a {@linkplain Bidding bid}; {@code
+ *     null} if a conditional write has stored the owner. Conditions cannot see bids, so the winner
+ *     must store itself as the owner before its first conditional write
+ */
+record Tenure(long epoch, @Nullable StreamOwnership wonRow) {
+  /** The writer has not owned the stream. */
+  static final Tenure NONE = new Tenure(0, null);
+
+  Tenure {
+    assert wonRow == null || (!wonRow.isClaimed() && wonRow.epoch() == epoch)
+        : ONE_OWNER.violated("a won row has the bid for the epoch", wonRow);
+  }
+
+  static Tenure byClaim(long epoch) {
+    return new Tenure(epoch, null);
+  }
+
+  /** The tenure of the row's only owner. */
+  static Tenure of(StreamOwnership row) {
+    return new Tenure(row.epoch(), row.isClaimed() ? null : row);
+  }
+
+  boolean isClaimed() {
+    return epoch > 0 && wonRow == null;
+  }
+}

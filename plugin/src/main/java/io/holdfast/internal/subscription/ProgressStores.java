@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription;
+
+/** The only place that tells the kinds of handlers apart. */
+public final class ProgressStores {
+  private ProgressStores() {}
+
+  /** The store for a subscription's kind of handler. */
+  public static ProgressStore of(LocalSubscription local) {
+    return local
+        .handling()
+        .transactional()
+        .<ProgressStore>map(
+            handler ->
+                handler instanceof LedgerStore ledger
+                    ? LedgerProgress.attachedTo(ledger, local)
+                    : new TransactionalProgress(local, handler))
+        .orElseGet(() -> new ReportedProgress(local));
+  }
+}
