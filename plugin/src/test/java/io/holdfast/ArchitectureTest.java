@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 @AnalyzeClasses(packages = "io.holdfast", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
   private static final String INTERNAL = "io.holdfast.internal..";
+  private static final String ANNOTATIONS = "com.google.errorprone.annotations..";
 
   /** A user may rely on all that is public outside of {@code internal}, and needs nothing else. */
   @ArchTest
@@ -91,16 +92,14 @@ class ArchitectureTest {
               "io.holdfast.internal.entity..",
               "io.holdfast.internal.attempt..",
               "io.holdfast.internal.failover..",
-              "io.holdfast.internal.subscription",
-              "io.holdfast.internal.subscription.control..",
-              "io.holdfast.internal.subscription.instance..")
+              "io.holdfast.internal.subscription..")
           .layer("query")
           .definedBy("io.holdfast.query..", "io.holdfast.internal.query..")
           .layer("feed")
           .definedBy(
               "io.holdfast.feed..",
               "io.holdfast.internal.feed..",
-              "io.holdfast.internal.subscription.store..")
+              "io.holdfast.internal.subscriptionstore..")
           .layer("journal")
           .definedBy("io.holdfast.journal..", "io.holdfast.internal.journal..")
           .layer("cassandra")
@@ -157,7 +156,8 @@ class ArchitectureTest {
               "io.holdfast.internal.writerlog..",
               "io.holdfast.internal",
               "java..",
-              "org.jspecify..");
+              "org.jspecify..",
+              ANNOTATIONS);
 
   @ArchTest
   static final ArchRule COMMIT_LOG_KNOWS_NOBODY =
@@ -170,7 +170,8 @@ class ArchitectureTest {
               "io.holdfast.internal.writerlog..",
               "io.holdfast.internal",
               "java..",
-              "org.jspecify..");
+              "org.jspecify..",
+              ANNOTATIONS);
 
   @ArchTest
   static final ArchRule LOCK_KNOWS_NOBODY =
@@ -180,7 +181,11 @@ class ArchitectureTest {
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
-              "io.holdfast.internal.lock", "io.holdfast.internal", "java..", "org.jspecify..");
+              "io.holdfast.internal.lock",
+              "io.holdfast.internal",
+              "java..",
+              "org.jspecify..",
+              ANNOTATIONS);
 
   /** Every other package may use these classes. */
   @ArchTest
@@ -190,7 +195,7 @@ class ArchitectureTest {
           .resideInAPackage("io.holdfast.internal")
           .should()
           .onlyDependOnClassesThat()
-          .resideInAnyPackage("io.holdfast.internal", "java..", "org.jspecify..");
+          .resideInAnyPackage("io.holdfast.internal", "java..", "org.jspecify..", ANNOTATIONS);
 
   @ArchTest
   static final ArchRule ONLY_CASSANDRA_KNOWS_THE_DRIVER =
@@ -229,6 +234,7 @@ class ArchitectureTest {
               "org.apache.pekko.actor..",
               "org.apache.pekko.cluster",
               "org.jspecify..",
+              ANNOTATIONS,
               "org.slf4j..",
               "io.micrometer..");
 

@@ -66,13 +66,13 @@ class ReferenceConfigTest {
         "io.holdfast.internal.journal.states.DurableStateStoreSettings",
         Section.of(root, "holdfast.durable-state-store"));
     read("io.holdfast.internal.query.QuerySettings", Section.of(root, "holdfast"));
-    read("io.holdfast.internal.feed.FeedSettings", Section.of(root, "holdfast"));
+    read("io.holdfast.internal.feed.common.FeedSettings", Section.of(root, "holdfast"));
     read("io.holdfast.internal.journal.HealthCheckSettings", root);
     read("io.holdfast.internal.journal.DeletionSettings", Section.of(root, "holdfast"));
     read(
-        "io.holdfast.internal.subscription.SubscriptionSettings",
+        "io.holdfast.internal.subscription.node.SubscriptionSettings",
         Section.of(root, "holdfast.subscription"));
-    read("io.holdfast.internal.entity.StreamEntitySettings", root);
+    read("io.holdfast.internal.entity.EventStoreSettings", root);
   }
 
   /** Calls the method {@code of} that takes such arguments. */

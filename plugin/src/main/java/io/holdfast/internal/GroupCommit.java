@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,7 +34,10 @@ public final class GroupCommit<E> {
   private final Function<List<E>, CompletionStage<Void>> request;
   private final Runnable begin = this::begin;
 
+  @GuardedBy("this")
   private final Deque<Round<E>> waiting = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private int underWay;
 
   /**
@@ -77,6 +81,7 @@ public final class GroupCommit<E> {
     request.apply(round.entries).whenComplete((done, failure) -> end(round, failure));
   }
 
+  @GuardedBy("this")
   private boolean mayBegin() {
     return !waiting.isEmpty()
         && (underWay == 0

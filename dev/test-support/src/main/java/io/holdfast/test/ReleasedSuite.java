@@ -33,6 +33,8 @@ import java.util.stream.Stream;
  */
 public record ReleasedSuite(
     Release release, String module, List<String> classes, List<Path> fixtures, List<Race> races) {
+  private static final Path MOVED_CLASSES =
+      Path.of("src/test/differences/moved-classes.properties");
   private static final String ONLY = System.getProperty("holdfast.released.only", "");
   private static final String ONLY_TESTS = ONLY.substring(ONLY.indexOf('/') + 1);
 
@@ -128,6 +130,12 @@ public record ReleasedSuite(
     }
     compileWithoutRaces(Files.createDirectory(output.resolve("mended")), replaced);
     List<String> classPath = new ArrayList<>();
+    if (Files.exists(MOVED_CLASSES)) {
+      Path renamed = output.resolve("renamed");
+      MovedClasses.follow(MOVED_CLASSES, release.testClassesOf(module), renamed);
+      MovedClasses.follow(MOVED_CLASSES, replaced, renamed);
+      classPath.add(renamed.toString());
+    }
     classPath.add(replaced.toString());
     classPath.add(release.testClassesOf(module).toString());
     classPath.add(release.folderOf(module).resolve("src/test/resources").toString());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -12,7 +13,11 @@ import java.util.List;
  */
 final class Cancellation {
   private final Connection connection;
+
+  @GuardedBy("this")
   private final List<Statement> statements = new ArrayList<>();
+
+  @GuardedBy("this")
   private boolean isOver;
 
   Cancellation(Connection connection) {

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import static io.holdfast.internal.subscription.SubscriptionFailures.ALL_STREAMS;
+import static io.holdfast.internal.subscription.node.SubscriptionFailures.ALL_STREAMS;
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
-import io.holdfast.internal.subscription.HandlerCalls;
-import io.holdfast.internal.subscription.LedgerStore.Contents;
-import io.holdfast.internal.subscription.LedgerStore.EarlierEventParkedException;
-import io.holdfast.internal.subscription.LedgerStore.Host;
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.HandlerCalls;
+import io.holdfast.internal.subscription.handler.LedgerStore.Contents;
+import io.holdfast.internal.subscription.handler.LedgerStore.EarlierEventParkedException;
+import io.holdfast.internal.subscription.handler.LedgerStore.Host;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import io.holdfast.jdbc.Transaction.Culprit;
 import io.holdfast.jdbc.Transaction.Failure;
 import io.holdfast.jdbc.Transaction.Work;
@@ -50,7 +51,7 @@ final class Database {
   /** The instances whose last batch has ended with a cancelled statement of the handler. */
   private final Set<Integer> cancelled = ConcurrentHashMap.newKeySet();
 
-  /** Guarded by this object. */
+  @GuardedBy("this")
   private Future<?> upgrade = CompletableFuture.completedFuture(null);
 
   Database(

@@ -2,8 +2,8 @@
 package io.holdfast.jdbc;
 
 import io.holdfast.eventstore.Blocking;
-import io.holdfast.internal.subscription.LedgerStore.Host;
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.LedgerStore.Host;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

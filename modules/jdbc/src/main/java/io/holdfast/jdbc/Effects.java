@@ -3,7 +3,7 @@ package io.holdfast.jdbc;
 
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.subscription.LedgerStore.EarlierEventParkedException;
+import io.holdfast.internal.subscription.handler.LedgerStore.EarlierEventParkedException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -28,6 +29,7 @@ final class H2Dialect extends Dialect {
   private volatile String formerTimeout = "";
 
   /** Guarded by this object, so that no limit is set after an abort has reset it. */
+  @GuardedBy("this")
   private boolean isAborted;
 
   H2Dialect(Connection connection, DatabaseFacts facts) {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.subscription.HandlerCalls;
+import io.holdfast.internal.subscription.handler.HandlerCalls;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -16,7 +17,11 @@ final class KeepAlive {
   private final Connection connection;
   private final String statement;
   private final Duration interval;
+
+  @GuardedBy("this")
   private CompletableFuture<Void> pause = new CompletableFuture<>();
+
+  @GuardedBy("this")
   private boolean isOver;
 
   KeepAlive(Connection connection, String statement, Limits limits) {

@@ -5,7 +5,7 @@ import static io.holdfast.jdbc.LedgerSchema.key;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
-import io.holdfast.internal.subscription.LedgerStore.Contents;
+import io.holdfast.internal.subscription.handler.LedgerStore.Contents;
 import io.holdfast.jdbc.Pipeline.RowReader;
 import java.net.URLDecoder;
 import java.net.URLEncoder;

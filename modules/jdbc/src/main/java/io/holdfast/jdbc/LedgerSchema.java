@@ -2,7 +2,7 @@
 package io.holdfast.jdbc;
 
 import io.holdfast.internal.jdbc.LedgerKeys;
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@
 package io.holdfast.jdbc;
 
 import io.holdfast.eventstore.Blocking;
-import io.holdfast.internal.subscription.LedgerStore.Contents;
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
-import io.holdfast.internal.subscription.OffsetWitnesses;
+import io.holdfast.internal.subscription.handler.LedgerStore.Contents;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.OffsetWitnesses;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import io.holdfast.jdbc.RestoreRule.Tables;
 import java.sql.SQLException;
 import java.util.HashMap;

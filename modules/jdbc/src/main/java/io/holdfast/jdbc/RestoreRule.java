@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
@@ -88,7 +89,7 @@ final class RestoreRule {
   private volatile Trust trust = initial;
   private volatile boolean isInDoubt;
 
-  /** Guarded by this object. */
+  @GuardedBy("this")
   private @Nullable Sighting sighting;
 
   Trust trust() {

@@ -4,8 +4,8 @@ package io.holdfast.jdbc;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
-import io.holdfast.internal.subscription.LedgerStore;
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.LedgerStore;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.jdbc;
 
-import io.holdfast.internal.subscription.LedgerStore;
-import io.holdfast.internal.subscription.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.LedgerStore;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

@@ -5,7 +5,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
-import io.holdfast.internal.entity.StreamEntitySettings;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.eventstore.StoreBuilder;
 import io.holdfast.serialization.JsonEventSerializer;
 
@@ -52,7 +52,7 @@ public final class InMemoryEventStore {
    *     ConfigFactory#load()}
    */
   public static EventStoreBuilder builder(Config config) {
-    StreamEntitySettings settings = StreamEntitySettings.of(config);
+    EventStoreSettings settings = EventStoreSettings.of(config);
     return StoreBuilder.over(settings, clock -> new InMemoryStreams(settings, clock));
   }
 

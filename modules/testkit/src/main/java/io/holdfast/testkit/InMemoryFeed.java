@@ -3,6 +3,7 @@ package io.holdfast.testkit;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
@@ -33,9 +34,11 @@ final class InMemoryFeed {
       String.format(Locale.ROOT, "%016x", UUID.randomUUID().getMostSignificantBits());
 
   /** The events by position, beginning at {@link #FIRST}. */
+  @GuardedBy("this")
   private final List<FeedItem> items = new ArrayList<>();
 
   /** Completes when the next event is added. */
+  @GuardedBy("this")
   private CompletableFuture<Void> added = new CompletableFuture<>();
 
   void add(String streamId, VersionedEvent event) {
@@ -148,6 +151,7 @@ final class InMemoryFeed {
     return List.copyOf(items.subList(begin, items.size()));
   }
 
+  @GuardedBy("this")
   private FeedItem item(long position) {
     return items.get((int) (position - FIRST));
   }

@@ -3,6 +3,7 @@ package io.holdfast.testkit;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.AppendAll.Part;
@@ -13,10 +14,10 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.entity.Duplicates;
 import io.holdfast.internal.entity.EventSearch;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.PartAnswers;
 import io.holdfast.internal.entity.Retention;
-import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.StreamState;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.feed.offset.FeedPosition;
@@ -51,13 +52,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Streams in the memory of this process. Thread-safe. */
 final class InMemoryStreams implements Streams, StoredStreams {
-  private final StreamEntitySettings settings;
+  private final EventStoreSettings settings;
   private final InstantSource clock;
   private final Map<String, Stream> streams = new ConcurrentHashMap<>();
   private final InMemoryFeed feed = new InMemoryFeed();
   private final InMemorySubjectKeys subjectKeys = new InMemorySubjectKeys();
 
-  InMemoryStreams(StreamEntitySettings settings, InstantSource clock) {
+  InMemoryStreams(EventStoreSettings settings, InstantSource clock) {
     this.settings = settings;
     this.clock = clock;
   }
@@ -271,14 +272,18 @@ final class InMemoryStreams implements Streams, StoredStreams {
   private final class Stream {
     private final String id;
     private final StreamState state;
+
+    @GuardedBy("this")
     private final Retention retention = new Retention();
 
     /** All events, including deleted ones. The index is the version minus one. */
     private final List<VersionedEvent> events = new ArrayList<>();
 
+    @GuardedBy("this")
     private final Map<SerializedSnapshot.Key, SerializedSnapshot> snapshots = new HashMap<>();
 
     /** Completes with the next append. */
+    @GuardedBy("this")
     private CompletableFuture<Void> appended = new CompletableFuture<>();
 
     Stream(String id, StreamState state) {
@@ -385,6 +390,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
     }
 
     /** Deletes events that the metadata no longer keeps, at the moments when an actor does so. */
+    @GuardedBy("this")
     private void retain() {
       StreamReply.Info info = state.info();
       Instant now = clock.instant();

@@ -3,6 +3,7 @@ package io.holdfast.testkit;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -12,6 +13,7 @@ import java.time.InstantSource;
  * which reads it in milliseconds, and for your own code. Thread-safe.
  */
 public final class TestClock implements InstantSource {
+  @GuardedBy("this")
   private Instant now;
 
   private TestClock(Instant now) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -29,6 +30,8 @@ final class Election {
   private final Runnable changed;
   private volatile List<String> candidates = List.of();
   private volatile @Nullable ActorRef<Object> own;
+
+  @GuardedBy("this")
   private @Nullable ActorRef<Object> listener;
 
   Election(ActorSystem<?> system, String key, Runnable changed) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.workflows.TimingWheel.Entry;
 import io.holdfast.workflows.TimingWheel.Page;
@@ -22,18 +23,27 @@ final class NearSlot {
   final String streamId;
 
   /** The version of the entry at index 0. */
+  @GuardedBy("this")
   private long base;
 
+  @GuardedBy("this")
   private long[] times = {};
+
+  @GuardedBy("this")
   private byte[] flags = {};
+
+  @GuardedBy("this")
   private int size;
 
   /** All entries before this index are done. */
+  @GuardedBy("this")
   private int head;
 
   /** No entry that waits is outside these times. */
+  @GuardedBy("this")
   private long earliest = Long.MAX_VALUE;
 
+  @GuardedBy("this")
   private long latest = Long.MIN_VALUE;
 
   NearSlot(StreamInfo stream) {
@@ -67,6 +77,7 @@ final class NearSlot {
     }
   }
 
+  @GuardedBy("this")
   private void include(long time) {
     earliest = Math.min(earliest, time);
     latest = Math.max(latest, time);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.SharedThreads;
@@ -49,6 +50,7 @@ final class CommandQueue<S> {
   }
 
   /** Guards itself, and the waiting commands of all lines. */
+  @GuardedBy("lines")
   private final Map<String, Line> lines = new HashMap<>();
 
   void submit(String streamId, Command<S> command, Supplier<Scope<S>> begin) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * the same streams. Thread-safe.
  */
 final class StateCache<S> {
+  @GuardedBy("this")
   private final Map<String, FoldedState<S>> states;
 
   /**

@@ -12,11 +12,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 @Deprecated
 public final class StreamEntitySettings {
-  final io.holdfast.internal.entity.StreamEntitySettings parsed;
+  final io.holdfast.internal.entity.EventStoreSettings parsed;
   private final Config config;
 
   private StreamEntitySettings(Config config) {
-    this.parsed = io.holdfast.internal.entity.StreamEntitySettings.of(config);
+    this.parsed = io.holdfast.internal.entity.EventStoreSettings.of(config);
     this.config = config;
   }
 

@@ -13,9 +13,9 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
  */
 @Deprecated
 public final class StreamSharding {
-  private final io.holdfast.internal.entity.StreamSharding sharding;
+  private final io.holdfast.internal.entity.StreamHost sharding;
 
-  private StreamSharding(io.holdfast.internal.entity.StreamSharding sharding) {
+  private StreamSharding(io.holdfast.internal.entity.StreamHost sharding) {
     this.sharding = sharding;
   }
 
@@ -29,7 +29,7 @@ public final class StreamSharding {
   public static StreamSharding start(
       ActorSystem<?> system, StreamEntitySettings settings, InstantSource clock) {
     return new StreamSharding(
-        io.holdfast.internal.entity.StreamSharding.hostedOrStarted(system, settings.parsed, clock));
+        io.holdfast.internal.entity.StreamHost.hostedOrStarted(system, settings.parsed, clock));
   }
 
   /** A reference to the stream, on whichever node it lives. */

@@ -3,8 +3,8 @@ package io.holdfast.eventstore.protocol;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.entity.StreamEntitySettings;
-import io.holdfast.internal.entity.StreamSharding;
+import io.holdfast.internal.entity.EventStoreSettings;
+import io.holdfast.internal.entity.StreamHost;
 import io.holdfast.internal.settings.Section;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -15,10 +15,10 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
  * {@link io.holdfast.eventstore.EventStore}. Thread-safe.
  */
 public final class StreamActors {
-  private final StreamSharding sharding;
+  private final StreamHost sharding;
   private final ActorRef<AppendAll> severalStreams;
 
-  private StreamActors(StreamSharding sharding) {
+  private StreamActors(StreamHost sharding) {
     this.sharding = sharding;
     this.severalStreams = sharding.severalStreams();
   }
@@ -44,8 +44,7 @@ public final class StreamActors {
     requireNonNull(system, "system");
     requireNonNull(config, "config");
     return new StreamActors(
-        StreamSharding.start(
-            system, StreamEntitySettings.of(system.settings().config(), config), null));
+        StreamHost.start(system, EventStoreSettings.of(system.settings().config(), config), null));
   }
 
   /** A reference to the stream, on whichever node it lives. */

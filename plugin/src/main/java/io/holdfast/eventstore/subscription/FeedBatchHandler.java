@@ -4,7 +4,7 @@ package io.holdfast.eventstore.subscription;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.FeedEvent;
-import io.holdfast.internal.subscription.EventHandling;
+import io.holdfast.internal.subscription.handler.EventHandling;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.attempt;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.protocol.StreamReply;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,10 +14,19 @@ public final class Call {
   public static final StreamReply.Unavailable ENDED =
       new StreamReply.Unavailable("the time of the call is over");
 
+  @GuardedBy("this")
   private final Map<String, Unanswered> byStream = new HashMap<>();
+
+  @GuardedBy("this")
   private boolean mayHaveReachedEarlierRelease;
+
+  @GuardedBy("this")
   private boolean isUntraceable;
+
+  @GuardedBy("this")
   private boolean hasEnded;
+
+  @GuardedBy("this")
   private Runnable onEnd = () -> {};
 
   /**

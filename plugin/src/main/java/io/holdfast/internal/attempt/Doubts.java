@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.attempt;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class Doubts {
   private final int maxStreams;
 
   /** Goes round, so that a stream that cannot answer does not hold up the others. */
+  @GuardedBy("this")
   private Iterator<String> turns = Collections.emptyIterator();
 
   public Doubts(int maxStreams) {

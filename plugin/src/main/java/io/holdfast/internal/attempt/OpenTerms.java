@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.attempt;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -23,6 +24,7 @@ public final class OpenTerms {
   private static final int MAX_STREAMS = 50_000;
 
   /** The oldest comes first. */
+  @GuardedBy("this")
   private final Map<String, Left> byStream = new LinkedHashMap<>();
 
   private final long keepNanos;

@@ -9,7 +9,8 @@
  * longer be decided, and then looks for their events. All other attempts of the node name these
  * terms, too, until one of them has a definite answer. {@link
  * io.holdfast.internal.attempt.Admission} is the stream's side, and {@link
- * io.holdfast.internal.attempt.Outbox} the caller's. {@code AttemptSearchTest} searches the rule.
+ * io.holdfast.internal.attempt.AttemptSender} the caller's. {@code AttemptSearchTest} searches the
+ * rule.
  */
 @NullMarked
 package io.holdfast.internal.attempt;

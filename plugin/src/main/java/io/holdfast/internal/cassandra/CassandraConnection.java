@@ -10,6 +10,7 @@ import com.datastax.oss.driver.api.core.UnsupportedProtocolVersionException;
 import com.datastax.oss.driver.api.core.auth.AuthenticationException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.internal.core.config.typesafe.DefaultDriverConfigLoader;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.holdfast.cassandra.SessionSetup;
@@ -18,6 +19,11 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.WriteSignals;
 import io.holdfast.internal.cassandra.log.LogSignals;
+import io.holdfast.internal.cassandra.memory.ReadBudget;
+import io.holdfast.internal.cassandra.requests.InLimits;
+import io.holdfast.internal.cassandra.requests.Requests;
+import io.holdfast.internal.cassandra.retries.Failures;
+import io.holdfast.internal.cassandra.retries.Reconnection;
 import io.holdfast.internal.cassandra.schema.ReplicationWatch;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaSetup;
@@ -26,15 +32,10 @@ import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StorageDemands;
 import io.holdfast.internal.cassandra.schema.StoreIdentity;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
-import io.holdfast.internal.cassandra.session.CommitLogSyncCheck;
 import io.holdfast.internal.cassandra.session.ContactPoints;
 import io.holdfast.internal.cassandra.session.DriverDefaults;
-import io.holdfast.internal.cassandra.session.Failures;
-import io.holdfast.internal.cassandra.session.InLimits;
-import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.Reconnection;
-import io.holdfast.internal.cassandra.session.Requests;
-import io.holdfast.internal.cassandra.session.SetupRequests;
+import io.holdfast.internal.cassandra.startup.CommitLogSyncCheck;
+import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.lock.NodeAdmission;
 import io.holdfast.internal.metrics.Measurements;
@@ -105,6 +106,7 @@ final class CassandraConnection {
   private final CompletableFuture<Void> started = new CompletableFuture<>();
 
   /** Whether an attempt is in progress or will follow. */
+  @GuardedBy("this")
   private boolean connecting;
 
   /** The setup of the attempt in progress; null unless that attempt has opened a session. */
@@ -114,6 +116,8 @@ final class CassandraConnection {
   private volatile @Nullable StorageException lastFailure;
 
   private volatile long beganNanos;
+
+  @GuardedBy("this")
   private long failedNanos;
 
   /** Ends the use of the session; null until a session can be used. */
@@ -279,6 +283,7 @@ final class CassandraConnection {
         .map(message -> new StorageException(message, Effect.NONE));
   }
 
+  @GuardedBy("this")
   private boolean hasRested() {
     return System.nanoTime() - failedNanos >= settings.connectRetryInterval().toNanos();
   }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
-import io.holdfast.internal.cassandra.session.ReadBudget;
 import io.holdfast.internal.pekko.PekkoVersion;
 import io.holdfast.internal.settings.Section;
 import java.util.HashMap;
@@ -20,6 +21,8 @@ final class CassandraConnections implements Extension {
   private static final String READ_LIMITS = Section.DEFAULT_STORE + ".cassandra";
 
   private final ExtendedActorSystem system;
+
+  @GuardedBy("this")
   private final Map<String, CassandraStorage> byStore = new HashMap<>();
 
   /** The budget is shared, because all stores read into the memory of one node. */

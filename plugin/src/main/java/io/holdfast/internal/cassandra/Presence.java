@@ -2,13 +2,14 @@
 package io.holdfast.internal.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.schema.NodeRecord;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
-import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.lock.NodeAdmission;
@@ -34,6 +35,8 @@ final class Presence {
   private final NodeAdmission admission;
   private final NodeRecord record;
   private final Cancellable looks;
+
+  @GuardedBy("this")
   private @Nullable CompletionStage<Void> left;
 
   /**

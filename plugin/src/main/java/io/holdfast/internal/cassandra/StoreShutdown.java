@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -121,7 +122,11 @@ public final class StoreShutdown {
    */
   static final class OperationGate {
     private final CompletableFuture<Void> empty = new CompletableFuture<>();
+
+    @GuardedBy("this")
     private long underWay;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /** Begins an operation. After the gate is closed, fails with effect {@code NONE} instead. */

@@ -27,15 +27,15 @@ final class AppendAllActor {
   private static final int TRIES = 3;
 
   private final Streams streams;
-  private final StreamEntitySettings settings;
+  private final EventStoreSettings settings;
 
-  private AppendAllActor(Streams streams, StreamEntitySettings settings) {
+  private AppendAllActor(Streams streams, EventStoreSettings settings) {
     this.streams = streams;
     this.settings = settings;
   }
 
   static ActorRef<AppendAll> start(
-      ActorSystem<?> system, Streams streams, StreamEntitySettings settings) {
+      ActorSystem<?> system, Streams streams, EventStoreSettings settings) {
     return system.systemActorOf(
         new AppendAllActor(streams, settings).behavior(),
         "holdfast-append-all-" + COUNTER.incrementAndGet(),

@@ -110,7 +110,7 @@ final class AppendGroup implements InFlight {
       long timestampMillis,
       Predicate<PendingAppend> admits,
       Comparison comparison,
-      StreamEntitySettings settings) {
+      EventStoreSettings settings) {
     AppendGroup group =
         new AppendGroup(state.version(), timestampMillis, settings.appendTryTimeout(), comparison);
     while (pending.peek() instanceof PendingAppend next && group.hasRoom(next, settings)) {
@@ -122,7 +122,7 @@ final class AppendGroup implements InFlight {
     return group;
   }
 
-  private boolean hasRoom(PendingAppend append, StreamEntitySettings settings) {
+  private boolean hasRoom(PendingAppend append, EventStoreSettings settings) {
     if (part != null || (append.isInTransaction() && !isEmpty())) {
       return false;
     }

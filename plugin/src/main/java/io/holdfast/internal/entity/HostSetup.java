@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * The settings and the clock with which a node hosts streams. All event stores of one entity type
  * share their actors, so a further store must not ask for others.
  */
-record HostSetup(StreamEntitySettings settings, InstantSource clock) {
+record HostSetup(EventStoreSettings settings, InstantSource clock) {
   /** Throws an exception that lists all differences. Without a wanted clock, any will do. */
-  void requireSame(StreamEntitySettings wanted, @Nullable InstantSource wantedClock) {
+  void requireSame(EventStoreSettings wanted, @Nullable InstantSource wantedClock) {
     List<String> others = new ArrayList<>();
     if (wantedClock != null && !isSame(wantedClock, clock)) {
       others.add("the clock %s, not %s".formatted(clock, wantedClock));
     }
-    for (RecordComponent setting : StreamEntitySettings.class.getRecordComponents()) {
+    for (RecordComponent setting : EventStoreSettings.class.getRecordComponents()) {
       Object here = value(setting, settings);
       Object there = value(setting, wanted);
       if (!there.equals(here)) {
@@ -45,7 +45,7 @@ record HostSetup(StreamEntitySettings settings, InstantSource clock) {
     return clock.equals(InstantSource.system()) || clock.getClass() == Clock.systemUTC().getClass();
   }
 
-  private static Object value(RecordComponent setting, StreamEntitySettings of) {
+  private static Object value(RecordComponent setting, EventStoreSettings of) {
     try {
       return setting.getAccessor().invoke(of);
     } catch (ReflectiveOperationException e) {

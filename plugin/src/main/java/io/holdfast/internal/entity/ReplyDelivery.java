@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,9 +39,12 @@ final class ReplyDelivery {
 
   private final Executor streams;
   private final Executor callbacks;
+
+  @GuardedBy("this")
   private final Map<String, StreamQueue> queues = new HashMap<>();
 
   /** The queues that are not handed over yet. */
+  @GuardedBy("this")
   private List<StreamQueue> burst = new ArrayList<>();
 
   /**

@@ -11,8 +11,8 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.attempt.AttemptSender;
 import io.holdfast.internal.attempt.Call;
-import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
@@ -53,7 +53,7 @@ public final class ShardedStreams implements Streams {
   /** See {@link TransactionAccess#maxSilence}. */
   private static final Duration LEAST_SILENCE = Duration.ofMillis(400);
 
-  private final StreamSharding streams;
+  private final StreamHost streams;
   private final Failover failover;
   private final StreamRequests requests;
   private final StreamAccess access;
@@ -70,7 +70,7 @@ public final class ShardedStreams implements Streams {
    *     stand still
    */
   public ShardedStreams(
-      StreamSharding streams, StreamEntitySettings settings, InstantSource machineClock) {
+      StreamHost streams, EventStoreSettings settings, InstantSource machineClock) {
     this.streams = streams;
     this.failover = streams.failover();
     this.requests = streams.requests();
@@ -103,8 +103,8 @@ public final class ShardedStreams implements Streams {
             events.size(),
             !events.isEmpty(),
             PendingAppend.createsStream(events, expectedVersion)
-                ? Outbox.Wanted.ANY_OR_FIRST
-                : Outbox.Wanted.ANY,
+                ? AttemptSender.Wanted.ANY_OR_FIRST
+                : AttemptSender.Wanted.ANY,
             ticket -> call.addUnanswered(streamId, ticket)),
         appendTimeout);
   }
@@ -170,7 +170,7 @@ public final class ShardedStreams implements Streams {
                   call,
                   part.events().size(),
                   false,
-                  Outbox.Wanted.ANY,
+                  AttemptSender.Wanted.ANY,
                   ticket -> tickets.put(part.streamId(), ticket),
                   maxSilence(),
                   late -> transaction.ifPresent(id -> release(id, late))),
@@ -259,7 +259,11 @@ public final class ShardedStreams implements Streams {
         // A change leaves no id. With an old ticket, a retry would take an older change for its
         // own.
         new StreamRequests.Write(
-            call, 0, true, Outbox.Wanted.FRESH, ticket -> call.addUnanswered(streamId, ticket)),
+            call,
+            0,
+            true,
+            AttemptSender.Wanted.FRESH,
+            ticket -> call.addUnanswered(streamId, ticket)),
         appendTimeout);
   }
 
@@ -369,14 +373,14 @@ public final class ShardedStreams implements Streams {
   }
 
   /** Completes when this node can use Cassandra, whether or not it is in a cluster. */
-  static CompletionStage<Void> connect(ActorSystem<?> system, StreamEntitySettings settings) {
+  static CompletionStage<Void> connect(ActorSystem<?> system, EventStoreSettings settings) {
     return CassandraStorage.of(system, settings.store())
         .probe(settings.readTimeout())
         .thenApply(time -> null);
   }
 
   /** Keeps shards away from the nodes that cannot use the keyspace. */
-  static ShardAllocationStrategy allocation(ActorSystem<?> system, StreamEntitySettings settings) {
+  static ShardAllocationStrategy allocation(ActorSystem<?> system, EventStoreSettings settings) {
     CassandraStorage storage = CassandraStorage.of(system, settings.store());
     return Readiness.start(
         system.classicSystem(),

@@ -30,7 +30,7 @@ final class ShardingTuning {
 
   private ShardingTuning() {}
 
-  static ClusterShardingSettings of(ActorSystem<?> system, StreamEntitySettings settings) {
+  static ClusterShardingSettings of(ActorSystem<?> system, EventStoreSettings settings) {
     PassivationStrategySettings limited =
         PassivationStrategySettings$.MODULE$
             .defaults()

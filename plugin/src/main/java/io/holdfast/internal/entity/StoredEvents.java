@@ -59,7 +59,7 @@ final class StoredEvents {
 
   /** Answers a read. */
   void read(StreamReply.Info info, StreamCommand.Read read) {
-    StreamEntitySettings settings = environment.settings();
+    EventStoreSettings settings = environment.settings();
     Optional<String> problem =
         settings.limits().checkRange(read.fromVersion(), OptionalLong.of(read.limit()));
     if (problem.isPresent()) {
@@ -160,7 +160,7 @@ final class StoredEvents {
 
   private CompletionStage<List<KnownId>> readRecent(
       List<KnownId> youngestFirst, long from, long to, long version) {
-    StreamEntitySettings settings = environment.settings();
+    EventStoreSettings settings = environment.settings();
     long now = environment.clock().millis();
     return readPage(
             StreamReader.Range.of(from, to, true),

@@ -64,7 +64,7 @@ final class StreamAccess {
 
   private final Cluster cluster;
   private final Handoffs handoffs;
-  private final StreamEntitySettings settings;
+  private final EventStoreSettings settings;
 
   private volatile State state = State.WAITING;
   private volatile String reason = "streams cannot be reached yet";
@@ -78,7 +78,7 @@ final class StreamAccess {
   private final SystemEnd systemEnd = new SystemEnd();
   private volatile boolean isLeaving;
 
-  private StreamAccess(Cluster cluster, Handoffs handoffs, StreamEntitySettings settings) {
+  private StreamAccess(Cluster cluster, Handoffs handoffs, EventStoreSettings settings) {
     this.cluster = cluster;
     this.handoffs = handoffs;
     this.settings = settings;
@@ -90,7 +90,7 @@ final class StreamAccess {
       Handoffs handoffs,
       CallQueue calls,
       ActorSystem<?> system,
-      StreamEntitySettings settings) {
+      EventStoreSettings settings) {
     StreamAccess access = new StreamAccess(Cluster.get(system), handoffs, settings);
     if (!access.hasJoined()) {
       LOG.info(

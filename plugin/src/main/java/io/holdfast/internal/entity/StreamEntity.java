@@ -94,7 +94,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
    * @param turns limits the requests of all streams to the journal
    */
   record Environment(
-      StreamEntitySettings settings,
+      EventStoreSettings settings,
       ActorRef journal,
       StreamReader reader,
       InstantSource clock,
@@ -169,7 +169,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     this.environment = environment;
     this.streamId = streamId;
     this.shard = shard;
-    StreamEntitySettings settings = environment.settings();
+    EventStoreSettings settings = environment.settings();
     this.journal = new StreamJournal(environment, Adapter.toClassic(context.getSelf()), streamId);
     this.storedEvents = new StoredEvents(streamId, environment);
     this.retention = new Retention();

@@ -11,9 +11,9 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
+import io.holdfast.internal.attempt.AttemptSender;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.attempt.Doubts;
-import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.Handoffs;
@@ -58,11 +58,16 @@ final class StreamRequests {
       Call call,
       int events,
       boolean writes,
-      Outbox.Wanted ticket,
+      AttemptSender.Wanted ticket,
       Consumer<Ticket> mayAct,
       @Nullable Duration maxSilence,
       Consumer<Object> late) {
-    Write(Call call, int events, boolean writes, Outbox.Wanted ticket, Consumer<Ticket> mayAct) {
+    Write(
+        Call call,
+        int events,
+        boolean writes,
+        AttemptSender.Wanted ticket,
+        Consumer<Ticket> mayAct) {
       this(call, events, writes, ticket, mayAct, null, reply -> {});
     }
   }
@@ -74,7 +79,7 @@ final class StreamRequests {
   private final Failover failover;
   private final ReplyDelivery replies;
   private final Doubts doubts;
-  private final Outbox attempts;
+  private final AttemptSender attempts;
   private final Scheduler scheduler;
   private final Clocks clocks;
 
@@ -95,7 +100,7 @@ final class StreamRequests {
     this.failover = failover;
     this.replies = replies;
     this.doubts = doubts;
-    this.attempts = new Outbox(doubts, ticketAge, clocks.nanoTime());
+    this.attempts = new AttemptSender(doubts, ticketAge, clocks.nanoTime());
     this.scheduler = scheduler;
     this.clocks = clocks;
   }
@@ -192,7 +197,7 @@ final class StreamRequests {
     long deadline = System.nanoTime() + timeout.toNanos();
     boolean mayNeedNoTicket = failover.hasStrangers();
     Request request = failover.requests().open(streamId, failover.routeOf(streamId));
-    Outbox.Entry entry =
+    AttemptSender.Entry entry =
         attempts.open(
             streamId,
             write.call().unanswered(streamId),
@@ -230,7 +235,7 @@ final class StreamRequests {
             });
   }
 
-  private static void onCallEnd(Request request, Outbox.Entry entry) {
+  private static void onCallEnd(Request request, AttemptSender.Entry entry) {
     entry.setOverdue();
     if (!entry.wasSent()) {
       request.answer(Call.ENDED);
@@ -248,7 +253,7 @@ final class StreamRequests {
         replyTo ->
             new StreamCommand.AppendBatch(
                 List.of(), ExpectedVersion.any(), OptionalLong.of(0), replyTo),
-        new Write(new Call(), 0, false, Outbox.Wanted.ANY, ticket -> {}),
+        new Write(new Call(), 0, false, AttemptSender.Wanted.ANY, ticket -> {}),
         timeout);
   }
 
@@ -266,7 +271,8 @@ final class StreamRequests {
     return Duration.ofNanos(Math.max(SHORTEST_NANOS, deadlineNanos - System.nanoTime()));
   }
 
-  private static void onReply(Request request, Outbox.Entry entry, Write write, Object reply) {
+  private static void onReply(
+      Request request, AttemptSender.Entry entry, Write write, Object reply) {
     if (reply instanceof AttemptReply.Returned returned) {
       request.returned();
       entry.returned(returned.ticket());

@@ -64,7 +64,7 @@ public final class StreamState {
   private @Nullable EventIndex index;
 
   StreamState(
-      StreamEntitySettings settings, long version, long deletedTo, StreamProperties properties) {
+      EventStoreSettings settings, long version, long deletedTo, StreamProperties properties) {
     this.window = settings.recentIds();
     this.indexLimits = settings.eventIndex();
     this.version = version;
@@ -73,7 +73,7 @@ public final class StreamState {
   }
 
   /** A stream without events. */
-  public static StreamState empty(StreamEntitySettings settings) {
+  public static StreamState empty(EventStoreSettings settings) {
     StreamState state = new StreamState(settings, 0, 0, StreamProperties.NONE);
     state.beginRecentIds();
     return state;

@@ -15,8 +15,8 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.KeptEvents;
-import io.holdfast.internal.entity.StreamEntitySettings;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.DecodedSources.Ready;
 import io.holdfast.internal.query.MapConcat;
@@ -44,7 +44,7 @@ record DecodedStreams(
     DecodedSources sources,
     Subscriptions subscriptions,
     List<TypeChange> typeChanges,
-    StreamEntitySettings settings,
+    EventStoreSettings settings,
     TimeLimit time) {
   CompletionStage<ReadStreamResult> readStream(
       String streamId, ReadStreamOptions options, long pageBytes) {

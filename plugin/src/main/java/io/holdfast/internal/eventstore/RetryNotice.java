@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import io.holdfast.internal.feed.WaitListener;
+import io.holdfast.internal.feed.common.WaitListener;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.apache.pekko.stream.Attributes;

@@ -39,7 +39,7 @@ final class RetryUntilCertain<R extends StreamReply> {
   private final String streamId;
   private final Request<R> request;
   private final Function<StreamReply.Unknown, R> unknown;
-  private final Attempts attempts;
+  private final RetryWindow attempts;
   private final Clocks clocks;
   private final Moment began;
   private final Call call = new Call();
@@ -49,7 +49,7 @@ final class RetryUntilCertain<R extends StreamReply> {
       String streamId,
       Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
-      Attempts attempts) {
+      RetryWindow attempts) {
     this.streamId = streamId;
     this.request = request;
     this.unknown = unknown;
@@ -69,7 +69,7 @@ final class RetryUntilCertain<R extends StreamReply> {
       Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
       Function<StreamReply.ToAny, R> unsent,
-      Attempts attempts) {
+      RetryWindow attempts) {
     Moment called = attempts.clocks().now();
     return attempts
         .streams()
@@ -86,7 +86,7 @@ final class RetryUntilCertain<R extends StreamReply> {
       Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
       Function<StreamReply.ToAny, R> unsent,
-      Attempts attempts) {
+      RetryWindow attempts) {
     RetryUntilCertain<R> asking = new RetryUntilCertain<>(streamId, request, unknown, attempts);
     if (attempts.limit() == null) {
       asking.send(1);

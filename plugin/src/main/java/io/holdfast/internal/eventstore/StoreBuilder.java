@@ -8,9 +8,9 @@ import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.IdGenerator;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.entity.ActorStreams;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.ShardedStreams;
-import io.holdfast.internal.entity.StreamEntitySettings;
-import io.holdfast.internal.entity.StreamSharding;
+import io.holdfast.internal.entity.StreamHost;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.internal.eventstore.encryption.SubjectKeys;
@@ -36,10 +36,10 @@ public final class StoreBuilder implements EventStoreBuilder {
   /** Starts to host streams. */
   @FunctionalInterface
   private interface Start {
-    Hosted start(StreamEntitySettings settings, @Nullable InstantSource clock);
+    Hosted start(EventStoreSettings settings, @Nullable InstantSource clock);
   }
 
-  private final Function<String, StreamEntitySettings> settings;
+  private final Function<String, EventStoreSettings> settings;
   private final Start start;
   private final @Nullable ActorSystem<?> measured;
   private String config = Section.DEFAULT_STORE;
@@ -52,7 +52,7 @@ public final class StoreBuilder implements EventStoreBuilder {
       (type, payload) -> Optional.empty();
 
   private StoreBuilder(
-      Function<String, StreamEntitySettings> settings,
+      Function<String, EventStoreSettings> settings,
       Start start,
       @Nullable ActorSystem<?> measured) {
     this.settings = settings;
@@ -64,14 +64,14 @@ public final class StoreBuilder implements EventStoreBuilder {
   public static StoreBuilder of(ActorSystem<?> system) {
     requireNonNull(system, "system");
     return new StoreBuilder(
-        config -> StreamEntitySettings.of(system.settings().config(), config),
+        config -> EventStoreSettings.of(system.settings().config(), config),
         (settings, clock) -> sharded(system, settings, clock),
         system);
   }
 
   private static Hosted sharded(
-      ActorSystem<?> system, StreamEntitySettings settings, @Nullable InstantSource clock) {
-    StreamSharding sharding = StreamSharding.start(system, settings, clock);
+      ActorSystem<?> system, EventStoreSettings settings, @Nullable InstantSource clock) {
+    StreamHost sharding = StreamHost.start(system, settings, clock);
     return new Hosted(
         new ShardedStreams(sharding, settings, InstantSource.system()),
         Clocks.of(sharding.clock(), system.executionContext()));
@@ -83,7 +83,7 @@ public final class StoreBuilder implements EventStoreBuilder {
    * @param streams creates the streams with the builder's clock
    */
   public static StoreBuilder over(
-      StreamEntitySettings settings, Function<InstantSource, Streams> streams) {
+      EventStoreSettings settings, Function<InstantSource, Streams> streams) {
     requireNonNull(settings, "settings");
     requireNonNull(streams, "streams");
     return new StoreBuilder(
@@ -98,7 +98,7 @@ public final class StoreBuilder implements EventStoreBuilder {
   /** See {@link io.holdfast.eventstore.ActorEvents}. */
   public static EventStore ofActors(
       ActorSystem<?> system, String config, BiFunction<Object, String, List<?>> adapter) {
-    StreamEntitySettings all = StreamEntitySettings.ofActors(system.settings().config(), config);
+    EventStoreSettings all = EventStoreSettings.ofActors(system.settings().config(), config);
     return new StreamEventStore(
         config,
         new ActorStreams(system, config, adapter),
@@ -172,7 +172,7 @@ public final class StoreBuilder implements EventStoreBuilder {
     if (clock != null) {
       check(clock);
     }
-    StreamEntitySettings all = settings.apply(config);
+    EventStoreSettings all = settings.apply(config);
     Hosted hosted = start.start(all, clock);
     return new StreamEventStore(
         measured == null ? "" : config,
@@ -183,7 +183,7 @@ public final class StoreBuilder implements EventStoreBuilder {
         all);
   }
 
-  private EventCodec codec(Streams streams, StreamEntitySettings all) {
+  private EventCodec codec(Streams streams, EventStoreSettings all) {
     if (masterKey == null) {
       return new EventCodec(serializer, idGenerator);
     }

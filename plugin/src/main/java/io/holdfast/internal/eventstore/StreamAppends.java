@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * @param measurements {@code null} if nothing is measured
  */
 record StreamAppends(
-    Attempts attempts, EventCodec codec, StreamLimits limits, @Nullable Measurements measurements) {
+    RetryWindow attempts,
+    EventCodec codec,
+    StreamLimits limits,
+    @Nullable Measurements measurements) {
 
   CompletionStage<AppendOutcome> tryAppend(
       String streamId, List<? extends NewEvent<?>> events, ExpectedVersion expectedVersion) {

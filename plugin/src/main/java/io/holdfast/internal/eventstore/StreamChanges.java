@@ -28,9 +28,9 @@ final class StreamChanges {
       "an answer is missing, others have changed the stream, and it could not be found out whether this change was made";
 
   private final Streams streams;
-  private final Attempts attempts;
+  private final RetryWindow attempts;
 
-  StreamChanges(Attempts attempts) {
+  StreamChanges(RetryWindow attempts) {
     this.streams = attempts.streams();
     this.attempts = attempts;
   }

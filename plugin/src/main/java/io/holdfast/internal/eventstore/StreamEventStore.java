@@ -33,7 +33,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.entity.StreamEntitySettings;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
@@ -67,7 +67,7 @@ final class StreamEventStore implements EventStore {
   private final EventCodec codec;
   private final Clocks clocks;
   private final @Nullable Measurements measurements;
-  private final StreamEntitySettings settings;
+  private final EventStoreSettings settings;
   private final @Nullable Duration limit;
   private final StreamLimits limits;
   private final TimeLimit time;
@@ -93,7 +93,7 @@ final class StreamEventStore implements EventStore {
       EventCodec codec,
       Clocks clocks,
       @Nullable Measurements measurements,
-      StreamEntitySettings settings) {
+      EventStoreSettings settings) {
     this(config, streams, codec, clocks, measurements, settings, null);
   }
 
@@ -106,7 +106,7 @@ final class StreamEventStore implements EventStore {
       EventCodec codec,
       Clocks clocks,
       @Nullable Measurements measurements,
-      StreamEntitySettings settings,
+      EventStoreSettings settings,
       @Nullable Duration limit) {
     this.config = config;
     this.streams = streams;
@@ -121,8 +121,8 @@ final class StreamEventStore implements EventStore {
         limit == null || limit.compareTo(settings.appendTimeout()) > 0
             ? settings.appendTimeout()
             : limit;
-    Attempts attempts =
-        new Attempts(streams, clocks, appendTimeout, limit == null ? null : appendTimeout);
+    RetryWindow attempts =
+        new RetryWindow(streams, clocks, appendTimeout, limit == null ? null : appendTimeout);
     this.appends = new StreamAppends(attempts, codec, limits, measurements);
     this.severalAppends = new SeveralAppends(appends);
     this.changes = new StreamChanges(attempts);

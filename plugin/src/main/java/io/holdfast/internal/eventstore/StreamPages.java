@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import io.holdfast.internal.entity.StreamEntitySettings;
-import io.holdfast.internal.entity.StreamEntitySettings.ReadBytes;
+import io.holdfast.internal.entity.EventStoreSettings;
+import io.holdfast.internal.entity.EventStoreSettings.ReadBytes;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.query.StreamReader.Page;
 import io.holdfast.internal.query.StreamReader.Range;
@@ -29,7 +29,7 @@ public final class StreamPages {
   private final ReadBytes bytes;
   private final String section;
 
-  StreamPages(Streams streams, StreamEntitySettings settings) {
+  StreamPages(Streams streams, EventStoreSettings settings) {
     this.streams = streams;
     this.bytes = settings.readBytes();
     this.section = settings.section();

@@ -13,7 +13,7 @@ import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.DecodedSources.Ready;
-import io.holdfast.internal.feed.FeedInterruptedException;
+import io.holdfast.internal.feed.common.FeedInterruptedException;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;

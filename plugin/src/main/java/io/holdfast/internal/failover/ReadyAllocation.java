@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.failover;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.failover.Readiness.State;
 import java.time.Duration;
@@ -47,20 +48,26 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   /** The last answer about each region. A ready region is not asked again. */
   private final Map<ActorRef, State> states = new HashMap<>();
 
+  @GuardedBy("this")
   private final Map<ActorRef, CompletableFuture<Void>> requests = new HashMap<>();
 
   /**
    * The homes of shards that have waited together. They all came with the same allocation, and
    * would otherwise all choose the same region.
    */
+  @GuardedBy("this")
   private final Map<String, ActorRef> promised = new HashMap<>();
 
+  @GuardedBy("this")
   private int undecided;
 
   /** The regions of stopping nodes, each with the answer to its last {@link #nextStep}. */
   private final Map<ActorRef, CompletableFuture<Boolean>> stopping = new HashMap<>();
 
+  @GuardedBy("this")
   private List<String> lastStep = List.of();
+
+  @GuardedBy("this")
   private long balancedNanos;
 
   /**
@@ -164,6 +171,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   }
 
   /** The shards that stopping nodes give up now: none until the last ones have new homes. */
+  @GuardedBy("this")
   private List<String> step(Map<ActorRef, IndexedSeq<String>> regions) {
     List<String> placed = shardsOf(regions, region -> true);
     if (!placed.containsAll(lastStep)) {
@@ -200,6 +208,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
         : usual.rebalance(toScala(best(regions)), inProgress);
   }
 
+  @GuardedBy("this")
   private void ask(Map<ActorRef, IndexedSeq<String>> regions) {
     states.keySet().retainAll(regions.keySet());
     requests.keySet().retainAll(regions.keySet());

@@ -17,12 +17,37 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.DurableStateStorage;
 import io.holdfast.internal.cassandra.Tables;
-import io.holdfast.internal.cassandra.session.ReadBudget.Use;
-import io.holdfast.internal.feed.SeenStreams.UnseenEvents;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
+import io.holdfast.internal.feed.common.FeedSettings;
+import io.holdfast.internal.feed.cursor.CursorSource;
+import io.holdfast.internal.feed.cursor.LogCursor;
+import io.holdfast.internal.feed.fetch.CopyReads;
+import io.holdfast.internal.feed.fetch.EntryReads;
+import io.holdfast.internal.feed.logs.FeedRange;
+import io.holdfast.internal.feed.logs.FeedSnapshot;
+import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.StreamPlace;
+import io.holdfast.internal.feed.paging.FeedPages;
+import io.holdfast.internal.feed.paging.FeedRow;
+import io.holdfast.internal.feed.paging.WantedEvents;
+import io.holdfast.internal.feed.selection.EntryFilter;
+import io.holdfast.internal.feed.selection.SeenStreams;
+import io.holdfast.internal.feed.selection.SeenStreams.UnseenEvents;
+import io.holdfast.internal.feed.selection.WantedRow;
+import io.holdfast.internal.feed.start.LatestSearch;
+import io.holdfast.internal.feed.start.MergedReads;
+import io.holdfast.internal.feed.start.StartingPoint;
+import io.holdfast.internal.feed.start.StreamGroups;
+import io.holdfast.internal.feed.start.StreamReads;
+import io.holdfast.internal.feed.start.TimestampSearch;
+import io.holdfast.internal.feed.states.StateChange;
+import io.holdfast.internal.feed.states.StateFilter;
+import io.holdfast.internal.feed.states.StateReads;
+import io.holdfast.internal.feed.verdicts.EntryVerdicts;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.notifications.HintReceiver;
 import io.holdfast.internal.settings.Section;
@@ -67,7 +92,7 @@ public final class Feed {
   private final CassandraStorage storage;
   private final FeedSettings settings;
   private final Clocks clocks = Clocks.system();
-  private final Logs logs;
+  private final LogCache logs;
   private final LogCursor.Node node;
   private final CopyReads copies;
   private final StateReads states;
@@ -93,7 +118,8 @@ public final class Feed {
     // These pages are kept in addition to the bytes that reads hold.
     long sharedBytes = Math.min(MAX_SHARED_BYTES, storage.maxReadBytes() / 8);
     this.logs =
-        new Logs(storage, LogPages.of(storage), settings, clocks, sharedBytes, this::forgetCopies);
+        new LogCache(
+            storage, LogQueries.of(storage), settings, clocks, sharedBytes, this::forgetCopies);
     this.copies =
         new CopyReads(
             storage, clocks, Measurements.get(system), logs::readers, logs::lanes, sharedBytes);
@@ -126,7 +152,7 @@ public final class Feed {
   }
 
   /** Tells the logs of the rows that this node stores, and of the notifications that it gets. */
-  static void notifyOfRows(Logs logs, ActorSystem system, CassandraStorage storage) {
+  public static void notifyOfRows(LogCache logs, ActorSystem system, CassandraStorage storage) {
     storage.onLogRow(logs::written);
     logs.firstReader().thenRun(() -> HintReceiver.start(system, storage.keyspace(), logs::hinted));
   }
@@ -294,7 +320,7 @@ public final class Feed {
   }
 
   private Source<List<WantedRow>, NotUsed> logRows(EntryFilter filter, FeedRange range) {
-    return Source.fromGraph(new LogReader(node, filter, range));
+    return Source.fromGraph(new CursorSource(node, filter, range));
   }
 
   /** Fails with an {@link IllegalArgumentException} if the store has no feed. */
@@ -370,7 +396,7 @@ public final class Feed {
   }
 
   private CompletionStage<LogPositions> startAt(FeedSnapshot place, Duration wait) {
-    return new StartingPoint(storage, LogPages.of(storage), clocks, wait)
+    return new StartingPoint(storage, LogQueries.of(storage), clocks, wait)
         .find(place, node.verdicts());
   }
 

@@ -53,7 +53,7 @@ final class BatchWrite<R> {
   private final FenceStorage<R> storage;
   private final UUID writer;
   private final Bidding bidding;
-  private final StreamChange change;
+  private final RowChange change;
   private final Fence fence;
   private final CommitLog log;
   private final int maxBatchSize;
@@ -62,7 +62,7 @@ final class BatchWrite<R> {
       FenceStorage<R> storage,
       UUID writer,
       Bidding bidding,
-      StreamChange change,
+      RowChange change,
       Fence fence,
       CommitLog log,
       WriterSettings settings) {

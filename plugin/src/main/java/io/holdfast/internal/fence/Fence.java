@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.GroupCommit;
@@ -45,9 +46,13 @@ final class Fence {
   private final GroupCommit<Fence> noticeReads;
 
   /** When the latest of the completed reads began. */
+  @GuardedBy("this")
   private Moment lastRead;
 
+  @GuardedBy("this")
   private boolean expired;
+
+  @GuardedBy("this")
   private boolean maintaining;
 
   Fence(

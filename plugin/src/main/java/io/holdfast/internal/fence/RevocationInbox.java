@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,9 +29,12 @@ final class RevocationInbox {
    * For each revocation, the streams whose claims are not known to be complete. They are pinned in
    * memory.
    */
+  @GuardedBy("this")
   private final Map<UUID, Map<CachedStream, Long>> open = new HashMap<>();
 
+  @GuardedBy("this")
   private int received;
+
   private volatile boolean logClosed;
 
   RevocationInbox(FenceStorage<?> storage, UUID writer, StreamCache cache) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.GroupCommit;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,6 +18,8 @@ final class Revoker {
   private record Lost(String persistenceId, long epoch) {}
 
   private final FenceStorage<?> storage;
+
+  @GuardedBy("groups")
   private final Map<UUID, GroupCommit<Lost>> groups = new HashMap<>();
 
   Revoker(FenceStorage<?> storage) {

@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -21,9 +22,15 @@ import org.jspecify.annotations.Nullable;
  * A forgotten stream is read again when it is needed. Thread-safe.
  */
 final class StreamCache {
+  @GuardedBy("this")
   private final Map<String, CachedStream> pinned = new HashMap<>();
+
+  @GuardedBy("this")
   private final LinkedHashMap<String, CachedStream> idle = new LinkedHashMap<>();
+
   private final int maxIdle;
+
+  @GuardedBy("this")
   private boolean hasReleasedOwned;
 
   StreamCache(int maxIdle) {

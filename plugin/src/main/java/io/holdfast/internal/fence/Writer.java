@@ -48,7 +48,7 @@ public final class Writer<R> {
   private final StreamLoader loader;
   private final Fence fence;
   private final BatchWrite<R> batchWrite;
-  private final StreamChange streamChange;
+  private final RowChange streamChange;
   private final Sealing sealing;
 
   /** The arguments of {@link #change(String, long, Optional)}. */
@@ -107,7 +107,7 @@ public final class Writer<R> {
             claim,
             listener,
             predecessor == null ? null : predecessor.loader);
-    this.streamChange = new StreamChange(storage, id, bidding, claim, fence, listener);
+    this.streamChange = new RowChange(storage, id, bidding, claim, fence, listener);
     this.batchWrite = new BatchWrite<>(storage, id, bidding, streamChange, fence, log, settings);
     this.sealing = new Sealing(storage, id, cache, log);
   }

@@ -12,7 +12,7 @@
  * RevocationInbox}. A <em>write</em> ({@link BatchWrite}) stores its rows and then passes the
  * <em>fence</em> ({@link Fence}): one read of the writer's own inbox, which all waiting operations
  * share ({@link io.holdfast.internal.GroupCommit}). Deletions and properties are a {@link
- * StreamChange}. A stream is <em>in doubt</em> ({@link CachedStream}) while a request to it has no
+ * RowChange}. A stream is <em>in doubt</em> ({@link CachedStream}) while a request to it has no
  * certain outcome; only a claim ends the doubt. {@link SettledReads} reads a stream without its
  * owner.
  *

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.cassandra.session.Failures;
+import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Problem;
 import java.time.Duration;
@@ -32,7 +33,11 @@ public final class CassandraWatch {
   private final CassandraStorage storage;
   private final Clocks clocks;
   private final Measurements measurements;
+
+  @GuardedBy("this")
   private final Set<Problem> logged = EnumSet.noneOf(Problem.class);
+
+  @GuardedBy("this")
   private @Nullable Moment lastLook;
 
   public CassandraWatch(CassandraStorage storage, Clocks clocks, Measurements measurements) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.StoreShutdown;
 import io.holdfast.internal.cassandra.events.EventRow;
@@ -42,19 +43,21 @@ public final class CurrentWriter {
   /** Creates a writer, from its predecessor if there is one. */
   private final Function<@Nullable Writer<EventRow>, Writer<EventRow>> factory;
 
-  private final OwnDoubts doubts;
+  private final FailedWriteAdoption doubts;
   private final StoreShutdown shutdown;
   private final Measurements measurements;
   private final Runnable leaveShutdown;
 
+  @GuardedBy("this")
   private ActiveWriter current;
 
   /** Replaced writers that have not ended yet. */
+  @GuardedBy("this")
   private final List<ActiveWriter> former = new ArrayList<>();
 
   public CurrentWriter(
       Function<@Nullable Writer<EventRow>, Writer<EventRow>> factory,
-      OwnDoubts doubts,
+      FailedWriteAdoption doubts,
       StoreShutdown shutdown,
       Measurements measurements) {
     this.factory = factory;

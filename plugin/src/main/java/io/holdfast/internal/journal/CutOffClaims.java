@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
@@ -27,7 +28,11 @@ public final class CutOffClaims {
   private final String store;
   private final Clocks clocks;
   private final Supplier<Adoption> adoptions;
+
+  @GuardedBy("this")
   private final Map<UnsettledStream, Moment> since = new HashMap<>();
+
+  @GuardedBy("this")
   private boolean claiming;
 
   public CutOffClaims(String store, Clocks clocks, Supplier<Adoption> adoptions) {

@@ -3,7 +3,7 @@ package io.holdfast.internal.journal;
 
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.events.EventRow;
-import io.holdfast.internal.cassandra.session.ReadAhead;
+import io.holdfast.internal.cassandra.memory.ReadAhead;
 import io.holdfast.internal.journal.ReplayBackpressure.Replay;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;

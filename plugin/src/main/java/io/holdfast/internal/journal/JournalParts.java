@@ -9,7 +9,7 @@ import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.notifications.HintSender;
 import io.holdfast.internal.settings.Section;
-import io.holdfast.internal.subscription.store.LogRetention;
+import io.holdfast.internal.subscriptionstore.LogRetention;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;
 import java.util.UUID;
@@ -58,7 +58,8 @@ public record JournalParts(
             measurements,
             log,
             HintSender.start(context, storage.keyspace(), storage::setReadingNodes));
-    OwnDoubts doubts = new OwnDoubts(clocks, writers::newAdoption, settings.feed());
+    FailedWriteAdoption doubts =
+        new FailedWriteAdoption(clocks, writers::newAdoption, settings.feed());
     CurrentWriter writer =
         new CurrentWriter(writers::newWriter, doubts, storage.shutdown(), measurements);
     EventWrites writes = new EventWrites(writer, measurements, log);

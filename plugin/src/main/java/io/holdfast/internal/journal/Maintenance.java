@@ -2,7 +2,7 @@
 package io.holdfast.internal.journal;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.subscription.store.LogRetention;
+import io.holdfast.internal.subscriptionstore.LogRetention;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,7 +2,7 @@
 package io.holdfast.internal.journal;
 
 import io.holdfast.internal.StorageException;
-import io.holdfast.internal.pekko.Refusals;
+import io.holdfast.internal.pekko.FailureReplies;
 import io.holdfast.journal.JournalException;
 import io.holdfast.journal.JournalException.Outcome;
 import org.apache.pekko.actor.ActorRef;
@@ -43,7 +43,7 @@ public final class MisconfiguredPlugin {
     } else if (request instanceof PartsRequest parts) {
       parts.result().completeExceptionally(failure);
     } else {
-      Refusals.answer(request, failure, sender, self);
+      FailureReplies.answer(request, failure, sender, self);
     }
   }
 }

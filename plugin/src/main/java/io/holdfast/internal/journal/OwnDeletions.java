@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.fence.RecoveredStream;
@@ -9,6 +10,7 @@ import java.util.Map;
 
 /** The streams in which this node has lately made or recovered kept deletions. Thread-safe. */
 public final class OwnDeletions {
+  @GuardedBy("this")
   private final Map<String, Long> firstMillis;
 
   OwnDeletions(int maxStreams) {

@@ -3,6 +3,7 @@ package io.holdfast.internal.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
@@ -68,9 +69,16 @@ public final class StreamSweep {
   private final Function<Predicate<UUID>, Adoption> adoptions;
   private final SilentWriters writers;
   private final AtomicBoolean looking = new AtomicBoolean();
+
+  @GuardedBy("this")
   private final Set<Silence> swept = new HashSet<>();
+
+  @GuardedBy("this")
   private boolean sweeping;
+
+  @GuardedBy("this")
   private final Map<Silence, Failed> failed = new HashMap<>();
+
   private volatile boolean closed;
 
   /**
@@ -119,6 +127,7 @@ public final class StreamSweep {
         .whenComplete((done, failure) -> end(due, attempt, failure));
   }
 
+  @GuardedBy("this")
   private @Nullable Failed nextRetry() {
     return failed.values().stream()
         .filter(one -> clocks.remaining(BACKOFF.after(one.attempts()), one.at()).isZero())

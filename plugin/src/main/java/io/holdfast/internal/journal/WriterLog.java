@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.fence.Owner;
 import java.time.Duration;
 import java.util.List;
@@ -114,8 +115,13 @@ public final class WriterLog {
     private final String what;
     private final LongSupplier nanoTime;
 
+    @GuardedBy("this")
     private long began;
+
+    @GuardedBy("this")
     private int lines;
+
+    @GuardedBy("this")
     private long leftOut;
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.metrics.HoldfastMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,8 +33,13 @@ public final class Measurements implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Measurements.class);
 
   private final AtomicBoolean told = new AtomicBoolean();
+
+  @GuardedBy("this")
   private final Set<Object> bound = new HashSet<>();
+
+  @GuardedBy("this")
   private final Map<List<String>, SubscriptionMeters> subscriptions = new HashMap<>();
+
   private final RecentProblems problems = new RecentProblems(System::nanoTime);
   private volatile List<Recorder> recorders = List.of();
 

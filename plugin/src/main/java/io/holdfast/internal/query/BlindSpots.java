@@ -5,7 +5,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.Feed;
-import io.holdfast.internal.feed.FeedRow;
+import io.holdfast.internal.feed.paging.FeedRow;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

@@ -5,11 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
-import io.holdfast.internal.cassandra.session.PageCursor;
-import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.ReadBudget.Need;
-import io.holdfast.internal.cassandra.session.ReadBudget.Reservation;
-import io.holdfast.internal.cassandra.session.ReadBudget.Use;
+import io.holdfast.internal.cassandra.memory.PageCursor;
+import io.holdfast.internal.cassandra.memory.ReadBudget;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Reservation;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.query.StreamReader.Page;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

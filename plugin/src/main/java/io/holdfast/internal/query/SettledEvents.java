@@ -3,6 +3,7 @@ package io.holdfast.internal.query;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Polling;
@@ -10,8 +11,8 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
-import io.holdfast.internal.cassandra.session.ReadAhead;
-import io.holdfast.internal.cassandra.session.ReadBudget.Use;
+import io.holdfast.internal.cassandra.memory.ReadAhead;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.query.QueryUnavailableException;
@@ -115,7 +116,11 @@ public final class SettledEvents {
     private final String persistenceId;
     private final long to;
     private long next;
+
+    @GuardedBy("this")
     private @Nullable ReadAhead<EventRow> open;
+
+    @GuardedBy("this")
     private boolean closed;
 
     LivePages(String persistenceId, long next, long to) {

@@ -1,8 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Durable subscriptions: the types that {@code control} and {@code instance} share. The names of
- * {@code LoopActor.Message} and of the serializer of {@code HandledMessage} must stay, because the
- * first one crosses the network and configuration names the second.
+ * Durable subscriptions: named readers of the feed whose progress is stored.
+ *
+ * <p><b>The problem.</b> A handler must get each event, with each stream in order, while nodes die,
+ * deployments change the filter, and single events keep failing.
+ *
+ * <p><b>The idea.</b> The slices of the streams are divided among <em>instances</em>. Each runs on
+ * one node, and takes one step at a time. It stores an offset only after all events before it were
+ * handled or <em>parked</em>, that is, stored for a later replay. So a crash repeats events and
+ * skips none, which keeps {@link io.holdfast.internal.Invariant#WHOLE_FEED}. A handler with
+ * transactions stores the offset together with its effects.
+ *
+ * <p><b>An example.</b> An instance has reported event 100, has handled 130, and dies. Another node
+ * takes the instance's row, and goes on from event 101. If the first node was only frozen, its next
+ * report finds another owner in the row, and it stops.
+ *
+ * <p>{@code control} decides who runs an instance, and {@code instance} runs it. This package has
+ * the registry, and the messages between nodes. The names of {@code LoopActor.Message} and of the
+ * serializer of {@code HandledMessage} must stay, because the first one crosses the network and
+ * configuration names the second.
  */
 @NullMarked
 package io.holdfast.internal.subscription;

@@ -4,6 +4,7 @@ package io.holdfast.internal.writerlog;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.DeferredActions;
@@ -82,11 +83,17 @@ public final class CommitLog {
   private final Consumer<LogRow> onRowStored;
   private final Supplier<CompletionStage<Void>> confirmation;
 
-  private final Backlog backlog = new Backlog();
+  @GuardedBy("this")
+  private final WaitingEntries backlog = new WaitingEntries();
+
+  @GuardedBy("this")
   private final Deque<OpenRow> open = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private final NextRow next = new NextRow();
 
   /** The copies of decided rows that are not sent yet. */
+  @GuardedBy("this")
   private final List<BatchCopy> copies = new ArrayList<>();
 
   /**
@@ -95,6 +102,7 @@ public final class CommitLog {
   private volatile Duration writeTime = MARKER_DELAY;
 
   /** The position that the awaited marker would have; 0 if no marker is awaited. */
+  @GuardedBy("this")
   private long markerPosition;
 
   /** Whether a stream has been taken since the last row was made. */
@@ -104,13 +112,16 @@ public final class CommitLog {
    * Set when the log accepts no more batches; completes when everything that is to be logged is
    * logged.
    */
+  @GuardedBy("this")
   private @Nullable CompletableFuture<Void> ending;
 
+  @GuardedBy("this")
   private boolean closed;
 
   /**
    * Whether a row without an answer is no longer sent again, so that no later row can be decided.
    */
+  @GuardedBy("this")
   private boolean abandoned;
 
   private final Runnable send = this::send;
@@ -280,7 +291,7 @@ public final class CommitLog {
     if (!enabled || batches.isEmpty()) {
       return completedFuture(null);
     }
-    int fitting = Backlog.fitting(batches);
+    int fitting = WaitingEntries.fitting(batches);
     List<LogEntry> rest = batches.subList(fitting, batches.size());
     return adoptTogether(batches.subList(0, fitting))
         .thenCompose(done -> rest.isEmpty() ? confirm() : adopt(rest));
@@ -358,6 +369,7 @@ public final class CommitLog {
     insert(row);
   }
 
+  @GuardedBy("this")
   private OpenRow make(List<Pending> taken, boolean adopts) {
     List<LogEntry> logged = taken.stream().flatMap(one -> one.entries.stream()).toList();
     Moment now = clocks.now();
@@ -369,6 +381,7 @@ public final class CommitLog {
   }
 
   /** The first position that a reader, or the next owner of a stream, may still need. */
+  @GuardedBy("this")
   private long deletableTo() {
     return issued.firstNeeded(open.isEmpty() ? next.position() : open.element().row.position());
   }

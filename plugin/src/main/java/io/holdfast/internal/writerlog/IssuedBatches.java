@@ -4,6 +4,7 @@ package io.holdfast.internal.writerlog;
 import static io.holdfast.internal.Invariant.WHOLE_FEED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import java.util.LinkedHashMap;
@@ -22,11 +23,14 @@ final class IssuedBatches {
   private final WriterStorage storage;
 
   /** For each log position, how many of these batches were issued there. */
+  @GuardedBy("this")
   private final TreeMap<Long, Integer> positions = new TreeMap<>();
 
   /** Batches that have failed and are not recorded yet, with their log positions. */
+  @GuardedBy("this")
   private final Map<LogEntry, Long> failed = new LinkedHashMap<>();
 
+  @GuardedBy("this")
   private boolean recording;
 
   IssuedBatches(WriterStorage storage) {
@@ -50,6 +54,7 @@ final class IssuedBatches {
     }
   }
 
+  @GuardedBy("this")
   private void remove(long position) {
     assert positions.containsKey(position)
         : WHOLE_FEED.violated("a batch keeps its log position until it ends", this);

@@ -3,6 +3,8 @@ package io.holdfast.internal.writerlog;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.OneByOne;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -28,6 +30,7 @@ public final class KnownWriters {
   private volatile long completeFrom;
 
   /** How many entries have become finished since the last summary. */
+  @GuardedBy("this")
   private int finished;
 
   /** Readers that need the same earlier entries share one read. */
@@ -84,6 +87,7 @@ public final class KnownWriters {
     return changed;
   }
 
+  @GuardedBy("this")
   private void put(RegisteredWriter writer) {
     long number = writer.number();
     byNumber.put(number, writer);

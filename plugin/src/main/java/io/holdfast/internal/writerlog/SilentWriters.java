@@ -3,6 +3,7 @@ package io.holdfast.internal.writerlog;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import java.time.Duration;
@@ -64,7 +65,11 @@ public final class SilentWriters {
   private final WriterStorage storage;
   private final Clocks clocks;
   private final WriterListReader list;
+
+  @GuardedBy("this")
   private Map<UUID, Seen> seen = Map.of();
+
+  @GuardedBy("this")
   private Moment lastLook;
 
   public SilentWriters(WriterStorage storage, Clocks clocks) {

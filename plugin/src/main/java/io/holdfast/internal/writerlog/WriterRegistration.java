@@ -3,8 +3,10 @@ package io.holdfast.internal.writerlog;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.OneByOne;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,18 +40,24 @@ final class WriterRegistration {
   private final UUID writer;
   private final Clocks clocks;
 
+  @GuardedBy("this")
   private @Nullable CompletableFuture<Long> number;
 
   /**
    * When this writer's latest successful report to the others began. They cannot have seen it
    * earlier.
    */
+  @GuardedBy("this")
   private Moment lastHeard;
 
+  @GuardedBy("this")
   private Moment lastHeartbeat;
+
+  @GuardedBy("this")
   private Moment lastSearch;
 
   /** The latest time that this writer has put into its entry. */
+  @GuardedBy("this")
   private Instant reported = Instant.MIN;
 
   /** An earlier report must not overtake a later one. */
@@ -59,8 +67,10 @@ final class WriterRegistration {
   private volatile long searchFrom;
 
   /** The position after the last stored row, now and at the last call of {@link #maintain}. */
+  @GuardedBy("this")
   private long storedTo = LogRow.FIRST_POSITION;
 
+  @GuardedBy("this")
   private long storedToBefore;
 
   /** See {@link RegisteredWriter#idleAt}. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class AppendGroupTest {
   private static final long NOW = 77;
-  private static final StreamEntitySettings SETTINGS = TestSettings.of(4, 10_000);
+  private static final EventStoreSettings SETTINGS = TestSettings.of(4, 10_000);
   private static final StreamReply.Unknown UNKNOWN = new StreamReply.Unknown("no answer");
 
   private static final AppendGroup.Comparison NO_COMPARISON =
@@ -46,7 +46,7 @@ class AppendGroupTest {
     return group(SETTINGS, version, appends);
   }
 
-  private AppendGroup group(StreamEntitySettings settings, long version, PendingAppend... appends) {
+  private AppendGroup group(EventStoreSettings settings, long version, PendingAppend... appends) {
     for (PendingAppend append : appends) {
       assertThat(pending.offer(append)).isEmpty();
     }
@@ -54,7 +54,7 @@ class AppendGroupTest {
     return take(settings);
   }
 
-  private AppendGroup take(StreamEntitySettings settings) {
+  private AppendGroup take(EventStoreSettings settings) {
     return AppendGroup.take(pending, state, NOW, append -> true, NO_COMPARISON, settings);
   }
 

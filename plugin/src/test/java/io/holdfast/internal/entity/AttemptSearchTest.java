@@ -8,9 +8,9 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Admission;
+import io.holdfast.internal.attempt.AttemptSender;
 import io.holdfast.internal.attempt.Doubts;
 import io.holdfast.internal.attempt.OpenTerms;
-import io.holdfast.internal.attempt.Outbox;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.Unanswered;
@@ -40,15 +40,15 @@ import org.junit.jupiter.params.provider.EnumSource;
  * attempt may go to either actor, and may arrive at any time or never.
  *
  * <p>The actors run {@link Admission}, {@link EarlierAttempts} and {@link StreamState}. The fence
- * is modelled by its guarantee: a write takes effect only before the next claim. {@code OutboxTest}
- * covers several calls of one node, and {@code PausedNodeTest} real nodes.
+ * is modelled by its guarantee: a write takes effect only before the next claim. {@code
+ * AttemptSenderTest} covers several calls of one node, and {@code PausedNodeTest} real nodes.
  *
  * <p>In some searches, the call may end as unknown at any time, and its caller then reads the
- * stream. The {@link Outbox} decides what the node sends for that read, and the read's result must
- * stay true. Transactions are not modelled; {@code UnknownThenReadTest} covers them.
+ * stream. The {@link AttemptSender} decides what the node sends for that read, and the read's
+ * result must stay true. Transactions are not modelled; {@code UnknownThenReadTest} covers them.
  */
 class AttemptSearchTest {
-  private static final StreamEntitySettings SETTINGS = TestSettings.of(10, 10_000);
+  private static final EventStoreSettings SETTINGS = TestSettings.of(10, 10_000);
 
   /** An event is one letter, which is its id. */
   private static final String OURS = "x";
@@ -365,11 +365,11 @@ class AttemptSearchTest {
       if (caller.answer() != Answer.NONE || caller.attempt() == 0 || caller.attempt() == READ) {
         return;
       }
-      Outbox outbox = new Outbox(new Doubts(10), Duration.ofDays(1), () -> 0);
+      AttemptSender outbox = new AttemptSender(new Doubts(10), Duration.ofDays(1), () -> 0);
       for (long term : caller.earlier().terms()) {
         sentWith(outbox, new Ticket(term, 0, false)).close(null, 1);
       }
-      Outbox.Entry open = sentWith(outbox, caller.ticket());
+      AttemptSender.Entry open = sentWith(outbox, caller.ticket());
       if (bug != Bug.READ_OVERTAKES_OPEN_ATTEMPT) {
         open.setOverdue();
       }
@@ -387,15 +387,16 @@ class AttemptSearchTest {
       }
       List<Stamp> sent = new ArrayList<>();
       outbox.open(
-          "s", Unanswered.NONE, Outbox.Wanted.ANY, false, (entry, stamp) -> sent.add(stamp));
+          "s", Unanswered.NONE, AttemptSender.Wanted.ANY, false, (entry, stamp) -> sent.add(stamp));
       open.close(null, 1);
       Unanswered named = bug == Bug.READ_ENDS_NO_TERM ? Unanswered.NONE : sent.get(0).earlier();
       next.accept(world.sending(new Caller(READ, null, named, Answer.NONE)));
     }
 
-    private static Outbox.Entry sentWith(Outbox outbox, @Nullable Ticket ticket) {
-      BiConsumer<Outbox.Entry, Stamp> isInTheWorld = (entry, stamp) -> {};
-      Outbox.Entry entry = outbox.open("s", Unanswered.NONE, Outbox.Wanted.ANY, true, isInTheWorld);
+    private static AttemptSender.Entry sentWith(AttemptSender outbox, @Nullable Ticket ticket) {
+      BiConsumer<AttemptSender.Entry, Stamp> isInTheWorld = (entry, stamp) -> {};
+      AttemptSender.Entry entry =
+          outbox.open("s", Unanswered.NONE, AttemptSender.Wanted.ANY, true, isInTheWorld);
       if (ticket != null) {
         entry.returned(ticket);
       }

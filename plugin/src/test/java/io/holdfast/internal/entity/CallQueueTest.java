@@ -70,7 +70,7 @@ class CallQueueTest {
 
   @Test
   void byDefaultAdmitsABurstButNoLastingOverload() {
-    CallQueue queue = queue(StreamEntitySettings.of(ConfigFactory.load()).node());
+    CallQueue queue = queue(EventStoreSettings.of(ConfigFactory.load()).node());
     for (int i = 0; i < 60_000; i++) {
       call(queue, "burst", 0);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Decisions with an index that soon forgets, compared with a look at all events. */
 class EventIndexTest {
-  private static final StreamEntitySettings SETTINGS = TestSettings.of(10, 10_000);
+  private static final EventStoreSettings SETTINGS = TestSettings.of(10, 10_000);
   private static final SerializedPayload PAYLOAD =
       new SerializedPayload("x", ByteString.emptyByteString());
 

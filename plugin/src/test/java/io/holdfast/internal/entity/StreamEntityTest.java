@@ -22,7 +22,7 @@ import io.holdfast.internal.attempt.OpenTerms;
 import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.attempt.Unanswered;
-import io.holdfast.internal.cassandra.session.Overloads;
+import io.holdfast.internal.cassandra.memory.Overloads;
 import io.holdfast.internal.failover.LocalStreams;
 import io.holdfast.internal.journal.OwnerAnswer;
 import io.holdfast.internal.journal.OwnerRequest;

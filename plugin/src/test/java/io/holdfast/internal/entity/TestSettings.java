@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
-import io.holdfast.internal.entity.StreamEntitySettings.ReadBytes;
+import io.holdfast.internal.entity.EventStoreSettings.ReadBytes;
 import java.time.Duration;
 
 /** Settings of streams that tests reach the limits of. */
@@ -11,8 +11,8 @@ final class TestSettings {
   private TestSettings() {}
 
   /** The journal may take three seconds. */
-  static StreamEntitySettings of(int maxBatchEvents, int maxWriteBytes) {
-    return new StreamEntitySettings(
+  static EventStoreSettings of(int maxBatchEvents, int maxWriteBytes) {
+    return new EventStoreSettings(
         "holdfast",
         "journal",
         "type",

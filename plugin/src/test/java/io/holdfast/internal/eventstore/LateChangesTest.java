@@ -16,7 +16,7 @@ import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.attempt.Ticket;
 import io.holdfast.internal.entity.CallQueue;
-import io.holdfast.internal.entity.StreamEntitySettings;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.StreamState;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.serialization.EventData;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * was repeated and acknowledged, and the stream appended to.
  */
 class LateChangesTest {
-  private final StreamEntitySettings settings = StreamEntitySettings.of(ConfigFactory.load());
+  private final EventStoreSettings settings = EventStoreSettings.of(ConfigFactory.load());
   private final StreamState stream = StreamState.empty(settings);
   private final List<Runnable> late = new ArrayList<>();
   private Runnable meanwhile = () -> {};

@@ -12,7 +12,7 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.entity.CallQueue;
-import io.holdfast.internal.entity.StreamEntitySettings;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.query.StoredStreams;
 import java.lang.reflect.Proxy;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Streams whose answers do not come. */
 class MissingAnswersTest {
   private final EventStore store =
-      StoreBuilder.over(StreamEntitySettings.of(ConfigFactory.load()), clock -> withoutAnswers())
+      StoreBuilder.over(EventStoreSettings.of(ConfigFactory.load()), clock -> withoutAnswers())
           .start();
 
   /** Fails as stages do that depend on one that has failed. */
@@ -70,7 +70,7 @@ class MissingAnswersTest {
                       default -> CompletableFuture.completedFuture(null);
                     });
     EventStore damaged =
-        StoreBuilder.over(StreamEntitySettings.of(ConfigFactory.load()), clock -> streams).start();
+        StoreBuilder.over(EventStoreSettings.of(ConfigFactory.load()), clock -> streams).start();
 
     assertThat(failure(damaged.append(AppendEventInput.of("s", NewEvent.of("Told", "a")))))
         .isInstanceOf(UnknownOutcomeException.class)

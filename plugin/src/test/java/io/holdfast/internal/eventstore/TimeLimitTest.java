@@ -16,7 +16,7 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.entity.CallQueue;
-import io.holdfast.internal.entity.StreamEntitySettings;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.query.StoredStreams;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -43,7 +43,7 @@ class TimeLimitTest {
   private final Queue<String> sent = new ConcurrentLinkedQueue<>();
 
   private final EventStore store =
-      StoreBuilder.over(StreamEntitySettings.of(ConfigFactory.load()), clock -> withoutAnswers())
+      StoreBuilder.over(EventStoreSettings.of(ConfigFactory.load()), clock -> withoutAnswers())
           .serializer(JsonEventSerializer.create(Total.class))
           .start()
           .withTimeout(Duration.ofMillis(900));

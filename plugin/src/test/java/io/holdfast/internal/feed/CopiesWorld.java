@@ -10,6 +10,7 @@ import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.feed.common.SharedPages;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.FenceStorage;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * order, and no event that vanishes. It must do so also while the disk is full.
  *
  * <p>Left to the search of the fence: replicas and transactions. Tested live: lanes, copies, merged
- * offsets, the reads of events, and {@link StreamGroups}.
+ * offsets, the reads of events, and {@code StreamGroups}.
  *
  * <p>The slow tier runs the same seeds with and without the planted bugs, and each bug must show
  * within them. If one does not, make its situation more likely, or raise the number of seeds.

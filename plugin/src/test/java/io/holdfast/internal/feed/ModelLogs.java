@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
+import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.Closing;
 import io.holdfast.internal.writerlog.LogBegin;
@@ -27,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** The writer logs and the list of writers of a {@link FeedWorld}. Each request is one step. */
-abstract class ModelLogs implements LogStorage, LogPages {
+abstract class ModelLogs implements LogStorage, LogQueries {
   private static final int PAGE_ROWS = 5;
 
   private static final class Log {

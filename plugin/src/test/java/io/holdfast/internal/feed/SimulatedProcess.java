@@ -4,6 +4,7 @@ package io.holdfast.internal.feed;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.fence.FenceStorage;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -17,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 /** A process of a {@link FeedWorld}: its clocks, and its faulty connection to the keyspace. */
 final class SimulatedProcess {
   /** All that a process can ask of the keyspace. */
-  interface Connection extends FenceStorage<String>, LogPages {}
+  interface Connection extends FenceStorage<String>, LogQueries {}
 
   private static final Set<String> OTHER_READS =
       Set.of("contains", "readWholeTail", "epochAfter", "isUnlogged", "firstUndeleted");

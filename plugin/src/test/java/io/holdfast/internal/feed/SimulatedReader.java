@@ -9,9 +9,20 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.FeedWorld.Bug;
+import io.holdfast.internal.feed.common.FeedInterruptedException;
+import io.holdfast.internal.feed.common.FeedSettings;
+import io.holdfast.internal.feed.cursor.LogCursor;
+import io.holdfast.internal.feed.logs.FeedRange;
+import io.holdfast.internal.feed.logs.FeedSnapshot;
+import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.StreamPlace;
+import io.holdfast.internal.feed.selection.EntryFilter;
+import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.WantedRow;
+import io.holdfast.internal.feed.start.StartingPoint;
+import io.holdfast.internal.feed.verdicts.EntryVerdicts;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.time.Duration;
@@ -25,7 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * A consumer of the real {@link StreamReads} and {@link LogCursor} in a {@link FeedWorld}, which
+ * A consumer of the real {@code StreamReads} and {@link LogCursor} in a {@link FeedWorld}, which
  * checks all that it gets. It filters no duplicates, like a reader that has seen too many streams.
  */
 final class SimulatedReader {
@@ -50,7 +61,7 @@ final class SimulatedReader {
       return new Node(
           process,
           new LogCursor.Node(
-              new Logs(
+              new LogCache(
                   process.storage, process.storage, SETTINGS, process.clocks, 1 << 20, () -> {}),
               new EntryVerdicts(process.storage, process.clocks, SECOND),
               SETTINGS,

@@ -10,7 +10,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.entity.StreamEntitySettings;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.test.Release;
 import io.holdfast.test.Released;
 import java.io.File;
@@ -57,7 +57,7 @@ class ReleasedSettingsTest {
         .allMatch(name -> name.contains(".replication.") || RELEASED.lines().contains(name));
 
     Config root = copy.withFallback(ConfigFactory.load());
-    assertThatCode(() -> StreamEntitySettings.of(root)).doesNotThrowAnyException();
+    assertThatCode(() -> EventStoreSettings.of(root)).doesNotThrowAnyException();
     assertThat(Schema.script(root, "holdfast")).contains("'replication_factor': '1'");
   }
 
@@ -68,7 +68,7 @@ class ReleasedSettingsTest {
     assertThat(RELEASED.lines()).containsAll(names("holdfast", copy.getValue("holdfast")).toList());
 
     Config root = copy.withFallback(ConfigFactory.load());
-    assertThatCode(() -> StreamEntitySettings.of(root)).doesNotThrowAnyException();
+    assertThatCode(() -> EventStoreSettings.of(root)).doesNotThrowAnyException();
     assertThat(Schema.script(root, "holdfast")).contains("'replication_factor': '1'");
   }
 }

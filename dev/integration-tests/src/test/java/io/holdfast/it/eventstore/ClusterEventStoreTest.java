@@ -12,8 +12,8 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.internal.entity.StreamEntitySettings;
-import io.holdfast.internal.entity.StreamSharding;
+import io.holdfast.internal.entity.EventStoreSettings;
+import io.holdfast.internal.entity.StreamHost;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestCluster;
@@ -148,7 +148,7 @@ class ClusterEventStoreTest extends EventStoreContract {
     for (int i = 0; i < 2; i++) {
       ActorSystem<?> system = cluster.node(i).system();
       if (isHosted(system, streamId)) {
-        StreamSharding.start(system, StreamEntitySettings.of(system), clock())
+        StreamHost.start(system, EventStoreSettings.of(system), clock())
             .entityRef(streamId)
             .tell(StreamCommand.Stop.INSTANCE);
         await().until(() -> !isHosted(system, streamId));
@@ -158,7 +158,7 @@ class ClusterEventStoreTest extends EventStoreContract {
 
   private static boolean isHosted(ActorSystem<?> system, String streamId) {
     EntityTypeKey<StreamCommand> type =
-        EntityTypeKey.create(StreamCommand.class, StreamEntitySettings.of(system).entityType());
+        EntityTypeKey.create(StreamCommand.class, EventStoreSettings.of(system).entityType());
     CurrentShardRegionState state =
         Stages.get(
             AskPattern.ask(

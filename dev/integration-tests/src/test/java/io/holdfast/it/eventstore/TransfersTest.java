@@ -16,8 +16,8 @@ import io.holdfast.eventstore.protocol.StreamActors;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.entity.StreamEntitySettings;
-import io.holdfast.internal.entity.StreamSharding;
+import io.holdfast.internal.entity.EventStoreSettings;
+import io.holdfast.internal.entity.StreamHost;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Seeds;
@@ -112,9 +112,9 @@ class TransfersTest {
     assertThat(postings).isEqualTo(2L * done.get());
   }
 
-  private StreamSharding streams() {
-    return StreamSharding.start(
-        cluster.node(0).system(), StreamEntitySettings.of(cluster.node(0).system()), null);
+  private StreamHost streams() {
+    return StreamHost.start(
+        cluster.node(0).system(), EventStoreSettings.of(cluster.node(0).system()), null);
   }
 
   private static EventData event(String id) {

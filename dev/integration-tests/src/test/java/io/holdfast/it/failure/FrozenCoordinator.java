@@ -16,9 +16,9 @@ import com.datastax.oss.driver.internal.core.config.typesafe.DefaultDriverConfig
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.embedded.EmbeddedCassandraCluster;
+import io.holdfast.internal.cassandra.requests.InLimits;
+import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
-import io.holdfast.internal.cassandra.session.InLimits;
-import io.holdfast.internal.cassandra.session.Requests;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;

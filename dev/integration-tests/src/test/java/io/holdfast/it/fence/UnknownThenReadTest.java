@@ -20,9 +20,9 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.protocol.AppendAll.Part;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.Call;
+import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.ShardedStreams;
-import io.holdfast.internal.entity.StreamEntitySettings;
-import io.holdfast.internal.entity.StreamSharding;
+import io.holdfast.internal.entity.StreamHost;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
@@ -209,10 +209,9 @@ class UnknownThenReadTest {
   @Test
   void aTransactionWhoseTimeEndsDuringItsLastPartIsAborted() throws IOException {
     ActorSystem<?> node = cluster.node(1).system();
-    StreamEntitySettings settings = StreamEntitySettings.of(node);
+    EventStoreSettings settings = EventStoreSettings.of(node);
     InstantSource clock = InstantSource.system();
-    Streams streams =
-        new ShardedStreams(StreamSharding.start(node, settings, clock), settings, clock);
+    Streams streams = new ShardedStreams(StreamHost.start(node, settings, clock), settings, clock);
     EventData event =
         new EventData("a", "Noted", SerializedPayload.json(1, ByteString.fromString("1")), null);
     List<String> ids = List.of("Account|c", "Account|d");

@@ -11,7 +11,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.Feed;
-import io.holdfast.internal.feed.WaitListener;
+import io.holdfast.internal.feed.common.WaitListener;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.WriterList;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.internal.subscription.SubscriptionRegistry;
-import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import io.holdfast.it.readmodel.Booking.Booked;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;

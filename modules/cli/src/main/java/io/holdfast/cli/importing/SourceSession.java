@@ -16,7 +16,7 @@ import io.holdfast.cli.common.Pace;
 import io.holdfast.cli.keyspace.ToolSession;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.cassandra.session.Failures;
+import io.holdfast.internal.cassandra.retries.Failures;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

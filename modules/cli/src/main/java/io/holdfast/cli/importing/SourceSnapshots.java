@@ -11,7 +11,7 @@ import io.holdfast.cli.importing.SourceRows.UnreadableException;
 import io.holdfast.cli.importing.SourceSession.Rows;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.cassandra.session.Failures;
+import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.NavigableMap;

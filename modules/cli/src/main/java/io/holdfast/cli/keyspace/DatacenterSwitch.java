@@ -11,7 +11,7 @@ import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StoredSettings;
 import io.holdfast.internal.cassandra.session.Consistency;
 import io.holdfast.internal.cassandra.session.Replication;
-import io.holdfast.internal.cassandra.session.SetupRequests;
+import io.holdfast.internal.cassandra.startup.SetupRequests;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

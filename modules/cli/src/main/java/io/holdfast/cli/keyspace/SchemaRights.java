@@ -5,7 +5,7 @@ import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
-import io.holdfast.internal.cassandra.session.ServerSettings;
+import io.holdfast.internal.cassandra.startup.ServerSettings;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.internal.subscription.Lineage;
-import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscription.builds.BuildHistory;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 
@@ -19,7 +19,7 @@ final class AcceptRollbackCommand extends ChangeCommand {
 
   @Override
   CompletionStage<Void> change(SubscriptionStore subscriptions) {
-    return Lineage.acceptRollback(subscriptions, name());
+    return BuildHistory.acceptRollback(subscriptions, name());
   }
 
   @Override

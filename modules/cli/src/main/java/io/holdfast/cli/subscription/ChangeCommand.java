@@ -6,7 +6,7 @@ import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Printable;
-import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Mixin;
 

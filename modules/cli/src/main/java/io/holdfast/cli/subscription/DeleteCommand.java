@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.internal.subscription.LedgerRows;
-import io.holdfast.internal.subscription.SubscriptionNames;
+import io.holdfast.internal.subscription.handler.LedgerRows;
+import io.holdfast.internal.subscription.names.SubscriptionNames;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;

@@ -8,7 +8,7 @@ import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.Table;
 import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.internal.subscription.store.Retirement;
+import io.holdfast.internal.subscriptionstore.Retirement;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;

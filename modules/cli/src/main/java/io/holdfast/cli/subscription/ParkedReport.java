@@ -3,8 +3,8 @@ package io.holdfast.cli.subscription;
 
 import io.holdfast.cli.common.Answers;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.store.ParkedRows;
-import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Instant;
 import java.util.List;
 

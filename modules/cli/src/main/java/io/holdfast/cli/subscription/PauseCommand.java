@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 

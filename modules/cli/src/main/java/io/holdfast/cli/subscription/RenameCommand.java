@@ -2,7 +2,7 @@
 package io.holdfast.cli.subscription;
 
 import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.internal.subscription.SubscriptionNames;
+import io.holdfast.internal.subscription.names.SubscriptionNames;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

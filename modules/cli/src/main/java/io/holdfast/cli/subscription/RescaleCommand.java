@@ -2,7 +2,7 @@
 package io.holdfast.cli.subscription;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -2,7 +2,7 @@
 package io.holdfast.cli.subscription;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.subscription.store.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.concurrent.CompletionStage;

@@ -4,7 +4,7 @@ package io.holdfast.cli.subscription;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.jdbc.JdbcLedgerRows;
-import io.holdfast.internal.subscription.LedgerRows;
+import io.holdfast.internal.subscription.handler.LedgerRows;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;

@@ -6,7 +6,7 @@ import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
-import io.holdfast.internal.subscription.store.Retirement;
+import io.holdfast.internal.subscriptionstore.Retirement;
 import java.util.Optional;
 import java.util.SortedMap;
 import picocli.CommandLine.Parameters;

@@ -7,7 +7,7 @@ import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.internal.cassandra.session.CommitLogSyncModes;
+import io.holdfast.internal.cassandra.startup.CommitLogSyncModes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

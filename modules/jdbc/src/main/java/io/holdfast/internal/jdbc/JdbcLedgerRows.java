@@ -2,9 +2,9 @@
 package io.holdfast.internal.jdbc;
 
 import io.holdfast.eventstore.Blocking;
-import io.holdfast.internal.subscription.HandlerCalls;
-import io.holdfast.internal.subscription.LedgerRows;
-import io.holdfast.internal.subscription.SubscriptionNames;
+import io.holdfast.internal.subscription.handler.HandlerCalls;
+import io.holdfast.internal.subscription.handler.LedgerRows;
+import io.holdfast.internal.subscription.names.SubscriptionNames;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -4,7 +4,7 @@ package io.holdfast.internal.cassandra.events;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -3,8 +3,8 @@ package io.holdfast.internal.cassandra.events;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.cassandra.session.ReadBudget.Need;
-import io.holdfast.internal.cassandra.session.ReadBudget.Use;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.Columns;
 import java.nio.ByteBuffer;
 import java.util.Set;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.table.PageSize;
 import java.util.ArrayList;
@@ -60,14 +61,24 @@ public final class EventRanges {
   private final Function<String, CompletionStage<Long>> deletedTo;
   private final int parallelism;
   private final CompletableFuture<Found> result = new CompletableFuture<>();
+
+  @GuardedBy("this")
   private final List<Reading> begun = new ArrayList<>();
 
   /** The ranges that are begun, and wait for their next request. */
+  @GuardedBy("this")
   private final Queue<Reading> due = new PriorityQueue<>(Comparator.comparingInt(Reading::index));
 
+  @GuardedBy("this")
   private long free;
+
+  @GuardedBy("this")
   private long bytes;
+
+  @GuardedBy("this")
   private int inFlight;
+
+  @GuardedBy("this")
   private @Nullable Throwable failure;
 
   /**
@@ -134,6 +145,7 @@ public final class EventRanges {
   }
 
   /** Returns whether there was a range, and room for it. */
+  @GuardedBy("this")
   private boolean sendNext() {
     if (due.isEmpty() && begun.size() < ranges.size()) {
       begin(ranges.get(begun.size()));
@@ -153,6 +165,7 @@ public final class EventRanges {
     return true;
   }
 
+  @GuardedBy("this")
   private void begin(StreamRange range) {
     String id = range.persistenceId();
     EventPages pages =
@@ -166,6 +179,7 @@ public final class EventRanges {
     due.add(reading);
   }
 
+  @GuardedBy("this")
   private void send(Reading reading, long room) {
     CompletionStage<?> deletion =
         reading.deletedTo().isDone()

@@ -6,10 +6,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.StorageException;
-import io.holdfast.internal.cassandra.session.ReadBudget.Need;
-import io.holdfast.internal.cassandra.session.ReadBudget.Use;
-import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
+import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.fence.ScannedStreams;
@@ -57,7 +58,10 @@ public final class FirstRows {
   private final Use use;
 
   // Averages of the latest streams. Guarded by this object.
+  @GuardedBy("this")
   private double streamRows = 50;
+
+  @GuardedBy("this")
   private double streamBytes = MAX_BYTES;
 
   FirstRows(EventsTable.Reading table, PreparedStatement select, Use use) {

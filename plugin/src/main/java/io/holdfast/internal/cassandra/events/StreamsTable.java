@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.internal.cassandra.requests.GroupedReads;
+import io.holdfast.internal.cassandra.requests.GroupedWrites;
+import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
-import io.holdfast.internal.cassandra.session.GroupedReads;
-import io.holdfast.internal.cassandra.session.GroupedWrites;
-import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.PersistenceIdPages;

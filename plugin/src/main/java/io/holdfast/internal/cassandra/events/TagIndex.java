@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.QueryItem;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -82,9 +83,12 @@ final class TagIndex {
   }
 
   /** The blocks of each stream, by their numbers. The least recently used stream comes first. */
+  @GuardedBy("this")
   private final Map<String, TreeMap<Long, Block>> streams = new LinkedHashMap<>(16, 0.75f, true);
 
   private final long maxBytes;
+
+  @GuardedBy("this")
   private long bytes;
 
   /** One stream may take half of the bytes. */
@@ -121,6 +125,7 @@ final class TagIndex {
     }
   }
 
+  @GuardedBy("this")
   private long dropOldest(String id, NavigableMap<Long, Block> blocks) {
     long freed = blocks.pollFirstEntry().getValue().bytes(id);
     bytes -= freed;

@@ -14,7 +14,7 @@ import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.RecentEntries;
-import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;

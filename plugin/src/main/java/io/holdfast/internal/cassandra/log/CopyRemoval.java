@@ -9,7 +9,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.events.EventHeader;
 import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.events.Partitions;
-import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableScan;

@@ -4,7 +4,7 @@ package io.holdfast.internal.cassandra.log;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;

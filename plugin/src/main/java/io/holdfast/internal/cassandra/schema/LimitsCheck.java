@@ -3,7 +3,7 @@ package io.holdfast.internal.cassandra.schema;
 
 import io.holdfast.internal.cassandra.log.CommitLogTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
-import io.holdfast.internal.cassandra.session.ServerSettings;
+import io.holdfast.internal.cassandra.startup.ServerSettings;
 import io.holdfast.internal.fence.Revocation;
 import java.util.ArrayList;
 import java.util.List;

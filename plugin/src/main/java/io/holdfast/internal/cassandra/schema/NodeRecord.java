@@ -4,6 +4,7 @@ package io.holdfast.internal.cassandra.schema;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import java.time.Duration;
@@ -40,9 +41,16 @@ public final class NodeRecord {
   private final Optional<Cluster> cluster;
   private final String address;
 
+  @GuardedBy("this")
   private @Nullable Set<String> writtenMembers;
+
+  @GuardedBy("this")
   private long writtenNanos;
+
+  @GuardedBy("this")
   private @Nullable Cancellable looks;
+
+  @GuardedBy("this")
   private @Nullable CompletionStage<Void> deleted;
 
   public NodeRecord(ActorSystem system, CqlSession session, Statements statements) {

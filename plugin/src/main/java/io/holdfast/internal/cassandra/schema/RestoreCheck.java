@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.schema.SchemaCheck.Truncation;
-import io.holdfast.internal.cassandra.session.SetupRequests;
+import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.states.SubjectKeysTable;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;

@@ -4,7 +4,7 @@ package io.holdfast.internal.cassandra.schema;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.session.Replication.Change;
-import io.holdfast.internal.cassandra.session.ServerSettings;
+import io.holdfast.internal.cassandra.startup.ServerSettings;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.cassandra.session.SetupRequests;
+import io.holdfast.internal.cassandra.startup.SetupRequests;
 import java.util.concurrent.CompletionStage;
 
 /**

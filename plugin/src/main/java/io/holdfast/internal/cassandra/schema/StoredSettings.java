@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
-import io.holdfast.internal.cassandra.session.SetupRequests;
+import io.holdfast.internal.cassandra.startup.SetupRequests;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

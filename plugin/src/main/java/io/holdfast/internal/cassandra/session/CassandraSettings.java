@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.settings.BatchSettings;
 import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.ReadSettings;

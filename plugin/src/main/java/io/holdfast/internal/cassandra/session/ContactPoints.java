@@ -116,7 +116,7 @@ public final class ContactPoints {
   }
 
   /** The unresolved address of a contact point; empty if it is malformed. */
-  static Optional<InetSocketAddress> parse(String point) {
+  public static Optional<InetSocketAddress> parse(String point) {
     Matcher matcher = HOST_AND_PORT.matcher(point);
     return matcher.matches() && Integer.parseInt(matcher.group(2)) <= MAX_PORT
         ? Optional.of(
@@ -126,7 +126,7 @@ public final class ContactPoints {
   }
 
   /** Empty if the address accepts a connection. Blocks. */
-  static Optional<String> whyUnreachable(InetSocketAddress address) {
+  public static Optional<String> whyUnreachable(InetSocketAddress address) {
     try (Socket socket = new Socket()) {
       socket.connect(address, CONNECT_MILLIS);
       return Optional.empty();

@@ -116,7 +116,7 @@ public record Replication(TreeMap<String, String> options) {
   }
 
   /** Whether nodes of this data centre may have replicas. */
-  boolean hasReplicasIn(String datacenter) {
+  public boolean hasReplicasIn(String datacenter) {
     return !NETWORK_TOPOLOGY.equals(options.get(CLASS))
         || !options.getOrDefault(datacenter, options.getOrDefault(FACTOR, "0")).equals("0");
   }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * its driver fails every request above the capacity of a connection. So the requests take turns
  * before they reach the driver. Thread-safe.
  */
-final class SharedSession {
+public final class SharedSession {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSession.class);
 
   private final CqlSession session;
@@ -33,7 +33,7 @@ final class SharedSession {
   /**
    * @param timeout the longest time that a request waits for its turn
    */
-  SharedSession(CqlSession session, CassandraSettings settings, Duration timeout) {
+  public SharedSession(CqlSession session, CassandraSettings settings, Duration timeout) {
     this.session = session;
     this.timeout = timeout;
     this.turns =
@@ -76,7 +76,7 @@ final class SharedSession {
     }
   }
 
-  CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
+  public CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
     Turn turn = new Turn();
     turns.register(turn);
     return (turn.isDone() ? turn : limited(turn))

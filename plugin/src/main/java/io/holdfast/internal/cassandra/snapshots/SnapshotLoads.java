@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.DamageException;
-import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.ReadBudget.Need;
-import io.holdfast.internal.cassandra.session.ReadBudget.Reservation;
-import io.holdfast.internal.cassandra.session.ReadBudget.Use;
+import io.holdfast.internal.cassandra.memory.ReadBudget;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Reservation;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.ChecksumIds;
 import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.LargestLately;

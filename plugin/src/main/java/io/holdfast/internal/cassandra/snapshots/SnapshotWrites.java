@@ -4,9 +4,9 @@ package io.holdfast.internal.cassandra.snapshots;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.uuid.Uuids;
-import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.ReadBudget.Need;
-import io.holdfast.internal.cassandra.session.ReadBudget.Use;
+import io.holdfast.internal.cassandra.memory.ReadBudget;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.snapshots.SnapshotsTable.Found;
 import io.holdfast.internal.cassandra.table.ChecksumIds;
 import java.time.Duration;

@@ -10,11 +10,12 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.DamageException;
+import io.holdfast.internal.cassandra.memory.ReadBudget;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
+import io.holdfast.internal.cassandra.requests.Requests;
+import io.holdfast.internal.cassandra.retries.Attempts;
 import io.holdfast.internal.cassandra.session.Consistency;
-import io.holdfast.internal.cassandra.session.ReadBudget;
-import io.holdfast.internal.cassandra.session.ReadBudget.Need;
-import io.holdfast.internal.cassandra.session.ReadBudget.Use;
-import io.holdfast.internal.cassandra.session.Requests;
 import io.holdfast.internal.cassandra.table.ChecksumIds;
 import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.LargestLately;
@@ -247,7 +248,7 @@ public final class DurableStatesTable {
   }
 
   /** If there is no row, the answer has none of its columns. */
-  private static Stored stored(Requests.Answer answer) {
+  private static Stored stored(Attempts.Answer answer) {
     Row row = requireNonNull(answer.result().one(), "the answer");
     return row.getColumnDefinitions().contains("revision")
         ? new Stored(row.getLong("revision"), row.getUuid("write_id"), answer.mayFollowOwnAttempt())

@@ -7,7 +7,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.StorageException;
-import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.requests.Requests;
+import io.holdfast.internal.cassandra.retries.Attempts;
 import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.ObjectColumns;
 import io.holdfast.internal.cassandra.table.Statements;
@@ -159,6 +160,6 @@ public final class SubjectKeysTable {
         .sendUntilCertain(
             statements.get(statement).bind(values),
             () -> "%s the key of subject '%s'".formatted(operation, subject))
-        .thenApply(Requests.Answer::result);
+        .thenApply(Attempts.Answer::result);
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.table;
 
-import io.holdfast.internal.cassandra.session.ReadBudget.Need;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
 
 /**
  * The size of the next page. Cassandra limits a page by its number of rows, and does not tell their

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.cassandra.session.Requests;
+import io.holdfast.internal.cassandra.requests.Requests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

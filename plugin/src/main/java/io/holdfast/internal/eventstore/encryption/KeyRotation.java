@@ -5,6 +5,7 @@ import static io.holdfast.internal.serialization.StoredKey.MASTER_KEY_CHECK;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
@@ -31,9 +32,17 @@ final class KeyRotation {
 
   private final SubjectKeyStore store;
   private final KeyCipher cipher;
+
+  @GuardedBy("this")
   private final List<String> named = new ArrayList<>();
+
+  @GuardedBy("this")
   private long keys;
+
+  @GuardedBy("this")
   private long undecrypted;
+
+  @GuardedBy("this")
   private String reason = "";
 
   private KeyRotation(SubjectKeyStore store, KeyCipher cipher) {

@@ -3,6 +3,7 @@ package io.holdfast.internal.eventstore.encryption;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.Streams;
@@ -51,6 +52,8 @@ public final class SubjectKeys {
   private final KeyCipher cipher;
   private final MasterKeyCheck check;
   private final long maxAgeNanos;
+
+  @GuardedBy("known")
   private final Map<String, Known> known = new RecentEntries<>(MAX_KNOWN);
 
   /**

@@ -3,9 +3,9 @@ package io.holdfast.internal.subscription.control;
 
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.HandledMessage;
-import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
+import io.holdfast.internal.subscription.node.LocalSubscription;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

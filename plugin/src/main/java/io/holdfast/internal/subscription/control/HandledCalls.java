@@ -14,7 +14,7 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.TypeSelection;
 import io.holdfast.internal.subscription.AwaitedEvents;
-import io.holdfast.internal.subscription.EventConsumer;
+import io.holdfast.internal.subscription.handler.EventConsumer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.subscription.EventLoop;
-import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ public final class Hosting {
   private final LocalSubscription local;
   private final EventLoop loop;
   private final Members members;
-  private final Succession succession;
+  private final BuildElection succession;
   private final Instances instances;
 
   /** A token for each reservation, because an answer may come when the next one has begun. */
@@ -65,7 +65,7 @@ public final class Hosting {
       LocalSubscription local,
       EventLoop loop,
       Members members,
-      Succession succession,
+      BuildElection succession,
       Instances instances) {
     this.local = local;
     this.loop = loop;

@@ -2,10 +2,10 @@
 package io.holdfast.internal.subscription.control;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
-import io.holdfast.internal.subscription.Build;
-import io.holdfast.internal.subscription.Build.Stored;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.builds.Build;
+import io.holdfast.internal.subscription.builds.Build.Stored;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

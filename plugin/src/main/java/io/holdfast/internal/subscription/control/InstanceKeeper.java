@@ -3,10 +3,10 @@ package io.holdfast.internal.subscription.control;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.instance.InstanceActor;
+import io.holdfast.internal.subscription.node.LocalSubscription;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -41,7 +41,7 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
       LocalSubscription local,
       SubscriptionRegistry registry,
       ClusterMembers members,
-      Succession succession,
+      BuildElection succession,
       ActorRef<Message> caller) {
     super(context, timers);
     this.local = local;
@@ -69,7 +69,7 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
       LocalSubscription local,
       SubscriptionRegistry registry,
       ClusterMembers members,
-      Succession succession) {
+      BuildElection succession) {
     ActorRef<Message> caller =
         actors.start(CallerActor.create(local, registry), members.callerName());
     actors.start(

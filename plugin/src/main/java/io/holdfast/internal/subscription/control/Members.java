@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
-import io.holdfast.internal.subscription.Build;
+import io.holdfast.internal.subscription.builds.Build;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

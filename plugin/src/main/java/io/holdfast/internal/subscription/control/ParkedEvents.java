@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.node.LocalSubscription;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

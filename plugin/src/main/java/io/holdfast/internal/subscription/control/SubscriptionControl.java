@@ -16,15 +16,15 @@ import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Polling;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.subscription.Discards;
-import io.holdfast.internal.subscription.EventConsumer;
-import io.holdfast.internal.subscription.Lineage;
-import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.SubscriptionFailures;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
+import io.holdfast.internal.subscription.builds.BuildHistory;
 import io.holdfast.internal.subscription.control.SubscriptionStart.Started;
-import io.holdfast.internal.subscription.store.SubscriptionStore;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.handler.EventConsumer;
+import io.holdfast.internal.subscription.node.Discards;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.SubscriptionFailures;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -173,7 +173,7 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<Void> acceptRollback() {
-    return afterStart(local -> Lineage.acceptRollback(local.store(), name), true);
+    return afterStart(local -> BuildHistory.acceptRollback(local.store(), name), true);
   }
 
   public CompletionStage<Void> interrupt() {

@@ -13,13 +13,13 @@ import io.holdfast.internal.FailureKind;
 import io.holdfast.internal.Retrying;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.subscription.EventConsumer;
-import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
-import io.holdfast.internal.subscription.SubscriptionFailures;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
-import io.holdfast.internal.subscription.SubscriptionSettings;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.handler.EventConsumer;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.SubscriptionFailures;
+import io.holdfast.internal.subscription.node.SubscriptionSettings;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -54,7 +54,7 @@ final class SubscriptionStart {
 
   private static final int MAX_CAUSES = 10;
 
-  /** The shutdown waits this long for {@link Succession#leave}, which only saves time. */
+  /** The shutdown waits this long for {@link BuildElection#leave}, which only saves time. */
   private static final Duration LEAVING_TIME = Duration.ofSeconds(3);
 
   /** A stop gives the handlers this time, like the shutdown, and the same after their interrupt. */
@@ -240,7 +240,7 @@ final class SubscriptionStart {
             registry.processName(consumer.name()),
             consumer.store().config().isEmpty(),
             registry.settings().pollInterval());
-    Succession succession = new Succession(local, members);
+    BuildElection succession = new BuildElection(local, members);
     Optional<ActorRef<LoopActor.Message>> marker =
         members.view().isHost()
             ? Optional.of(
@@ -262,7 +262,7 @@ final class SubscriptionStart {
   private void offer(
       LocalSubscription local,
       ClusterMembers members,
-      Succession succession,
+      BuildElection succession,
       ActorRef<LoopActor.Message> marker) {
     Runnable leave =
         new Runnable() {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
-import io.holdfast.internal.subscription.Delivery;
-import io.holdfast.internal.subscription.EventHandling;
+import io.holdfast.internal.subscription.handler.EventHandling;
+import io.holdfast.internal.subscription.reading.Delivery;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +19,7 @@ record Backlog(
     int from,
     int singlesUntil,
     int attempts,
-    Optional<Input.MustPark> parking) {
+    Optional<InstanceInput.MustPark> parking) {
   static final Backlog EMPTY = of(List.of());
 
   static Backlog of(List<Delivery> read) {
@@ -48,7 +48,7 @@ record Backlog(
         : new Backlog(read, from, from + events.size(), 0, parking);
   }
 
-  Backlog parking(Input.MustPark first) {
+  Backlog parking(InstanceInput.MustPark first) {
     return new Backlog(read, from, singlesUntil, attempts, Optional.of(first));
   }
 

@@ -2,8 +2,8 @@
 package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.subscription.Delivery;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -32,7 +32,7 @@ sealed interface Effect {
   record Offer(Orders orders, FeedOffset from, List<Delivery> events, int attempts, int failures)
       implements Step {}
 
-  record Park(Orders orders, Input.MustPark parking) implements Step {}
+  record Park(Orders orders, InstanceInput.MustPark parking) implements Step {}
 
   record MoveOn(FeedOffset later) implements Step {}
 
@@ -58,7 +58,7 @@ sealed interface Effect {
   record Beat(UUID pulse, boolean checksOwner) implements Effect {}
 
   /** Sends a signal after a delay, in place of an earlier one of its kind. */
-  record Wake(Input.Signal signal, Duration delay) implements Effect {}
+  record Wake(InstanceInput.Signal signal, Duration delay) implements Effect {}
 
   /** Passed events may no longer be handled, so no caller is told so until {@link Begin}. */
   record Doubt() implements Effect {}
@@ -67,7 +67,7 @@ sealed interface Effect {
   record Begin() implements Effect {}
 
   /** Tells the callers that wait for these events. */
-  record Announce(Input.Passed passed) implements Effect {}
+  record Announce(InstanceInput.Passed passed) implements Effect {}
 
   /** Logs and counts a failure after which the instance tries again. */
   record Warn(String operation, String error) implements Effect {}

@@ -10,19 +10,19 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.PassedOffsets;
-import io.holdfast.internal.subscription.Delivery;
-import io.holdfast.internal.subscription.ErasureHandling;
-import io.holdfast.internal.subscription.EventHandling;
-import io.holdfast.internal.subscription.FailureText;
-import io.holdfast.internal.subscription.HandlerException.Blame;
-import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.ProgressStore;
-import io.holdfast.internal.subscription.ProgressStore.Commit;
-import io.holdfast.internal.subscription.ProgressStore.Session;
-import io.holdfast.internal.subscription.Receipt;
-import io.holdfast.internal.subscription.Selection;
-import io.holdfast.internal.subscription.store.ParkedRows;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.builds.Selection;
+import io.holdfast.internal.subscription.handler.ErasureHandling;
+import io.holdfast.internal.subscription.handler.EventHandling;
+import io.holdfast.internal.subscription.handler.FailureText;
+import io.holdfast.internal.subscription.handler.HandlerException.Blame;
+import io.holdfast.internal.subscription.handler.Receipt;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.ProgressStore;
+import io.holdfast.internal.subscription.node.ProgressStore.Commit;
+import io.holdfast.internal.subscription.node.ProgressStore.Session;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -86,7 +86,7 @@ final class EventSteps {
         .or(() -> queues.firstRetried().map(local.retries()::describe));
   }
 
-  CompletionStage<Input> open(FeedOffset reported, UUID generation) {
+  CompletionStage<InstanceInput> open(FeedOffset reported, UUID generation) {
     return session
         .open(reported)
         .exceptionallyCompose(
@@ -98,24 +98,29 @@ final class EventSteps {
         .thenCompose(
             found ->
                 found.isEmpty()
-                    ? completedFuture(Input.Signal.DISPLACED)
+                    ? completedFuture(InstanceInput.Signal.DISPLACED)
                     : after(
                         erasures.map(steps -> steps.open(generation)),
-                        () -> queues.open().thenApply(listed -> new Input.Opened(found.get()))));
+                        () ->
+                            queues
+                                .open()
+                                .thenApply(listed -> new InstanceInput.Opened(found.get()))));
   }
 
-  private static CompletionStage<Input> after(
-      Optional<CompletionStage<Boolean>> erasureStep, Supplier<CompletionStage<Input>> next) {
+  private static CompletionStage<InstanceInput> after(
+      Optional<CompletionStage<Boolean>> erasureStep,
+      Supplier<CompletionStage<InstanceInput>> next) {
     return erasureStep
         .orElse(completedFuture(true))
-        .thenCompose(isInPlace -> isInPlace ? next.get() : completedFuture(Input.Signal.DISPLACED));
+        .thenCompose(
+            isInPlace -> isInPlace ? next.get() : completedFuture(InstanceInput.Signal.DISPLACED));
   }
 
   /**
    * Notices a restore or a rebuild even if no event comes, passes erasures, and has due events
    * replayed.
    */
-  CompletionStage<Input> inspect(Effect.Inspect order) {
+  CompletionStage<InstanceInput> inspect(Effect.Inspect order) {
     return queues
         .look()
         .thenCompose(
@@ -126,7 +131,7 @@ final class EventSteps {
                         position ->
                             position.isEmpty()
                                     || !listed.map(position.get()::isCoveredBy).orElse(true)
-                                ? completedFuture(Input.Signal.DISPLACED)
+                                ? completedFuture(InstanceInput.Signal.DISPLACED)
                                 : after(
                                     followErasures(order),
                                     () -> replayDue(listed.orElse(List.of()), order))));
@@ -138,7 +143,7 @@ final class EventSteps {
         .map(steps -> steps.follow(order.orders().generation(), order.offset()));
   }
 
-  private CompletionStage<Input> replayDue(List<ParkedEvent> listed, Effect.Inspect order) {
+  private CompletionStage<InstanceInput> replayDue(List<ParkedEvent> listed, Effect.Inspect order) {
     // During a rebuild, a replay would search the feed for events that the instance reaches anyway.
     boolean standsStill = order.offset().equals(inspectedAt);
     inspectedAt = order.offset();
@@ -162,7 +167,7 @@ final class EventSteps {
               if (!events.isEmpty()) {
                 replayUnlessBusy(() -> completedFuture(events));
               }
-              return Input.Signal.INSPECTED;
+              return InstanceInput.Signal.INSPECTED;
             });
   }
 
@@ -177,10 +182,10 @@ final class EventSteps {
   }
 
   /** Passes the first of some events: all that go straight to the handler, or else a single one. */
-  CompletionStage<Input> offer(Effect.Offer offer) {
+  CompletionStage<InstanceInput> offer(Effect.Offer offer) {
     List<Delivery> all = offer.events();
     if (erasures.isPresent() && erasures.get().hasOvertaken(all)) {
-      return completedFuture(Input.Signal.DISPLACED);
+      return completedFuture(InstanceInput.Signal.DISPLACED);
     }
     int plain = 0;
     while (plain < all.size()
@@ -205,11 +210,11 @@ final class EventSteps {
    * because the stored offset is still before the event. But if a late transaction may move that
    * offset, the row stays until the instance's own transaction is committed.
    */
-  private CompletionStage<Input> admit(
+  private CompletionStage<InstanceInput> admit(
       List<Delivery> event, List<ParkedEvent> own, Effect.Offer offer) {
     for (ParkedEvent row : own) {
       if (queues.hasAdded(row) || PassedOffsets.hasPassed(offer.from(), row)) {
-        return completedFuture(new Input.MustPark(event, Optional.empty()));
+        return completedFuture(new InstanceInput.MustPark(event, Optional.empty()));
       }
     }
     if (own.isEmpty() || !local.progress().mayPassParkedLate()) {
@@ -221,7 +226,7 @@ final class EventSteps {
     return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));
   }
 
-  private CompletionStage<Input> decide(
+  private CompletionStage<InstanceInput> decide(
       List<Delivery> event, Effect.Offer offer, Optional<Receipt> receipt) {
     Selection selection = offer.orders().selection();
     return queues
@@ -259,7 +264,7 @@ final class EventSteps {
         local.handling().policy(), local.settings(), queues.countBeside(event.get(0)));
   }
 
-  private CompletionStage<Input> carryOut(
+  private CompletionStage<InstanceInput> carryOut(
       WaitRule.Decision decision,
       List<Delivery> event,
       Effect.Offer offer,
@@ -276,13 +281,13 @@ final class EventSteps {
     return handle(event, offer, receipt);
   }
 
-  private static Input refused(List<Delivery> events, String error) {
-    return new Input.Refused(events, false, error);
+  private static InstanceInput refused(List<Delivery> events, String error) {
+    return new InstanceInput.Refused(events, false, error);
   }
 
-  private Input mustPark(List<Delivery> event, WaitReason reason) {
+  private InstanceInput mustPark(List<Delivery> event, WaitReason reason) {
     Delivery last = Backlog.last(event);
-    return new Input.MustPark(
+    return new InstanceInput.MustPark(
         event,
         Optional.of(
             local.newRow(
@@ -293,7 +298,7 @@ final class EventSteps {
                 reason.text())));
   }
 
-  private CompletionStage<Input> handle(
+  private CompletionStage<InstanceInput> handle(
       List<Delivery> events, Effect.Offer offer, Optional<Receipt> receipt) {
     Selection selection = offer.orders().selection();
     return read(events, offer)
@@ -314,8 +319,8 @@ final class EventSteps {
         failure instanceof RejectedException ? Blame.EVENT : Blame.OUTAGE, failure);
   }
 
-  private static Input unknown(List<Delivery> events, Throwable failure) {
-    return new Input.Failed(
+  private static InstanceInput unknown(List<Delivery> events, Throwable failure) {
+    return new InstanceInput.Failed(
         Backlog.describe(events) + ": " + FailureText.of(Stages.unwrap(failure)));
   }
 
@@ -355,11 +360,11 @@ final class EventSteps {
             .toList();
   }
 
-  private Input handled(Commit commit, List<Delivery> events, Effect.Offer offer) {
+  private InstanceInput handled(Commit commit, List<Delivery> events, Effect.Offer offer) {
     if (!(commit instanceof Commit.Refused refused)) {
       return commit instanceof Commit.Committed
-          ? new Input.Passed(events, false)
-          : Input.Signal.DISPLACED;
+          ? new InstanceInput.Passed(events, false)
+          : InstanceInput.Signal.DISPLACED;
     }
     // While the node stops, the handler may lack something that has stopped already.
     return Backlog.isSingle(events)
@@ -367,20 +372,20 @@ final class EventSteps {
             && rule(events).afterFailure(refused.blame(), offer.attempts() + 1, refused.error())
                 instanceof WaitRule.Park park
         ? mustPark(events, park.reason())
-        : new Input.Refused(events, refused.blame() != Blame.OUTAGE, refused.error());
+        : new InstanceInput.Refused(events, refused.blame() != Blame.OUTAGE, refused.error());
   }
 
   /**
    * Stores the row, and then moves on. A node of a later build might be able to handle the event.
    */
-  CompletionStage<Input> park(Effect.Park order) {
+  CompletionStage<InstanceInput> park(Effect.Park order) {
     List<Delivery> event = order.parking().event();
     return local
         .confirm(order.orders().selection())
         .thenCompose(
             counts ->
                 !counts
-                    ? completedFuture(Input.Signal.DISPLACED)
+                    ? completedFuture(InstanceInput.Signal.DISPLACED)
                     : order
                         .parking()
                         .row()
@@ -397,7 +402,7 @@ final class EventSteps {
                             FailureText.of(Stages.unwrap(failure)))));
   }
 
-  private CompletionStage<Input> passParked(List<Delivery> event) {
+  private CompletionStage<InstanceInput> passParked(List<Delivery> event) {
     return session
         .park(Backlog.last(event))
         .handle(
@@ -408,19 +413,19 @@ final class EventSteps {
                 return refused(event, refused.error());
               }
               return commit instanceof Commit.Committed
-                  ? new Input.Passed(event, true)
-                  : Input.Signal.DISPLACED;
+                  ? new InstanceInput.Passed(event, true)
+                  : InstanceInput.Signal.DISPLACED;
             });
   }
 
   /** Moves on to a later offset without an event. */
-  CompletionStage<Input> moveOn(FeedOffset later) {
+  CompletionStage<InstanceInput> moveOn(FeedOffset later) {
     return session
         .handle(List.of(), later)
         .thenApply(
             commit ->
                 commit instanceof Commit.Committed
-                    ? new Input.MovedOn(later)
-                    : Input.Signal.DISPLACED);
+                    ? new InstanceInput.MovedOn(later)
+                    : InstanceInput.Signal.DISPLACED);
   }
 }

@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.instance.Input.Signal;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.instance.InstanceInput.Signal;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -33,15 +33,15 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
 
   /** Goes as far as it can without waiting. */
-  CompletionStage<Input> next(Subscription old, FeedOffset reported) {
+  CompletionStage<InstanceInput> next(Subscription old, FeedOffset reported) {
     return local.read().thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : over());
   }
 
-  private CompletionStage<Input> over() {
+  private CompletionStage<InstanceInput> over() {
     return local.read().thenApply(now -> Signal.HANDED_OVER);
   }
 
-  private CompletionStage<Input> goOn(Subscription old, FeedOffset reported) {
+  private CompletionStage<InstanceInput> goOn(Subscription old, FeedOffset reported) {
     // The tool knows no handlers, so it may ask for any number.
     Optional<String> obstacle = local.progress().obstacle(old.instances(), old.nextInstances());
     if (obstacle.isPresent()) {
@@ -76,7 +76,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
                     .map(Progress::offset));
   }
 
-  private CompletionStage<Input> report(Subscription old, FeedOffset offset) {
+  private CompletionStage<InstanceInput> report(Subscription old, FeedOffset offset) {
     Progress last =
         new Progress(
             old.generation(),
@@ -91,7 +91,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
         .thenCompose(isOwner -> isOwner ? collect(old) : completedFuture(Signal.SUPERSEDED));
   }
 
-  private CompletionStage<Input> collect(Subscription old) {
+  private CompletionStage<InstanceInput> collect(Subscription old) {
     if (instance != 0) {
       return completedFuture(Signal.STILL_HANDING_OVER);
     }
@@ -103,7 +103,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
                     : beginNext(old, all.stream().map(Optional::orElseThrow).toList()));
   }
 
-  private CompletionStage<Input> beginNext(Subscription old, List<FeedOffset> finals) {
+  private CompletionStage<InstanceInput> beginNext(Subscription old, List<FeedOffset> finals) {
     return local
         .progress()
         .assign(old, finals)

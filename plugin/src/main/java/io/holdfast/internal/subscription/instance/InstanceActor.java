@@ -3,8 +3,8 @@ package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.HandledMessage;
-import io.holdfast.internal.subscription.LocalSubscription;
 import io.holdfast.internal.subscription.LoopActor;
+import io.holdfast.internal.subscription.node.LocalSubscription;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

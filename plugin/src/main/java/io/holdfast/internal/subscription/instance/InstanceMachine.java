@@ -7,11 +7,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.subscription.Delivery;
-import io.holdfast.internal.subscription.EventHandling;
-import io.holdfast.internal.subscription.ProgressStore;
-import io.holdfast.internal.subscription.SubscriptionSettings;
-import io.holdfast.internal.subscription.instance.Input.Signal;
+import io.holdfast.internal.subscription.handler.EventHandling;
+import io.holdfast.internal.subscription.instance.InstanceInput.Signal;
 import io.holdfast.internal.subscription.instance.InstanceState.Broken;
 import io.holdfast.internal.subscription.instance.InstanceState.Busy;
 import io.holdfast.internal.subscription.instance.InstanceState.Closed;
@@ -25,7 +22,10 @@ import io.holdfast.internal.subscription.instance.InstanceState.Placed;
 import io.holdfast.internal.subscription.instance.InstanceState.Reading;
 import io.holdfast.internal.subscription.instance.InstanceState.Resting;
 import io.holdfast.internal.subscription.instance.InstanceState.Skipping;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.node.ProgressStore;
+import io.holdfast.internal.subscription.node.SubscriptionSettings;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ record InstanceMachine(
     return new InstanceState(
         new Idle(),
         new Closed(),
-        Checkpoint.OFF,
+        ReportSchedule.OFF,
         InstanceProgress.startingAt(known.generation(), known.beginning()),
         null,
         null,
@@ -77,7 +77,7 @@ record InstanceMachine(
         Optional.empty());
   }
 
-  Transition on(InstanceState state, Input input, Instant now) {
+  Transition on(InstanceState state, InstanceInput input, Instant now) {
     return state.phase() instanceof Ended
         ? new Transition(state, List.of())
         : new Turn(this, state, now).take(input);
@@ -91,7 +91,7 @@ record InstanceMachine(
     private final List<Effect> effects = new ArrayList<>();
     private Phase phase;
     private Reading reading;
-    private Checkpoint checkpoint;
+    private ReportSchedule checkpoint;
     private InstanceProgress progress;
     private @Nullable Orders wanted;
     private @Nullable Orders followed;
@@ -133,30 +133,33 @@ record InstanceMachine(
           retried);
     }
 
-    Transition take(Input input) {
+    Transition take(InstanceInput input) {
       if (input instanceof Signal signal) {
         signalled(signal);
-      } else if (input instanceof Input.Defined defined) {
+      } else if (input instanceof InstanceInput.Defined defined) {
         defined(defined.orders());
-      } else if (input instanceof Input.Retrying retrying) {
+      } else if (input instanceof InstanceInput.Retrying retrying) {
         retrying(retrying.event());
-      } else if (input instanceof Input.Delivered delivered) {
+      } else if (input instanceof InstanceInput.Delivered delivered) {
         changeBacklog(empty -> Backlog.of(delivered.deliveries()));
-      } else if (input instanceof Input.FeedWaits waits) {
+      } else if (input instanceof InstanceInput.FeedWaits waits) {
         heldUp(waits);
-      } else if (input instanceof Input.FeedEnded ended) {
+      } else if (input instanceof InstanceInput.FeedEnded ended) {
         close();
         reading = new Broken(ended.error());
-      } else if (input instanceof Input.NothingBetween gap) {
+      } else if (input instanceof InstanceInput.NothingBetween gap) {
         moveOn(gap);
-      } else if (input instanceof Input.Reported reported) {
-        checkpoint = isFinal(reported.report()) ? Checkpoint.OFF : Checkpoint.written(reported);
-      } else if (input instanceof Input.NotReported failed) {
+      } else if (input instanceof InstanceInput.Reported reported) {
+        checkpoint =
+            isFinal(reported.report()) ? ReportSchedule.OFF : ReportSchedule.written(reported);
+      } else if (input instanceof InstanceInput.NotReported failed) {
         if (!isFinal(failed.report())) {
           effects.add(new Effect.Warn("store its offset", failed.error()));
         }
         checkpoint =
-            isFinal(failed.report()) ? Checkpoint.OFF : checkpoint.failed(settings, effects::add);
+            isFinal(failed.report())
+                ? ReportSchedule.OFF
+                : checkpoint.failed(settings, effects::add);
       } else {
         Effect.Step step = ((Busy) phase).step();
         phase = new Idle();
@@ -183,7 +186,8 @@ record InstanceMachine(
             phase = phase instanceof Resting || phase instanceof HandingOver ? new Idle() : phase;
         case REPORT_DUE -> {}
         case PULSE_ENDED ->
-            checkpoint = checkpoint.mode() == Checkpoint.Mode.PULSE ? Checkpoint.FIRST : checkpoint;
+            checkpoint =
+                checkpoint.mode() == ReportSchedule.Mode.PULSE ? ReportSchedule.FIRST : checkpoint;
         case SUPERSEDED -> end(false);
         case INSPECTED -> inspected();
         case DISPLACED -> reopen();
@@ -209,7 +213,7 @@ record InstanceMachine(
     }
 
     /** The next inspection shows the cause, so a feed cannot cause more than a report a poll. */
-    private void heldUp(Input.FeedWaits waits) {
+    private void heldUp(InstanceInput.FeedWaits waits) {
       if (reading instanceof Following following) {
         reading =
             new Following(
@@ -275,7 +279,7 @@ record InstanceMachine(
       return reading instanceof Following following && following.backlog().isEmpty();
     }
 
-    private void moveOn(Input.NothingBetween gap) {
+    private void moveOn(InstanceInput.NothingBetween gap) {
       if (followed != null
           && followed.areLike(gap.orders())
           && mayMoveOn()
@@ -285,32 +289,35 @@ record InstanceMachine(
       }
     }
 
-    private void completed(Effect.Step step, Input result) {
-      if (result instanceof Input.Taken taken) {
+    private void completed(Effect.Step step, InstanceInput result) {
+      if (result instanceof InstanceInput.Taken taken) {
         taken(taken);
-      } else if (result instanceof Input.Opened opened) {
+      } else if (result instanceof InstanceInput.Opened opened) {
         opened(opened.offset());
-      } else if (result instanceof Input.Passed passed) {
+      } else if (result instanceof InstanceInput.Passed passed) {
         passed(passed);
-      } else if (result instanceof Input.MustPark parking) {
+      } else if (result instanceof InstanceInput.MustPark parking) {
         changeBacklog(backlog -> backlog.parking(parking));
-      } else if (result instanceof Input.Refused refused) {
+      } else if (result instanceof InstanceInput.Refused refused) {
         refused(refused);
-      } else if (result instanceof Input.MovedOn moved) {
+      } else if (result instanceof InstanceInput.MovedOn moved) {
         progress = progress.at(progress.generation(), moved.offset());
       } else if (step instanceof Effect.HandOver) {
-        effects.add(new Effect.Warn("hand its slices over", ((Input.Failed) result).error()));
+        effects.add(
+            new Effect.Warn("hand its slices over", ((InstanceInput.Failed) result).error()));
         signalled(Signal.STILL_HANDING_OVER);
       } else {
         if (step instanceof Effect.Offer offer) {
           shrink(offer.events());
         }
         close();
-        fail(step instanceof Effect.Take ? "start" : "go on", ((Input.Failed) result).error());
+        fail(
+            step instanceof Effect.Take ? "start" : "go on",
+            ((InstanceInput.Failed) result).error());
       }
     }
 
-    private void taken(Input.Taken taken) {
+    private void taken(InstanceInput.Taken taken) {
       Subscription definition = taken.orders().definition();
       wanted = taken.orders();
       followed = taken.orders();
@@ -320,7 +327,7 @@ record InstanceMachine(
                     definition.generation(), definition.offsetOf(machine.number, taken.last()))
                 .in(usual());
         // A report would replace the final offset of a handover.
-        checkpoint = definition.isRescaling() ? Checkpoint.OFF : Checkpoint.FIRST;
+        checkpoint = definition.isRescaling() ? ReportSchedule.OFF : ReportSchedule.FIRST;
       }
     }
 
@@ -339,7 +346,7 @@ record InstanceMachine(
       }
     }
 
-    private void passed(Input.Passed passed) {
+    private void passed(InstanceInput.Passed passed) {
       progress = withoutFailure(progress.after(passed.events(), !machine.storesOffsets));
       movedAt = now;
       maxEvents = Math.min(machine.maxEvents, maxEvents + 1 + maxEvents / 16);
@@ -351,7 +358,7 @@ record InstanceMachine(
       effects.add(new Effect.Announce(passed));
     }
 
-    private void refused(Input.Refused refused) {
+    private void refused(InstanceInput.Refused refused) {
       List<Delivery> events = refused.events();
       if (refused.isTheirFault()) {
         changeBacklog(backlog -> backlog.blaming(events));
@@ -460,8 +467,8 @@ record InstanceMachine(
         progress = progress.in(State.STOPPED);
         phase = new Leaving();
       }
-      if (checkpoint.mode() != Checkpoint.Mode.OFF) {
-        if (checkpoint.mode() != Checkpoint.Mode.WRITING) {
+      if (checkpoint.mode() != ReportSchedule.Mode.OFF) {
+        if (checkpoint.mode() != ReportSchedule.Mode.WRITING) {
           checkpoint = checkpoint.write(progress, false, effects::add);
         }
         return;

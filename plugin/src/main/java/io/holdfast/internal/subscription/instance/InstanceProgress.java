@@ -3,8 +3,8 @@ package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.subscription.Delivery;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Progress;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * How far an instance of a subscription has come, and how it fares. Immutable.
  *
  * <p>The {@link InstanceMachine} changes this value in memory after each step. The {@link
- * Checkpoint} compares it with the last value that was stored, and so decides when the instance
+ * ReportSchedule} compares it with the last value that was stored, and so decides when the instance
  * reports again. For example, if {@code events} is 130 here and 100 in the last report, a crash
  * would repeat 30 events.
  *

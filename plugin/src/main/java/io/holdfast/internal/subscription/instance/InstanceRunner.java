@@ -9,16 +9,16 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.AwaitedEvents;
-import io.holdfast.internal.subscription.Delivery;
 import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.EventsAhead;
-import io.holdfast.internal.subscription.FailureText;
-import io.holdfast.internal.subscription.FeedReader;
 import io.holdfast.internal.subscription.HandledAnswer;
-import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.RangeReads;
-import io.holdfast.internal.subscription.instance.Input.Signal;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.handler.FailureText;
+import io.holdfast.internal.subscription.instance.InstanceInput.Signal;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.RangeReads;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscription.reading.FeedReader;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -66,20 +66,22 @@ public final class InstanceRunner {
       whileOpen(
           () -> {
             demand = next;
-            accept(new Input.Delivered(deliveries));
+            accept(new InstanceInput.Delivered(deliveries));
           });
       return next;
     }
 
     @Override
     public void waits(String cause, Duration interval) {
-      whileOpen(() -> accept(new Input.FeedWaits(FailureText.of(cause), interval)));
+      whileOpen(() -> accept(new InstanceInput.FeedWaits(FailureText.of(cause), interval)));
     }
 
     @Override
     public void ended(Optional<Throwable> failure) {
       whileOpen(
-          () -> accept(new Input.FeedEnded(failure.map(Stages::unwrap).map(FailureText::of))));
+          () ->
+              accept(
+                  new InstanceInput.FeedEnded(failure.map(Stages::unwrap).map(FailureText::of))));
     }
 
     private void whileOpen(Runnable action) {
@@ -173,7 +175,7 @@ public final class InstanceRunner {
         local.read(),
         (read, failure) -> {
           if (failure == null) {
-            accept(new Input.Defined(Orders.of(local)));
+            accept(new InstanceInput.Defined(Orders.of(local)));
             questions.ask(events, waitTime, reply);
           }
         });
@@ -182,14 +184,14 @@ public final class InstanceRunner {
   private void polled() {
     if (!isClosed) {
       watch.look(state, steps.parkedCount(), loop.now());
-      accept(new Input.Defined(Orders.of(local)));
-      accept(new Input.Retrying(steps.retrying()));
+      accept(new InstanceInput.Defined(Orders.of(local)));
+      accept(new InstanceInput.Retrying(steps.retrying()));
       accept(Signal.POLLED);
       loop.whenComplete(local.nextPoll(), (polled, failure) -> polled());
     }
   }
 
-  private void accept(Input input) {
+  private void accept(InstanceInput input) {
     if (!isClosed) {
       InstanceMachine.Transition next = machine.on(state, input, loop.now());
       watch.saw(input, state, loop.now());
@@ -207,7 +209,7 @@ public final class InstanceRunner {
               accept(
                   failure == null
                       ? requireNonNull(result)
-                      : new Input.Failed(FailureText.of(failure))));
+                      : new InstanceInput.Failed(FailureText.of(failure))));
     } else if (effect instanceof Effect.Announce announce) {
       announce
           .passed()
@@ -241,7 +243,7 @@ public final class InstanceRunner {
     }
   }
 
-  private CompletionStage<Input> begin(Effect.Step step) {
+  private CompletionStage<InstanceInput> begin(Effect.Step step) {
     if (step instanceof Effect.Offer offer) {
       watch.offered(offer.events().get(0));
       return steps.offer(offer);
@@ -260,7 +262,8 @@ public final class InstanceRunner {
         .store()
         .take(local.name(), number, owner)
         .thenCompose(
-            last -> local.read().thenApply(read -> new Input.Taken(Orders.of(local), last)));
+            last ->
+                local.read().thenApply(read -> new InstanceInput.Taken(Orders.of(local), last)));
   }
 
   private void follow(Effect.Follow order) {
@@ -295,10 +298,10 @@ public final class InstanceRunner {
                       number,
                       owner,
                       report.progress().toStored(now, report.isIdle(), id))
-                  .<Input>thenApply(
+                  .<InstanceInput>thenApply(
                       isOwner -> {
                         pulse = id.orElse(null);
-                        return isOwner ? new Input.Reported(report, id) : Signal.SUPERSEDED;
+                        return isOwner ? new InstanceInput.Reported(report, id) : Signal.SUPERSEDED;
                       });
             }),
         (result, failure) -> {
@@ -308,7 +311,7 @@ public final class InstanceRunner {
           accept(
               failure == null
                   ? requireNonNull(result)
-                  : new Input.NotReported(report, FailureText.of(failure)));
+                  : new InstanceInput.NotReported(report, FailureText.of(failure)));
         });
   }
 
@@ -343,7 +346,7 @@ public final class InstanceRunner {
                                     .map(none -> later))),
         (later, failure) -> {
           if (later != null && later.isPresent()) {
-            accept(new Input.NothingBetween(seek.orders(), seek.from(), later.get()));
+            accept(new InstanceInput.NothingBetween(seek.orders(), seek.from(), later.get()));
           }
         });
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record InstanceState(
     Phase phase,
     Reading reading,
-    Checkpoint checkpoint,
+    ReportSchedule checkpoint,
     InstanceProgress progress,
     @Nullable Orders wanted,
     @Nullable Orders followed,

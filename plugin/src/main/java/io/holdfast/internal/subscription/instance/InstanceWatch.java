@@ -4,8 +4,8 @@ package io.holdfast.internal.subscription.instance;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.metrics.SubscriptionMeters;
-import io.holdfast.internal.subscription.Delivery;
-import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.reading.Delivery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -55,14 +55,14 @@ final class InstanceWatch {
     }
   }
 
-  void saw(Input input, InstanceState before, Instant now) {
-    hasPassedEvents |= input instanceof Input.Passed;
-    if (input == Input.Signal.SUPERSEDED) {
+  void saw(InstanceInput input, InstanceState before, Instant now) {
+    hasPassedEvents |= input instanceof InstanceInput.Passed;
+    if (input == InstanceInput.Signal.SUPERSEDED) {
       warn("was started elsewhere too, and stops here");
-    } else if (input instanceof Input.NotReported failed
+    } else if (input instanceof InstanceInput.NotReported failed
         && failed.report().progress().state() == State.STOPPED) {
       warn("ends, and cannot store its offset: " + failed.error());
-    } else if (input instanceof Input.Opened opened) {
+    } else if (input instanceof InstanceInput.Opened opened) {
       if (hasOpened
           && !opened.offset().equals(before.progress().offset())
           && !now.isBefore(quietUntil)) {
@@ -70,7 +70,7 @@ final class InstanceWatch {
         quietUntil = now.plus(WARNING_INTERVAL);
       }
       hasOpened = true;
-    } else if (input instanceof Input.MustPark parking) {
+    } else if (input instanceof InstanceInput.MustPark parking) {
       parking
           .row()
           .filter(row -> row.attempts() != 0)

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
-import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.Selection;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.builds.Selection;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.UUID;
 
 /**

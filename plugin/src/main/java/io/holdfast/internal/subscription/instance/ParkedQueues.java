@@ -4,8 +4,8 @@ package io.holdfast.internal.subscription.instance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.Delivery;
-import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

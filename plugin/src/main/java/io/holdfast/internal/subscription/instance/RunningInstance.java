@@ -5,7 +5,7 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.HandledAnswer;
-import io.holdfast.internal.subscription.LocalSubscription;
+import io.holdfast.internal.subscription.node.LocalSubscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

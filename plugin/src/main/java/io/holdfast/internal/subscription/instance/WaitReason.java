@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.subscription.Selection;
-import io.holdfast.internal.subscription.store.ParkedRows;
+import io.holdfast.internal.subscription.builds.Selection;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

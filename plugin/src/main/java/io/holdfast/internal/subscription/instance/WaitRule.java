@@ -3,9 +3,9 @@ package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.Delivery;
-import io.holdfast.internal.subscription.HandlerException.Blame;
-import io.holdfast.internal.subscription.SubscriptionSettings;
+import io.holdfast.internal.subscription.handler.HandlerException.Blame;
+import io.holdfast.internal.subscription.node.SubscriptionSettings;
+import io.holdfast.internal.subscription.reading.Delivery;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -4,7 +4,7 @@ package io.holdfast.internal.subscription.control;
 import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
-import io.holdfast.internal.subscription.ErasureHandling;
+import io.holdfast.internal.subscription.handler.ErasureHandling;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;

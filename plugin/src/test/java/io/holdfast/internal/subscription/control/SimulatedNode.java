@@ -8,15 +8,15 @@ import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Retrying;
 import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.internal.subscription.AwaitedEvents;
-import io.holdfast.internal.subscription.Build;
-import io.holdfast.internal.subscription.EventConsumer;
-import io.holdfast.internal.subscription.HandlerCalls;
-import io.holdfast.internal.subscription.LocalSubscription;
-import io.holdfast.internal.subscription.ProgressStores;
-import io.holdfast.internal.subscription.SubscriptionNode;
-import io.holdfast.internal.subscription.SubscriptionSettings;
+import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.control.World.Rule;
+import io.holdfast.internal.subscription.handler.EventConsumer;
+import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.instance.RunningInstance;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.SubscriptionNode;
+import io.holdfast.internal.subscription.node.SubscriptionSettings;
+import io.holdfast.internal.subscription.progress.ProgressStores;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -63,7 +63,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
   private final SubscriptionHistory history;
   private final World world;
   private final String address;
-  private final Succession succession;
+  private final BuildElection succession;
   private final WaitingCalls waiting;
   private final Map<Integer, RunningInstance> running = new TreeMap<>();
 
@@ -120,7 +120,7 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
             history.log.reader(machine, isNewBuild),
             () -> new SubscriptionMeters("store", history.rows.name),
             history.rows.definition());
-    this.succession = new Succession(local, this);
+    this.succession = new BuildElection(local, this);
     this.waiting =
         new WaitingCalls(history.rows.name, local.definition().instances(), machine, this);
     this.calls =

@@ -12,14 +12,14 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.InstanceSlices;
-import io.holdfast.internal.subscription.Discards;
-import io.holdfast.internal.subscription.Lineage;
+import io.holdfast.internal.subscription.builds.BuildHistory;
 import io.holdfast.internal.subscription.control.ModelDatabase.Kind;
 import io.holdfast.internal.subscription.control.ModelLog.Event;
 import io.holdfast.internal.subscription.control.World.Rule;
-import io.holdfast.internal.subscription.store.ParkedRows;
-import io.holdfast.internal.subscription.store.SubscriptionStore;
-import io.holdfast.internal.subscription.store.SubscriptionStore.Subscription;
+import io.holdfast.internal.subscription.node.Discards;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -299,7 +299,7 @@ final class SubscriptionHistory {
         }
       }
       case 4, 5 -> tool.requestInstances(name, 1 << world.random.nextInt(3));
-      case 6 -> Lineage.acceptRollback(tool, name);
+      case 6 -> BuildHistory.acceptRollback(tool, name);
       case 7 -> interrupt();
       case 8 -> {
         if (!parked.isEmpty()) {

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.memory;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.internal.cassandra.memory.PageCursor.Request;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Reservation;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the pages of a cursor within the {@link ReadBudget}. Each page has its own reservation,
+ * until the next page is requested. One page is read ahead if the previous one was used quickly and
+ * half of the budget is free.
+ *
+ * <p>{@link #close} can be called at any time, and must always be called. Call the other methods
+ * only while no stage of {@link #next} is incomplete.
+ */
+public final class ReadAhead<T> implements AutoCloseable {
+  /** A reader that uses a page within this time is fast. */
+  static final long FAST_NANOS = Duration.ofMillis(100).toNanos();
+
+  private record Page<T>(Reservation room, CompletionStage<List<T>> items) {}
+
+  private record InUse(Reservation room, long sinceNanos) {}
+
+  private final ReadBudget budget;
+  private final Use use;
+  private final PageCursor<T> cursor;
+  private final LongSupplier nanoTime;
+
+  /** The reservations without a request in flight. The others stay until their answers arrive. */
+  private final Set<Reservation> closable = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean closed;
+  private @Nullable InUse inUse;
+  private @Nullable Page<T> ahead;
+  private boolean isFast;
+
+  public ReadAhead(ReadBudget budget, Use use, PageCursor<T> cursor, LongSupplier nanoTime) {
+    this.budget = budget;
+    this.use = use;
+    this.cursor = cursor;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Whether there may be another page. */
+  public boolean hasNext() {
+    return ahead != null || cursor.hasNext();
+  }
+
+  /** Whether the last released page was used quickly. */
+  public boolean isFast() {
+    return isFast;
+  }
+
+  /**
+   * Releases the page in use, and reads the next one that has items; empty at the end. Fails with a
+   * {@link io.holdfast.internal.StorageException}.
+   */
+  public CompletionStage<Optional<List<T>>> next() {
+    release();
+    if (!hasNext()) {
+      return completedFuture(Optional.empty());
+    }
+    Page<T> page = ahead == null ? waitAndRead() : ahead;
+    ahead = null;
+    Reservation room = page.room();
+    return page.items()
+        .thenCompose(
+            items -> {
+              if (items.isEmpty()) {
+                free(room);
+                return next();
+              }
+              inUse = new InUse(room, nanoTime.getAsLong());
+              readAhead();
+              return completedFuture(Optional.of(items));
+            });
+  }
+
+  /** Releases the page in use, if there is one. */
+  public void release() {
+    InUse used = inUse;
+    if (used != null) {
+      inUse = null;
+      isFast = nanoTime.getAsLong() - used.sinceNanos() < FAST_NANOS;
+      free(used.room());
+    }
+  }
+
+  /** Reads ahead if that is allowed. Callers need this only after their cursor has grown. */
+  public void readAhead() {
+    if (isFast && inUse != null && ahead == null && cursor.hasNext()) {
+      Request<T> request = cursor.next();
+      Reservation room = keep(budget.open(use, request.operation()));
+      if (room.resize(new Need(0, request.need().most()))
+          && room.bytes() >= request.need().least()) {
+        ahead = new Page<>(room, send(request, room));
+      } else {
+        free(room);
+      }
+    }
+  }
+
+  private Page<T> waitAndRead() {
+    Request<T> request = cursor.next();
+    Reservation room = keep(budget.open(use, request.operation()));
+    return new Page<>(
+        room, room.reserve(request.need()).thenCompose(admitted -> send(request, room)));
+  }
+
+  private CompletionStage<List<T>> send(Request<T> request, Reservation room) {
+    return closable.remove(room)
+        ? completedFuture(room)
+            .thenCompose(request.send())
+            .whenComplete((items, failure) -> keep(room))
+        : failedFuture(ReadBudget.ended());
+  }
+
+  private Reservation keep(Reservation room) {
+    closable.add(room);
+    if (closed) {
+      free(room);
+    }
+    return room;
+  }
+
+  private void free(Reservation room) {
+    if (closable.remove(room)) {
+      room.close();
+    }
+  }
+
+  /** Releases the pages. They must no longer be used. */
+  @Override
+  public void close() {
+    closed = true;
+    closable.forEach(this::free);
+  }
+}

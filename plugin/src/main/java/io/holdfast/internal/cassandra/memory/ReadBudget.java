@@ -1,0 +1,395 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.memory;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.OverloadException;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the bytes that all reads of an actor system hold together. A read reserves room before it
+ * sends its request, resizes it to what has arrived, and closes it after use. Reads wait in order,
+ * and hold nothing meanwhile, so they cannot deadlock. Thread-safe; nothing blocks.
+ *
+ * <p>Consumers leave a quarter to the node, so actors recover however slowly consumers take their
+ * events. Only a read that needs more than a quarter can exceed the budget: it is admitted when no
+ * other read of its holder has anything.
+ */
+public final class ReadBudget {
+  /** Decides how long a page is held. */
+  public enum Holder {
+    /**
+     * This node, for a row or a batch on which a decision depends. These reads have a separate
+     * budget of an eighth, in addition to the rest, and wait only for each other.
+     */
+    CHECK,
+    /** This node, for a recovery or to collect a result. */
+    NODE,
+    /** The consumer of a source. */
+    CONSUMER
+  }
+
+  /**
+   * The limits in the section.
+   *
+   * @param maxWaiting the most reads that wait at a time
+   * @param timeout how long a read waits, unless it has its own timeout
+   */
+  public record Limits(long maxBytes, int maxWaiting, Duration timeout) {}
+
+  /**
+   * The holder of a read, and how long it waits for room.
+   *
+   * @param timeout {@code null} for the usual time
+   */
+  public record Use(Holder holder, @Nullable Duration timeout) {
+    public static Use byCheck() {
+      return new Use(Holder.CHECK, null);
+    }
+
+    public static Use byNode() {
+      return new Use(Holder.NODE, null);
+    }
+
+    public static Use byNode(Duration timeout) {
+      return new Use(Holder.NODE, timeout);
+    }
+
+    public static Use byConsumer() {
+      return new Use(Holder.CONSUMER, null);
+    }
+
+    /** For the consumer of a source that does not end. It waits as long as necessary. */
+    public static Use bySubscriber() {
+      return new Use(Holder.CONSUMER, Duration.ofDays(1));
+    }
+  }
+
+  /** The bytes without which a read cannot begin, and the most that it has a use for. */
+  public record Need(long least, long most) {
+    public Need {
+      most = Math.max(least, most);
+    }
+
+    public static Need of(long bytes) {
+      return new Need(bytes, bytes);
+    }
+  }
+
+  private record Waiter(
+      Reservation reservation, long number, Need need, CompletableFuture<Void> admitted) {}
+
+  private final String section;
+  private final Limits limits;
+  private final Executor executor;
+  private final Map<Holder, Long> held = new EnumMap<>(Holder.class);
+
+  @GuardedBy("this")
+  private final Map<Holder, Queue<Waiter>> waiting = new EnumMap<>(Holder.class);
+
+  @GuardedBy("this")
+  private long nextNumber;
+
+  /** The part of the held bytes that is reserved for answers that Cassandra has not given yet. */
+  private long awaitedBytes;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  /**
+   * @param section the path of the section that has the limits
+   * @param executor continues the reads that have waited
+   */
+  public ReadBudget(String section, Limits limits, Executor executor) {
+    this.section = section;
+    this.limits = limits;
+    this.executor = executor;
+    for (Holder holder : Holder.values()) {
+      waiting.put(holder, new ArrayDeque<>());
+    }
+  }
+
+  public Limits limits() {
+    return limits;
+  }
+
+  public long maxBytes() {
+    return limits.maxBytes();
+  }
+
+  /** The bytes that are held now. */
+  public synchronized long heldBytes() {
+    return held(Holder.CHECK) + held(Holder.NODE) + held(Holder.CONSUMER);
+  }
+
+  synchronized int waiting() {
+    return queue(Holder.CHECK).size() + queue(Holder.NODE).size() + queue(Holder.CONSUMER).size();
+  }
+
+  /**
+   * Runs a read when there is room, which it holds until its stage is complete. For pages that are
+   * held longer, see {@link ReadAhead}.
+   *
+   * @param operation the read, as the end of "the request to …"
+   */
+  public <T> CompletionStage<T> with(
+      Use use, String operation, Need need, Function<Reservation, CompletionStage<T>> read) {
+    Reservation room = open(use, operation);
+    return room.reserve(need)
+        .thenCompose(admitted -> read.apply(room))
+        .whenComplete((result, failure) -> room.close());
+  }
+
+  /** An empty reservation, which must always be closed. */
+  Reservation open(Use use, String operation) {
+    return new Reservation(
+        use.holder(), Objects.requireNonNullElse(use.timeout(), limits.timeout()), operation);
+  }
+
+  /** Refuses all waiting reads and all later ones. */
+  public void close() {
+    List<Waiter> refused = new ArrayList<>();
+    synchronized (this) {
+      closed = true;
+      waiting.values().forEach(refused::addAll);
+      waiting.values().forEach(Queue::clear);
+    }
+    refused.forEach(waiter -> waiter.admitted().completeExceptionally(ended()));
+  }
+
+  static StorageException ended() {
+    return new StorageException("the read has been ended", Effect.NONE);
+  }
+
+  private long held(Holder holder) {
+    return held.getOrDefault(holder, 0L);
+  }
+
+  @GuardedBy("this")
+  private Queue<Waiter> queue(Holder holder) {
+    return requireNonNull(waiting.get(holder));
+  }
+
+  private long room(Holder holder) {
+    long all = maxBytes() - held(Holder.NODE) - held(Holder.CONSUMER);
+    return switch (holder) {
+      case CHECK -> maxBytes() / 8 - held(Holder.CHECK);
+      case NODE -> all;
+      case CONSUMER -> Math.min(all, roomOfConsumers());
+    };
+  }
+
+  private long roomOfConsumers() {
+    return maxBytes() - maxBytes() / 4 - held(Holder.CONSUMER);
+  }
+
+  /** Admits all reads whose turn it is. The caller must not hold the lock. */
+  private void admit() {
+    for (Waiter next = admitNext(); next != null; next = admitNext()) {
+      next.admitted().complete(null);
+    }
+  }
+
+  private synchronized @Nullable Waiter admitNext() {
+    Waiter next = first(Holder.CHECK);
+    if (next == null || !fits(next)) {
+      next = earlier(first(Holder.NODE), first(Holder.CONSUMER));
+    }
+    if (next == null || !fits(next)) {
+      return null;
+    }
+    Holder holder = next.reservation().holder;
+    queue(holder).remove();
+    // Leaves some room for others.
+    next.reservation()
+        .set(Math.max(next.need().least(), Math.min(next.need().most(), room(holder) / 2)), true);
+    return next;
+  }
+
+  /** The first read that has not given up. */
+  @GuardedBy("this")
+  private @Nullable Waiter first(Holder holder) {
+    Queue<Waiter> queue = queue(holder);
+    while (!queue.isEmpty() && queue.element().admitted().isDone()) {
+      queue.remove();
+    }
+    return queue.peek();
+  }
+
+  /** A consumer that waits for other consumers does not keep the node's own reads waiting. */
+  private @Nullable Waiter earlier(@Nullable Waiter node, @Nullable Waiter consumer) {
+    if (node == null || consumer == null) {
+      return node == null ? consumer : node;
+    }
+    boolean passes = consumer.need().least() > roomOfConsumers() && !fits(consumer);
+    return passes || node.number() < consumer.number() ? node : consumer;
+  }
+
+  private boolean fits(Waiter waiter) {
+    Holder holder = waiter.reservation().holder;
+    long least = waiter.need().least();
+    return least <= room(holder)
+        || (held(holder) == 0 && (holder != Holder.CONSUMER || least > maxBytes() / 4));
+  }
+
+  /** The bytes that one page holds. */
+  public final class Reservation {
+    private final Holder holder;
+    private final Duration timeout;
+    private final String operation;
+    private long bytes;
+    private boolean isAwaited;
+    private boolean isClosed;
+    private @Nullable Waiter waiter;
+
+    private Reservation(Holder holder, Duration timeout, String operation) {
+      this.holder = holder;
+      this.timeout = timeout;
+      this.operation = operation;
+    }
+
+    public long bytes() {
+      synchronized (ReadBudget.this) {
+        return bytes;
+      }
+    }
+
+    /** The caller holds the lock. */
+    private void set(long size, boolean awaitsAnswer) {
+      held.merge(holder, size - bytes, Long::sum);
+      awaitedBytes += (awaitsAnswer ? size : 0) - (isAwaited ? bytes : 0);
+      bytes = size;
+      isAwaited = awaitsAnswer;
+    }
+
+    /**
+     * Gives up all bytes, and waits for room. Only one call at a time is allowed. Fails with a
+     * {@link StorageException} of effect {@code NONE}. Its cause is a {@link OverloadException} if
+     * there was no room.
+     */
+    public CompletionStage<Void> reserve(Need need) {
+      CompletableFuture<Void> admitted = new CompletableFuture<>();
+      Waiter mine;
+      synchronized (ReadBudget.this) {
+        if (closed || isClosed) {
+          return failedFuture(ended());
+        }
+        set(0, false);
+        mine = new Waiter(this, nextNumber++, need, admitted);
+        waiter = mine;
+        queue(holder).add(mine);
+      }
+      admit();
+      if (admitted.isDone()) {
+        return admitted;
+      } else if (leavesFullQueue(mine)) {
+        return failedFuture(
+            refuse(
+                String.format(
+                    Locale.ROOT,
+                    "%,d others wait (%s.max-queued-reads)",
+                    limits.maxWaiting(),
+                    section)));
+      }
+      return Stages.limited(timeout, admitted, Runnable::run)
+          .handleAsync(
+              (done, failure) -> {
+                if (failure instanceof TimeoutException) {
+                  throw refuse(
+                      String.format(
+                          Locale.ROOT,
+                          "it has waited for %,d ms (%s.read-queue-timeout)",
+                          timeout.toMillis(),
+                          section));
+                } else if (failure != null) {
+                  throw ended();
+                }
+                return null;
+              },
+              executor);
+    }
+
+    private boolean leavesFullQueue(Waiter mine) {
+      synchronized (ReadBudget.this) {
+        return queue(holder).size() > limits.maxWaiting() && queue(holder).remove(mine);
+      }
+    }
+
+    private StorageException refuse(String detail) {
+      String message;
+      synchronized (ReadBudget.this) {
+        message =
+            String.format(
+                Locale.ROOT,
+                "this node reads too much at a time to %s: its reads hold %,d bytes of at most %,d (%s.max-read-bytes), of which %,d are for answers that Cassandra has not given yet, and %s. Try again with backoff, let fewer slow readers read at a time, or raise the limit with the heap; if most is for answers that have not come, check Cassandra's health",
+                operation,
+                heldBytes(),
+                maxBytes(),
+                section,
+                awaitedBytes,
+                detail);
+      }
+      close();
+      return new StorageException(message, Effect.NONE, new OverloadException(message));
+    }
+
+    /** Holds the size that has arrived. Returns false, and changes nothing, if there is no room. */
+    public boolean resize(long size) {
+      return resize(Need.of(size), false);
+    }
+
+    /**
+     * The same for a further request. It grows beyond the least size only if no read waits and half
+     * of the budget stays free.
+     */
+    public boolean resize(Need need) {
+      return resize(need, true);
+    }
+
+    private boolean resize(Need need, boolean awaitsAnswer) {
+      synchronized (ReadBudget.this) {
+        long room = Math.max(0, room(holder));
+        if (isClosed || need.least() > bytes + room) {
+          return false;
+        }
+        long spare = closed || waiting() > 0 ? 0 : Math.max(0, room - maxBytes() / 2);
+        set(Math.max(need.least(), Math.min(need.most(), bytes + spare)), awaitsAnswer);
+      }
+      admit();
+      return true;
+    }
+
+    /** Gives up all bytes for ever, and ends the waiting. */
+    void close() {
+      Waiter last;
+      synchronized (ReadBudget.this) {
+        isClosed = true;
+        last = bytes == 0 && waiter != null && queue(holder).remove(waiter) ? waiter : null;
+        set(0, false);
+      }
+      admit();
+      if (last != null) {
+        last.admitted().completeExceptionally(ended());
+      }
+    }
+  }
+}

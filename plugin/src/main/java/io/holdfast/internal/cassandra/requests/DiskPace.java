@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.requests;
+
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Chooses the size of groups from the latency of writes. Cassandra writes the partitions of a
+ * request one after the other, and waits for a sync after each. So a group saves CPU time, but on a
+ * slow disk it costs much latency.
+ *
+ * <p>There, groups are only as large as is needed to leave Cassandra some free threads. Load only
+ * lengthens requests, so the quickest recent one tells whether the disk is slow. Thread-safe.
+ */
+final class DiskPace {
+  private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Half the threads with which Cassandra serves requests by default. */
+  private static final int REQUESTS = 64;
+
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private final BooleanSupplier waitsForDisk;
+
+  /** When the disk was last seen to be quick. */
+  private volatile long lastQuickNanos;
+
+  DiskPace(BooleanSupplier waitsForDisk, long nowNanos) {
+    this.waitsForDisk = waitsForDisk;
+    this.lastQuickNanos = nowNanos - RECENT_NANOS;
+  }
+
+  /** Counts a write until it is answered. */
+  void began(CompletionStage<?> write) {
+    inFlight.incrementAndGet();
+    write.whenComplete((done, failure) -> inFlight.decrementAndGet());
+  }
+
+  /** Notes a request that has succeeded. */
+  void stored(int partitions, long sentNanos, long nowNanos) {
+    if (nowNanos - sentNanos < partitions * QUICK_NANOS) {
+      lastQuickNanos = nowNanos;
+    }
+  }
+
+  /** The most writes that should share a request. */
+  int groupSize(long nowNanos) {
+    return isSlow(nowNanos) ? 1 + (inFlight.get() - 1) / REQUESTS : Integer.MAX_VALUE;
+  }
+
+  private boolean isSlow(long nowNanos) {
+    return nowNanos - lastQuickNanos >= RECENT_NANOS && waitsForDisk.getAsBoolean();
+  }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.requests;
+
+import static java.util.Objects.requireNonNull;
+
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
+import io.holdfast.internal.DeferredActions;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the rows of streams, several in one request if they {@linkplain RequestGroups have the same
+ * replicas}. Cassandra reads and repairs each partition as if it were asked for it alone.
+ * Thread-safe.
+ */
+public final class GroupedReads {
+  private static final TypeCodec<List<String>> IDS = TypeCodecs.listOf(TypeCodecs.TEXT);
+
+  private record Read(String persistenceId, CompletableFuture<Optional<Row>> row) {}
+
+  private final Requests requests;
+  private final PreparedStatement select;
+  private final RequestGroups<Read> groups;
+
+  /**
+   * @param select the statement; its values are a list of persistence ids and a limit, and its
+   *     first column is the persistence id
+   */
+  public GroupedReads(Requests requests, PreparedStatement select, CassandraSettings settings) {
+    this.requests = requests;
+    this.select = select;
+    int most = Math.min(settings.maxRequestPartitions(), requests.inLimits().partitions());
+    this.groups = new RequestGroups<>(settings, () -> most, this::send);
+  }
+
+  /** Reads one row. The read begins after this call. */
+  public CompletionStage<Optional<Row>> read(String persistenceId) {
+    Read read = new Read(persistenceId, new CompletableFuture<>());
+    Set<Node> replicas = requests.replicas(routingKey(persistenceId));
+    if (replicas.isEmpty()) {
+      send(List.of(read), () -> {});
+    } else {
+      groups.add(replicas, read, 0);
+    }
+    return read.row;
+  }
+
+  private void send(List<Read> reads, Runnable answered) {
+    String first = reads.get(0).persistenceId;
+    requests
+        .readAll(
+            statement(reads),
+            () ->
+                reads.size() == 1
+                    ? "read the owner of stream '%s'".formatted(first)
+                    : "read the owners of %s streams".formatted(reads.size()))
+        .whenComplete(
+            (rows, failure) -> {
+              answered.run();
+              DeferredActions.runAfter(() -> answer(reads, rows, failure));
+            });
+  }
+
+  /**
+   * The request for these rows. If its limit is not above the size of a page, Cassandra reads all
+   * partitions in parallel. Otherwise it would read them one after the other.
+   */
+  private BoundStatement statement(List<Read> reads) {
+    List<String> ids = reads.stream().map(read -> read.persistenceId).toList();
+    return select
+        .boundStatementBuilder()
+        .set(0, ids, IDS)
+        .setInt(1, ids.size())
+        .setPageSize(ids.size())
+        // The driver cannot derive the node to ask from a list of keys.
+        .setRoutingKey(routingKey(ids.get(0)))
+        .build();
+  }
+
+  private @Nullable ByteBuffer routingKey(String persistenceId) {
+    return TypeCodecs.TEXT.encode(persistenceId, requests.protocol());
+  }
+
+  private static void answer(
+      List<Read> reads, @Nullable List<Row> rows, @Nullable Throwable failure) {
+    if (failure != null) {
+      reads.forEach(read -> read.row.completeExceptionally(Stages.unwrap(failure)));
+      return;
+    }
+    Map<String, Row> byId = new HashMap<>();
+    requireNonNull(rows).forEach(row -> byId.put(row.getString(0), row));
+    reads.forEach(read -> read.row.complete(Optional.ofNullable(byId.get(read.persistenceId))));
+  }
+}

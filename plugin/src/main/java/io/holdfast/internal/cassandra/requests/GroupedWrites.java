@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.requests;
+
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import io.holdfast.internal.DeferredActions;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends writes of different streams in one request if their rows {@linkplain RequestGroups have the
+ * same replicas}.
+ *
+ * <p>Each write is in one partition, and Cassandra applies it completely or not at all. If a
+ * request has several writes, this says nothing about the others: after an uncertain answer, the
+ * outcome of all of them is unknown. If a request was refused before it was applied, each of its
+ * writes is sent again alone, so that no write is refused because of another one. Thread-safe.
+ */
+public final class GroupedWrites {
+  /**
+   * The bytes that Cassandra counts for a cell in addition to its value: timestamp, time to live,
+   * deletion time.
+   */
+  private static final int CELL_BYTES = 20;
+
+  /** The rows of one stream, all in one partition. */
+  private record Write(
+      List<BoundStatement> rows, Supplier<String> operation, CompletableFuture<Void> answer) {}
+
+  private final Requests requests;
+  private final CassandraSettings settings;
+  private final RequestGroups<Write> groups;
+  private final DiskPace pace;
+
+  public GroupedWrites(Requests requests, CassandraSettings settings) {
+    this.pace = new DiskPace(requests::waitsForDisk, System.nanoTime());
+    this.requests = requests;
+    this.settings = settings;
+    this.groups = new RequestGroups<>(settings, this::maxWrites, this::send);
+  }
+
+  private int maxWrites() {
+    return Math.min(settings.maxRequestPartitions(), pace.groupSize(System.nanoTime()));
+  }
+
+  /**
+   * Writes rows of one partition together.
+   *
+   * @param operation the write, as the end of "the request to …"
+   */
+  public CompletionStage<Void> write(List<BoundStatement> rows, Supplier<String> operation) {
+    Write write = new Write(rows, operation, new CompletableFuture<>());
+    if (requests.waitsForDisk()) {
+      pace.began(write.answer);
+    }
+    Set<Node> replicas = requests.replicas(rows.get(0).getRoutingKey());
+    if (replicas.isEmpty()) {
+      sendAlone(write);
+    } else {
+      int bytes = 0;
+      for (BoundStatement row : rows) {
+        bytes += sizeInBytes(row);
+      }
+      groups.add(replicas, write, bytes);
+    }
+    return write.answer;
+  }
+
+  private void send(List<Write> writes, Runnable answered) {
+    long sent = System.nanoTime();
+    BiConsumer<@Nullable Object, @Nullable Throwable> ended =
+        (stored, failure) -> {
+          if (failure == null) {
+            pace.stored(writes.size(), sent, System.nanoTime());
+          }
+          answered.run();
+        };
+    if (writes.size() == 1) {
+      sendAlone(writes.get(0)).whenComplete(ended);
+      return;
+    }
+    List<BoundStatement> rows = new ArrayList<>();
+    writes.forEach(write -> rows.addAll(write.rows));
+    requests
+        .write(rows, true, () -> "write to %s streams".formatted(writes.size()))
+        .whenComplete(
+            (stored, failure) -> {
+              ended.accept(stored, failure);
+              DeferredActions.runAfter(() -> writes.forEach(write -> answer(write, failure)));
+            });
+  }
+
+  /**
+   * Completes a write. If the request was refused as a whole, each of its writes is sent again
+   * alone.
+   */
+  private void answer(Write write, @Nullable Throwable failure) {
+    if (failure != null && StorageException.hasNoEffect(failure)) {
+      sendAlone(write);
+    } else {
+      Stages.complete(write.answer, null, failure);
+    }
+  }
+
+  private CompletionStage<Void> sendAlone(Write write) {
+    requests
+        .write(write.rows, false, write.operation)
+        .whenComplete((stored, failure) -> Stages.complete(write.answer, null, failure));
+    return write.answer;
+  }
+
+  /**
+   * An upper estimate of the row's size that Cassandra counts when it limits batches. The partition
+   * key of an event, which is the first two values, does not count. A write to {@code streams} has
+   * at most three values, which all count.
+   */
+  private static int sizeInBytes(BoundStatement row) {
+    int size = 0;
+    List<ByteBuffer> values = row.getValues();
+    for (int i = values.size() > 3 ? 2 : 0; i < values.size(); i++) {
+      ByteBuffer value = values.get(i);
+      if (value != null && row.isSet(i)) {
+        size += CELL_BYTES + value.remaining();
+      }
+    }
+    return size;
+  }
+}

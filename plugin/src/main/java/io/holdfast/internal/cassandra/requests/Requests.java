@@ -1,0 +1,368 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.requests;
+
+import static io.holdfast.internal.cassandra.retries.RetryRule.DIVISIBLE;
+import static io.holdfast.internal.cassandra.retries.RetryRule.REPEATABLE;
+import static io.holdfast.internal.cassandra.retries.RetryRule.SINGLE;
+
+import com.datastax.oss.driver.api.core.CqlIdentifier;
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DriverTimeoutException;
+import com.datastax.oss.driver.api.core.ProtocolVersion;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BatchStatement;
+import com.datastax.oss.driver.api.core.cql.BatchType;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.metadata.TokenMap;
+import com.datastax.oss.driver.internal.core.specex.NoSpeculativeExecutionPolicy;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.retries.Attempts;
+import io.holdfast.internal.cassandra.retries.Attempts.Answer;
+import io.holdfast.internal.cassandra.retries.Failures;
+import io.holdfast.internal.cassandra.retries.Failures.Sent;
+import io.holdfast.internal.cassandra.retries.RetryRule;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.SharedSession;
+import io.holdfast.internal.metrics.Problem;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Sends statements, and converts failures to the protocol's exceptions. */
+@SuppressWarnings("AnnotateFormatMethod") // the annotation would need a library only for itself
+public final class Requests {
+  /** The factor by which the number of rows is reduced after a page was too large. */
+  private static final int SMALLER = 8;
+
+  private final CqlSession session;
+  private final CassandraSettings settings;
+  private final Attempts attempts;
+  private final CqlIdentifier keyspace;
+  private final BooleanSupplier waitsForDisk;
+  private final InLimits inLimits;
+
+  /**
+   * Whether the driver may send an idempotent statement to a second node while the first one has
+   * not answered.
+   */
+  private final boolean speculates;
+
+  /** The timeout of a request. A read that has taken this long is not divided. */
+  private final Duration timeout;
+
+  private final BiConsumer<Problem, String> problems;
+
+  /** For a session without a {@code Reconnection}. */
+  public Requests(
+      CqlSession session,
+      CassandraSettings settings,
+      InLimits inLimits,
+      Runnable keyspaceCheck,
+      boolean isShared,
+      BiConsumer<Problem, String> problems) {
+    this(
+        session,
+        settings,
+        inLimits,
+        keyspaceCheck,
+        () -> CompletableFuture.completedFuture(null),
+        () -> false,
+        isShared,
+        problems,
+        () -> {});
+  }
+
+  /**
+   * @param admission see {@code Reconnection#admission}
+   * @param isShared whether the session belongs to the application
+   * @param problems gets what failures tell about Cassandra
+   * @param onHedge is called for each further copy of a slow request
+   */
+  public Requests(
+      CqlSession session,
+      CassandraSettings settings,
+      InLimits inLimits,
+      Runnable keyspaceCheck,
+      Supplier<CompletionStage<Void>> admission,
+      BooleanSupplier waitsForDisk,
+      boolean isShared,
+      BiConsumer<Problem, String> problems,
+      Runnable onHedge) {
+    this.session = session;
+    this.settings = settings;
+    this.inLimits = inLimits;
+    this.waitsForDisk = waitsForDisk;
+    this.problems = problems;
+    this.keyspace = CqlIdentifier.fromInternal(settings.keyspace());
+    this.speculates =
+        !(session.getContext().getSpeculativeExecutionPolicy(settings.driverProfile())
+            instanceof NoSpeculativeExecutionPolicy);
+    this.timeout =
+        session
+            .getContext()
+            .getConfig()
+            .getProfile(settings.driverProfile())
+            .getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
+    Function<Statement<?>, CompletionStage<AsyncResultSet>> direct =
+        isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
+    Attempts.Driver driver =
+        new Attempts.Driver() {
+          @Override
+          public CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
+            keyspaceCheck.run();
+            return admission.get().thenCompose(admitted -> direct.apply(statement));
+          }
+
+          @Override
+          public List<Node> plan(Statement<?> statement) {
+            return List.copyOf(
+                session
+                    .getContext()
+                    .getLoadBalancingPolicy(settings.driverProfile())
+                    .newQueryPlan(statement, session));
+          }
+
+          @Override
+          public boolean hasSeveralNodes() {
+            return session.getMetadata().getNodes().size() > 1;
+          }
+        };
+    this.attempts = new Attempts(driver, settings, Clocks.system(), onHedge);
+  }
+
+  /** The limits that each query with a list of keys must keep. */
+  public InLimits inLimits() {
+    return inLimits;
+  }
+
+  /** See {@code CommitLogSyncCheck#waitsForDisk}. */
+  boolean waitsForDisk() {
+    return waitsForDisk.getAsBoolean();
+  }
+
+  /** The version of the protocol, which encodes values. */
+  ProtocolVersion protocol() {
+    return session.getContext().getProtocolVersion();
+  }
+
+  /** The nodes that have the partition with this routing key; empty if they are not known. */
+  Set<Node> replicas(@Nullable ByteBuffer key) {
+    Optional<TokenMap> tokens = session.getMetadata().getTokenMap();
+    return key == null || tokens.isEmpty() ? Set.of() : tokens.get().getReplicas(keyspace, key);
+  }
+
+  /**
+   * Sends a statement. The answer to a query has no row only if there is none. But it may have
+   * fewer rows than the page size, although more follow: see {@link #readAll}.
+   *
+   * @param operation the purpose of the statement, as the end of "the request to …"; a format for
+   *     the arguments
+   */
+  public CompletionStage<AsyncResultSet> send(
+      Statement<?> statement, String operation, Object... arguments) {
+    return send(statement, () -> String.format(Locale.ROOT, operation, arguments));
+  }
+
+  public CompletionStage<AsyncResultSet> send(Statement<?> statement, Supplier<String> operation) {
+    return send(statement, isConditional(statement) ? SINGLE : REPEATABLE, false, operation)
+        .thenApply(answer -> certain(answer, operation));
+  }
+
+  /**
+   * Sends a conditional write, also again and to several coordinators. The caller must recognize
+   * the write's own effect in the answer, and a copy that arrives late must do no harm.
+   */
+  public CompletionStage<Answer> sendUntilCertain(
+      Statement<?> statement, Supplier<String> operation) {
+    return send(statement, REPEATABLE, false, operation);
+  }
+
+  /**
+   * Sends a query whose caller asks for less if it {@linkplain Failures#mayBeTooLarge may be too
+   * large}.
+   */
+  public CompletionStage<AsyncResultSet> sendDivisible(
+      Statement<?> query, Supplier<String> operation) {
+    return send(query, DIVISIBLE, false, operation).thenApply(Answer::result);
+  }
+
+  /**
+   * Sends plain writes in one request. Fails with effect {@code NONE} if the driver refuses that.
+   *
+   * @param partitions whether they may touch several partitions. Cassandra writes those one after
+   *     the other, so an error about too few replicas for one of them says nothing about the others
+   */
+  public CompletionStage<?> write(
+      List<BoundStatement> rows, boolean partitions, Supplier<String> operation) {
+    Statement<?> request;
+    try {
+      request =
+          rows.size() == 1
+              ? rows.get(0)
+              : BatchStatement.builder(BatchType.UNLOGGED)
+                  .addStatements(List.copyOf(rows))
+                  .setExecutionProfileName(settings.driverProfile())
+                  .setConsistencyLevel(settings.consistency().level)
+                  .setIdempotence(true)
+                  .build();
+    } catch (RuntimeException e) {
+      String message =
+          String.format(
+              Locale.ROOT, "%,d rows do not go into one request: %s", rows.size(), e.getMessage());
+      return CompletableFuture.failedFuture(new StorageException(message, Effect.NONE, e));
+    }
+    return send(request, REPEATABLE, partitions, operation);
+  }
+
+  /** Conditional statements are those that are not idempotent. */
+  private static boolean isConditional(Statement<?> statement) {
+    return Boolean.FALSE.equals(statement.isIdempotent());
+  }
+
+  /**
+   * Checks the answer to a conditional write. If the first node had too few replicas, the driver
+   * sends the write again, to another node. If the first attempt was agreed on nevertheless, the
+   * second attempt finds that its condition does not hold.
+   */
+  private static AsyncResultSet certain(Answer answer, Supplier<String> operation) {
+    if (answer.mayFollowOwnAttempt() && !answer.result().wasApplied()) {
+      throw new StorageException(
+          "Cassandra did not apply the request to %s, which an earlier attempt of it may have done: %s"
+              .formatted(operation.get(), answer.result().getExecutionInfo().getErrors()),
+          Effect.UNKNOWN);
+    }
+    return answer.result();
+  }
+
+  private CompletionStage<Answer> send(
+      Statement<?> statement, RetryRule rule, boolean partitions, Supplier<String> operation) {
+    boolean conditional = isConditional(statement);
+    Sent sent = new Sent(partitions, conditional, speculates && !conditional);
+    return execute(statement, sent, rule)
+        .exceptionally(
+            failure -> {
+              Throwable cause = Stages.unwrap(failure);
+              StorageException translated = Failures.translate(operation.get(), cause, sent);
+              // A request with a shorter timeout than usual has not waited long enough to know.
+              if (!(cause instanceof DriverTimeoutException) || statement.getTimeout() == null) {
+                Failures.problem(cause)
+                    .ifPresent(problem -> problems.accept(problem, translated.getMessage()));
+              }
+              throw translated;
+            });
+  }
+
+  /**
+   * Turns exceptions of the driver into failures. After such an exception, nobody knows whether the
+   * request was sent. Passes over empty pages, which the protocol allows at any place.
+   */
+  private CompletionStage<Answer> execute(Statement<?> statement, Sent sent, RetryRule rule) {
+    try {
+      // All attempts of a write must have one write time. A session may leave it to Cassandra.
+      boolean lacksTime =
+          !sent.conditional()
+              && !isQuery(statement)
+              && statement.getQueryTimestamp() == Statement.NO_DEFAULT_TIMESTAMP;
+      long time = lacksTime ? session.getContext().getTimestampGenerator().next() : 0;
+      boolean isSingle = time == Statement.NO_DEFAULT_TIMESTAMP || statement.getTimeout() != null;
+      return attempts
+          .send(
+              lacksTime ? statement.setQueryTimestamp(time) : statement,
+              sent,
+              isSingle ? SINGLE : rule)
+          .thenCompose(
+              answer ->
+                  answer.result().remaining() == 0 && answer.result().hasMorePages()
+                      ? execute(after(statement, answer.result()), sent, rule)
+                      : CompletableFuture.completedFuture(answer));
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static boolean isQuery(Statement<?> statement) {
+    return statement instanceof BoundStatement bound
+        && bound.getPreparedStatement().getResultSetDefinitions().size() > 0;
+  }
+
+  /** The rows of all pages. */
+  public CompletionStage<List<Row>> readAll(Statement<?> query, Supplier<String> operation) {
+    return send(query, operation).thenCompose(page -> readRest(page, operation));
+  }
+
+  /** The rows of this page that were not taken yet, and those of all later pages. */
+  public CompletionStage<List<Row>> readRest(AsyncResultSet page, Supplier<String> operation) {
+    return readRest(page, operation, new ArrayList<>(page.remaining()));
+  }
+
+  private CompletionStage<List<Row>> readRest(
+      AsyncResultSet page, Supplier<String> operation, List<Row> rows) {
+    page.currentPage().forEach(rows::add);
+    return page.hasMorePages()
+        ? send(after((Statement<?>) page.getExecutionInfo().getRequest(), page), operation)
+            .thenCompose(next -> readRest(next, operation, rows))
+        : CompletableFuture.completedFuture(rows);
+  }
+
+  private static Statement<?> after(Statement<?> query, AsyncResultSet page) {
+    return query.setPagingState(page.getExecutionInfo().getPagingState());
+  }
+
+  public CompletionStage<AsyncResultSet> nextPage(
+      AsyncResultSet page, String operation, Object... arguments) {
+    return readPage(following(page), operation, arguments);
+  }
+
+  /** The request for the page after this one, with the same number of rows. */
+  public static BoundStatement following(AsyncResultSet page) {
+    BoundStatement statement = (BoundStatement) page.getExecutionInfo().getRequest();
+    return statement.setPagingState(page.getExecutionInfo().getPagingState());
+  }
+
+  /**
+   * Reads a page of a partition. The page has fewer rows than requested if Cassandra cannot repair
+   * that many together. Cassandra writes everything that a replica lacks of a page in one mutation,
+   * and fails the read if this exceeds {@code max_mutation_size}.
+   *
+   * @param statement has the page size
+   */
+  public CompletionStage<AsyncResultSet> readPage(
+      BoundStatement statement, String operation, Object... arguments) {
+    return readPage(
+        statement, () -> String.format(Locale.ROOT, operation, arguments), System.nanoTime());
+  }
+
+  private CompletionStage<AsyncResultSet> readPage(
+      BoundStatement statement, Supplier<String> operation, long beganNanos) {
+    int rows = statement.getPageSize();
+    if (rows <= 1) {
+      return send(statement, operation);
+    }
+    return sendDivisible(statement, operation)
+        .exceptionallyCompose(
+            failure ->
+                Failures.mayBeTooLarge(failure)
+                        && System.nanoTime() - beganNanos < timeout.toNanos()
+                    ? readPage(
+                        statement.setPageSize(Math.max(1, rows / SMALLER)), operation, beganNanos)
+                    : CompletableFuture.failedFuture(Stages.unwrap(failure)));
+  }
+}

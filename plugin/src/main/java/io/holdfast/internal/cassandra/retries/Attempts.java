@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.retries;
+
+import static java.util.Comparator.comparingInt;
+
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.Backoff;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.retries.Failures.Sent;
+import io.holdfast.internal.cassandra.retries.RetryRule.Failure;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a request until it has an answer, so that one Cassandra node that is slow or fails costs no
+ * call. It needs no setting of the session, so it also works on one of the application.
+ *
+ * <ul>
+ *   <li>The driver chooses the first coordinator, unless there are {@link SilentNodes}.
+ *   <li>After a failure, the {@link RetryRule} decides. A coordinator that the request has not used
+ *       gets it at once, and any other after a backoff.
+ *   <li>After half the hedge delay, an unanswered request starts a search for silent nodes. After
+ *       the delay, and again after twice the delay, a request that may be repeated is also sent to
+ *       a node that answers, within the {@link HedgeBudget}.
+ * </ul>
+ *
+ * <p>The first success counts. A request fails only when no attempt is in flight, and its failure
+ * is clean only if all attempts were. Thread-safe.
+ */
+public final class Attempts {
+  /**
+   * The answer to a conditional write.
+   *
+   * @param mayFollowOwnAttempt whether another attempt of the same write may have been applied, or
+   *     may still be. If so, "not applied" alone tells nothing
+   */
+  public record Answer(AsyncResultSet result, boolean mayFollowOwnAttempt) {}
+
+  private static final int MAX_HEDGES = 2;
+
+  /** The parts of a session that attempts use. */
+  public interface Driver {
+    CompletionStage<AsyncResultSet> execute(Statement<?> statement);
+
+    /** The driver's order of coordinators, which begins with the least busy replicas. */
+    List<Node> plan(Statement<?> statement);
+
+    boolean hasSeveralNodes();
+  }
+
+  private final Driver driver;
+  private final SilentNodes silent;
+  private final Clocks clocks;
+  private final Duration retryTimeout;
+  private final @Nullable Duration halfHedgeDelay;
+  private final Runnable onHedge;
+  private final HedgeBudget budget = new HedgeBudget();
+
+  public Attempts(Driver driver, CassandraSettings settings, Clocks clocks, Runnable onHedge) {
+    this.driver = driver;
+    this.clocks = clocks;
+    this.retryTimeout = settings.retryTimeout().orElse(Duration.ZERO);
+    this.halfHedgeDelay = settings.hedgeDelay().map(delay -> delay.dividedBy(2)).orElse(null);
+    this.onHedge = onHedge;
+    this.silent =
+        new SilentNodes(
+            driver::execute,
+            settings.driverProfile(),
+            halfHedgeDelay == null ? Duration.ZERO : halfHedgeDelay,
+            clocks);
+  }
+
+  /**
+   * Fails with the latest failure that is not clean, or else with the latest one.
+   *
+   * @param statement has its write time, if the rule repeats a write
+   */
+  public CompletionStage<Answer> send(Statement<?> statement, Sent sent, RetryRule rule) {
+    // The request for a further page names the node of the previous page.
+    return new Request(
+            statement.getNode() == null ? statement : statement.setNode(null), sent, rule)
+        .begin();
+  }
+
+  /** The attempts of one request. */
+  private final class Request {
+    private final Statement<?> statement;
+    private final Sent sent;
+    private final RetryRule rule;
+    private final long beganNanos = clocks.nanoTime().getAsLong();
+    private final CompletableFuture<Answer> result = new CompletableFuture<>();
+
+    // Guarded by this object.
+
+    /** The coordinator of each attempt. The driver names its own choice only after a failure. */
+    @GuardedBy("this")
+    private final List<Node> used = new ArrayList<>(0);
+
+    private final List<Node> refusers = new ArrayList<>(0);
+
+    /** The attempts that are in flight or wait for their backoff. */
+    @GuardedBy("this")
+    private int open = 1;
+
+    @GuardedBy("this")
+    private @Nullable Throwable worst;
+
+    /**
+     * Set before the result completes: no hedge may follow an answer that has counted the copies.
+     */
+    @GuardedBy("this")
+    private boolean isAnswered;
+
+    Request(Statement<?> statement, Sent sent, RetryRule rule) {
+      this.statement = statement;
+      this.sent = sent;
+      this.rule = rule;
+    }
+
+    CompletionStage<Answer> begin() {
+      attempt(silent.isEmpty() ? null : next().map(this::use).orElse(null));
+      if (halfHedgeDelay != null && driver.hasSeveralNodes()) {
+        budget.countRequest();
+        watch(halfHedgeDelay, rule == RetryRule.SINGLE || sent.speculative() ? 0 : MAX_HEDGES);
+      }
+      return result;
+    }
+
+    /** The least used coordinator that has not refused. A silent one counts only if all are. */
+    private synchronized Optional<Node> next() {
+      List<Node> connected =
+          driver.plan(statement).stream().filter(node -> node.getOpenConnections() > 0).toList();
+      boolean areAllSilent = connected.stream().allMatch(silent::contains);
+      return connected.stream()
+          .filter(node -> (areAllSilent || !silent.contains(node)) && !refusers.contains(node))
+          .min(comparingInt(this::uses));
+    }
+
+    private synchronized int uses(Node node) {
+      return Collections.frequency(used, node);
+    }
+
+    private synchronized Node use(Node node) {
+      used.add(node);
+      return node;
+    }
+
+    private void attempt(@Nullable Node coordinator) {
+      CompletableFuture.completedStage(statement)
+          .thenCompose(any -> driver.execute(coordinator == null ? any : any.setNode(coordinator)))
+          .whenComplete(
+              (answer, failure) -> {
+                try {
+                  if (failure == null) {
+                    result.complete(new Answer(answer, mayFollowOwnAttempt(answer)));
+                  } else {
+                    afterFailure(coordinator, Stages.unwrap(failure)).run();
+                  }
+                } catch (RuntimeException e) {
+                  result.completeExceptionally(e); // not clean
+                }
+              });
+    }
+
+    private synchronized boolean mayFollowOwnAttempt(AsyncResultSet answer) {
+      isAnswered = true;
+      return sent.conditional()
+          && (open > 1
+              || (worst != null && !Failures.isClean(worst, sent))
+              || Failures.mayBeOfEarlierAttempt(answer.getExecutionInfo()));
+    }
+
+    /** Returns the next step, which must run without the lock. */
+    private synchronized Runnable afterFailure(@Nullable Node coordinator, Throwable error) {
+      Failure failure = Failure.of(error);
+      boolean isClean = Failures.isClean(error, sent);
+      Throwable reported =
+          worst == null || !isClean || Failures.isClean(worst, sent) ? error : worst;
+      worst = reported;
+      if (coordinator == null) {
+        for (Map.Entry<Node, Throwable> each : Failures.byNode(error)) {
+          noteRefusal(use(each.getKey()), Failure.of(each.getValue()));
+        }
+      } else {
+        noteRefusal(coordinator, failure);
+      }
+      boolean hasTime = clocks.nanoTime().getAsLong() - beganNanos < retryTimeout.toNanos();
+      Optional<Node> next =
+          !result.isDone()
+                  && refusers.size() < RetryRule.MAX_REFUSALS
+                  && rule.retries(failure, isClean, hasTime)
+              ? next()
+              : Optional.empty();
+      if (next.isEmpty()) {
+        return --open == 0 ? () -> result.completeExceptionally(reported) : () -> {};
+      }
+      int uses = uses(next.get());
+      Node chosen = use(next.get());
+      return uses == 0
+          ? () -> attempt(chosen)
+          : () -> clocks.onTimeout(result, Backoff.OF_WRITES.jittered(uses), () -> attempt(chosen));
+    }
+
+    private synchronized void noteRefusal(Node coordinator, Failure failure) {
+      if (failure == Failure.REFUSED) {
+        refusers.add(coordinator);
+      }
+    }
+
+    /** Looks again after each delay, because no node may answer yet, or the budget may be empty. */
+    private void watch(Duration half, int hedges) {
+      clocks.onTimeout(
+          result,
+          half,
+          () -> {
+            silent.probe(() -> driver.plan(statement));
+            if (hedges > 0) {
+              clocks.onTimeout(result, half, () -> watch(half, hedge() ? hedges - 1 : hedges));
+            }
+          });
+    }
+
+    private boolean hedge() {
+      Optional<Node> coordinator = hedgeCoordinator();
+      if (coordinator.isPresent()) {
+        onHedge.run();
+        attempt(coordinator.get());
+      }
+      return coordinator.isPresent();
+    }
+
+    /**
+     * No attempt may follow the last failure, which may have been reported as clean. Copies of a
+     * conditional write hinder each other, so one that is merely slow gets none.
+     */
+    private synchronized Optional<Node> hedgeCoordinator() {
+      boolean isAnySilent = !silent.isEmpty();
+      Optional<Node> coordinator =
+          open == 0 || isAnswered || result.isDone() || (sent.conditional() && !isAnySilent)
+              ? Optional.empty()
+              : next()
+                  .filter(node -> !silent.contains(node) && (isAnySilent || uses(node) == 0))
+                  .filter(node -> budget.tryHedge(isAnySilent))
+                  .map(this::use);
+      open += coordinator.isPresent() ? 1 : 0;
+      return coordinator;
+    }
+  }
+}

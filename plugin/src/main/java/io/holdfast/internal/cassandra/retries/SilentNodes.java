@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.retries;
+
+import com.datastax.oss.driver.api.core.DriverTimeoutException;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Finds the Cassandra nodes that keep their connections and do not answer. The driver does not tell
+ * where an unanswered request went, so each node gets a probe. A node is <em>silent</em> while its
+ * probe is overdue. Only speed depends on this. Thread-safe.
+ */
+final class SilentNodes {
+  private static final SimpleStatement PROBE =
+      SimpleStatement.newInstance("SELECT key FROM system.local WHERE key = 'local'")
+          .setIdempotent(false);
+
+  private final Function<Statement<?>, CompletionStage<AsyncResultSet>> sender;
+  private final String profile;
+  private final long overdueNanos;
+  private final LongSupplier nanoTime;
+
+  /** When each unanswered probe was first sent. */
+  private final Map<Node, Long> unanswered = new ConcurrentHashMap<>();
+
+  private final AtomicLong probedNanos;
+
+  /**
+   * @param overdue the time for an answer, and the shortest time between two rounds of probes
+   */
+  SilentNodes(
+      Function<Statement<?>, CompletionStage<AsyncResultSet>> sender,
+      String profile,
+      Duration overdue,
+      Clocks clocks) {
+    this.nanoTime = clocks.nanoTime();
+    this.sender = sender;
+    this.profile = profile;
+    this.overdueNanos = overdue.toNanos();
+    this.probedNanos = new AtomicLong(nanoTime.getAsLong() - overdueNanos);
+  }
+
+  /** Probes the nodes, unless that has just been done. */
+  void probe(Supplier<Collection<Node>> nodes) {
+    long now = nanoTime.getAsLong();
+    long before = probedNanos.get();
+    if (now - before >= overdueNanos && probedNanos.compareAndSet(before, now)) {
+      for (Node node : nodes.get()) {
+        if (unanswered.putIfAbsent(node, now) == null) {
+          send(node);
+        }
+      }
+    }
+  }
+
+  private void send(Node node) {
+    CompletableFuture.completedStage(PROBE.setExecutionProfileName(profile).setNode(node))
+        .thenCompose(sender)
+        .whenComplete(
+            (answer, failure) -> {
+              if (failure != null && Stages.unwrap(failure) instanceof DriverTimeoutException) {
+                send(node);
+              } else {
+                unanswered.remove(node);
+              }
+            });
+  }
+
+  boolean contains(Node node) {
+    Long since = unanswered.get(node);
+    return since != null && nanoTime.getAsLong() - since >= overdueNanos;
+  }
+
+  boolean isEmpty() {
+    return unanswered.isEmpty() || unanswered.keySet().stream().noneMatch(this::contains);
+  }
+}

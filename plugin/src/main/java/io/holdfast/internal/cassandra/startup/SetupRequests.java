@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.startup;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.metadata.NodeState;
+import com.datastax.oss.driver.api.core.servererrors.CASWriteUnknownException;
+import com.datastax.oss.driver.api.core.servererrors.InvalidConfigurationInQueryException;
+import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
+import com.datastax.oss.driver.api.core.servererrors.SyntaxError;
+import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
+import com.datastax.oss.driver.api.core.servererrors.WriteTimeoutException;
+import com.datastax.oss.driver.api.core.servererrors.WriteType;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the statements that are needed at start, at the same consistency as all others. */
+public final class SetupRequests {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int MAX_WRITES = 20;
+  private static final Duration AGREEMENT_INTERVAL = Duration.ofMillis(200);
+
+  /** Below the default timeouts of calls, so that callers learn the cause. */
+  private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(20);
+
+  private final CqlSession session;
+  private final CassandraSettings settings;
+  private volatile @Nullable String awaited;
+
+  public SetupRequests(CqlSession session, CassandraSettings settings) {
+    this.session = session;
+    this.settings = settings;
+  }
+
+  /** Fails with an {@link IllegalStateException} if retrying the statement would not help. */
+  CompletionStage<AsyncResultSet> execute(String cql) {
+    return execute(cql, null);
+  }
+
+  /**
+   * Like {@link #execute}, for statements that change the schema. Nodes that start at the same time
+   * send them to the same Cassandra node, which runs one after the other. If two Cassandra nodes
+   * create a table at the same time, it has another id on each of them until they have exchanged
+   * their schemas. Rows that are written under the losing id are lost; see {@link #awaitTables}.
+   */
+  private CompletionStage<AsyncResultSet> changeSchema(String cql) {
+    return execute(cql, schemaNode());
+  }
+
+  /**
+   * Runs changes of the schema and conditional writes, one after the other. A write waits until the
+   * replicas know the tables.
+   */
+  public CompletionStage<Void> runAll(List<String> statements) {
+    CompletionStage<?> done = completedFuture(null);
+    boolean areTablesKnown = false;
+    for (String cql : statements) {
+      boolean isWrite = Stream.of("CREATE", "ALTER", "DROP").noneMatch(cql::startsWith);
+      if (isWrite && !areTablesKnown) {
+        done = done.thenCompose(before -> awaitTables(Set.of()));
+      }
+      areTablesKnown = isWrite;
+      done = done.thenCompose(before -> isWrite ? writeIf(cql, MAX_WRITES) : changeSchema(cql));
+    }
+    return done.thenApply(last -> null);
+  }
+
+  /**
+   * Completes when the replicas and coordinators {@linkplain KnownTables have the same tables}.
+   * Fails with a {@link StorageException} if that takes too long.
+   *
+   * @param expected tables that must be among them
+   */
+  public CompletionStage<Void> awaitTables(Set<String> expected) {
+    return awaitTables(expected, System.nanoTime());
+  }
+
+  private CompletionStage<Void> awaitTables(Set<String> expected, long beganNanos) {
+    return ServerSettings.describeKeyspace(session, settings)
+        .thenCompose(
+            answers -> {
+              Optional<String> difference = KnownTables.difference(answers, expected);
+              if (difference.isEmpty()) {
+                return completedFuture(null);
+              }
+              awaited =
+                  "all Cassandra nodes to agree on keyspace '%s' (%s)"
+                      .formatted(settings.keyspace(), difference.get());
+              if (System.nanoTime() - beganNanos > AGREEMENT_TIMEOUT.toNanos()) {
+                throw new StorageException(
+                    "Holdfast has waited %s s for %s. If this lasts, restart the nodes for which `nodetool describecluster` shows another schema version"
+                        .formatted(AGREEMENT_TIMEOUT.toSeconds(), awaited),
+                    Effect.NONE);
+              }
+              return Stages.after(AGREEMENT_INTERVAL)
+                  .thenCompose(later -> awaitTables(expected, beganNanos));
+            })
+        .whenComplete((done, failure) -> awaited = null);
+  }
+
+  /** The thing that is waited for now, for messages. */
+  public Optional<String> awaited() {
+    return Optional.ofNullable(awaited);
+  }
+
+  /**
+   * If other nodes write the row at the same moment, Cassandra may time out or not know the
+   * outcome. Then this runs the statement again.
+   */
+  private CompletionStage<AsyncResultSet> writeIf(String cql, int attempts) {
+    return execute(cql)
+        .exceptionallyCompose(
+            failure ->
+                attempts > 1 && isContended(Stages.unwrap(failure))
+                    ? writeIf(cql, attempts - 1)
+                    : failedFuture(failure));
+  }
+
+  private static boolean isContended(Throwable failure) {
+    return failure instanceof CASWriteUnknownException
+        || (failure instanceof WriteTimeoutException timeout
+            && timeout.getWriteType().equals(WriteType.CAS));
+  }
+
+  private CompletionStage<AsyncResultSet> execute(String cql, @Nullable Node node) {
+    return send(cql, node).exceptionallyCompose(failure -> failedFuture(explained(cql, failure)));
+  }
+
+  /**
+   * The Cassandra node with the lowest id, of those that are up. Null lets the driver choose one.
+   */
+  private @Nullable Node schemaNode() {
+    return session.getMetadata().getNodes().values().stream()
+        .filter(node -> node.getState() == NodeState.UP)
+        .filter(node -> node.getDistance() == NodeDistance.LOCAL)
+        .min(Comparator.comparing(node -> String.valueOf(node.getHostId())))
+        .orElse(null);
+  }
+
+  /**
+   * Like {@link #changeSchema}. The statement depends on nothing that may exist later, so if
+   * Cassandra calls it invalid, it always will.
+   */
+  public CompletionStage<AsyncResultSet> createKeyspace(String cql) {
+    return send(cql, schemaNode())
+        .exceptionallyCompose(
+            failure -> {
+              Throwable explained = explained(cql, failure);
+              return failedFuture(
+                  explained instanceof InvalidQueryException refused
+                      ? refused(cql, refused)
+                      : explained);
+            });
+  }
+
+  private CompletionStage<AsyncResultSet> send(String cql, @Nullable Node node) {
+    awaited = "the answer to '%s'".formatted(cql.split(" \\(?\n|\n", 2)[0]);
+    return session
+        .executeAsync(
+            SimpleStatement.newInstance(cql)
+                .setNode(node)
+                .setExecutionProfileName(settings.driverProfile())
+                .setConsistencyLevel(settings.consistency().level)
+                .setSerialConsistencyLevel(settings.consistency().serial)
+                .setTimeout(TIMEOUT))
+        .whenComplete((answer, failure) -> awaited = null);
+  }
+
+  private static Throwable explained(String cql, Throwable failure) {
+    Throwable cause = Stages.unwrap(failure);
+    if (cause instanceof UnauthorizedException) {
+      return new IllegalStateException(
+          "the role that Holdfast uses may not run '%s': %s. Run it as a role that may, or give this one the permission"
+              .formatted(cql, cause.getMessage()),
+          cause);
+    }
+    return cause instanceof InvalidConfigurationInQueryException || cause instanceof SyntaxError
+        ? refused(cql, cause)
+        : cause;
+  }
+
+  private static IllegalStateException refused(String cql, Throwable cause) {
+    return new IllegalStateException(
+        "it refuses '%s': %s".formatted(cql, cause.getMessage()), cause);
+  }
+
+  /** The rows of all pages. */
+  public CompletionStage<List<Row>> rows(String cql) {
+    return execute(cql).thenCompose(page -> rows(new ArrayList<>(), page));
+  }
+
+  static CompletionStage<List<Row>> rows(List<Row> before, AsyncResultSet page) {
+    page.currentPage().forEach(before::add);
+    return page.hasMorePages()
+        ? page.fetchNextPage().thenCompose(next -> rows(before, next))
+        : completedFuture(before);
+  }
+}

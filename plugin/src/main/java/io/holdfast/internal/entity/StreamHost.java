@@ -1,0 +1,291 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.entity;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.protocol.AppendAll;
+import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.attempt.Doubts;
+import io.holdfast.internal.attempt.OpenTerms;
+import io.holdfast.internal.failover.Failover;
+import io.holdfast.internal.failover.Handoffs;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.metrics.Quantity;
+import io.holdfast.internal.pekko.PluginActors;
+import io.holdfast.internal.query.StreamReader;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and holds the parts with which a node hosts streams, and reaches those of other nodes.
+ * Thread-safe.
+ *
+ * <p>Cluster Sharding allows one region for each entity type, but an application may build several
+ * event stores. So an actor system has one instance for each entity type, which these stores share.
+ *
+ * <p>A call waits in the {@link CallQueue}. Then {@link StreamRequests} sends it to the shard
+ * region, which delivers it to the stream's {@link StreamEntity}. {@link Handoffs} notices if a
+ * moving shard drops it, and {@link Failover} routes it to a stand-in while the stream's node is
+ * unreachable. A node without the configured role hosts no streams, but reaches all.
+ */
+public final class StreamHost {
+  private static final Logger LOG = LoggerFactory.getLogger(StreamHost.class);
+
+  private static final String DISPATCHER_PATH = "holdfast.stream-dispatcher";
+  private static final DispatcherSelector DISPATCHER =
+      DispatcherSelector.fromConfig(DISPATCHER_PATH);
+
+  /** The most streams with unanswered attempts that a node remembers, at some 200 bytes each. */
+  private static final int MAX_STREAMS_IN_DOUBT = 50_000;
+
+  /** The hosted streams of an actor system, by entity type. */
+  private static final class All implements Extension {
+    final ActorSystem<?> system;
+
+    @GuardedBy("this")
+    private final Map<String, StreamHost> byEntityType = new HashMap<>();
+
+    All(ActorSystem<?> system) {
+      this.system = system;
+    }
+
+    synchronized StreamHost start(EventStoreSettings settings, @Nullable InstantSource clock) {
+      StreamHost hosted = byEntityType.get(settings.entityType());
+      if (hosted != null) {
+        new HostSetup(hosted.settings, hosted.clock).requireSame(settings, clock);
+        return hosted;
+      }
+      StreamHost begun = host(system, settings, clock == null ? InstantSource.system() : clock);
+      byEntityType.put(settings.entityType(), begun);
+      return begun;
+    }
+  }
+
+  private static final class Id extends ExtensionId<All> {
+    static final Id INSTANCE = new Id();
+
+    @Override
+    public All createExtension(ActorSystem<?> system) {
+      return new All(system);
+    }
+  }
+
+  private final EventStoreSettings settings;
+  private final InstantSource clock;
+  private final ClusterSharding sharding;
+  private final EntityTypeKey<StreamCommand> typeKey;
+  private final StreamAccess access;
+  private final Failover failover;
+  private final StreamRequests requests;
+  private final CallQueue calls;
+  private final ActorSystem<?> system;
+
+  /** {@code null} until somebody needs it. */
+  @GuardedBy("this")
+  private org.apache.pekko.actor.typed.@Nullable ActorRef<AppendAll> severalStreams;
+
+  private StreamHost(
+      EventStoreSettings settings,
+      InstantSource clock,
+      ClusterSharding sharding,
+      EntityTypeKey<StreamCommand> typeKey,
+      Handoffs handoffs,
+      CallQueue calls,
+      StreamAccess access,
+      Failover failover,
+      ActorSystem<?> system) {
+    this.settings = settings;
+    this.clock = clock;
+    this.sharding = sharding;
+    this.typeKey = typeKey;
+    this.access = access;
+    this.failover = failover;
+    this.requests =
+        new StreamRequests(
+            handoffs,
+            access,
+            failover,
+            new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext()),
+            new Doubts(MAX_STREAMS_IN_DOUBT),
+            settings.appendTimeout(),
+            system.scheduler(),
+            Clocks.of(InstantSource.system(), system.executionContext()));
+    this.calls = calls;
+    this.system = system;
+  }
+
+  private static CallQueue queue(ActorSystem<?> system, EventStoreSettings settings) {
+    Measurements measurements = Measurements.get(system);
+    return new CallQueue(
+        settings.node(),
+        settings.readTimeout(),
+        Clocks.of(InstantSource.system(), system.executionContext()),
+        () -> measurements.add(Quantity.CALLS_REFUSED, 1));
+  }
+
+  /**
+   * Starts to host streams, or returns the instance that the actor system has already.
+   *
+   * @param clock sets the timestamps of events; {@code null} for the clock of the existing
+   *     instance, or else the system's clock
+   * @throws IllegalStateException if the actor system is not configured for a cluster, or hosts
+   *     streams of that entity type with another clock or other settings
+   * @throws UnavailableException if the actor system is shutting down
+   */
+  public static StreamHost start(
+      ActorSystem<?> system, EventStoreSettings settings, @Nullable InstantSource clock) {
+    if (isEnding(system)) {
+      throw ending(system, null);
+    }
+    try {
+      return Id.INSTANCE.apply(system).start(settings, clock);
+    } catch (Exception e) { // Sharding also throws a checked exception that it does not declare.
+      if (isEnding(system)) {
+        throw ending(system, e);
+      }
+      throw e;
+    }
+  }
+
+  /** Like {@link #start}, but accepts the settings and the clock of an existing instance. */
+  public static StreamHost hostedOrStarted(
+      ActorSystem<?> system, EventStoreSettings settings, InstantSource clock) {
+    All all = Id.INSTANCE.apply(system);
+    synchronized (all) {
+      StreamHost hosted = all.byEntityType.get(settings.entityType());
+      return hosted == null ? start(system, settings, clock) : hosted;
+    }
+  }
+
+  private static boolean isEnding(ActorSystem<?> system) {
+    return system.getWhenTerminated().toCompletableFuture().isDone()
+        || CoordinatedShutdown.get(system).getShutdownReason().isPresent();
+  }
+
+  private static UnavailableException ending(ActorSystem<?> system, @Nullable Throwable cause) {
+    return new UnavailableException(
+        "*",
+        "actor system '%s' shuts down, and hosts no more streams".formatted(system.name()),
+        cause);
+  }
+
+  private static StreamHost host(
+      ActorSystem<?> system, EventStoreSettings settings, InstantSource clock) {
+    String provider = system.settings().config().getString("pekko.actor.provider");
+    if (!provider.equals("cluster") && !provider.endsWith("ClusterActorRefProvider")) {
+      throw new IllegalStateException(
+          "pekko.actor.provider is '%s'; streams are sharded over a cluster: set it to 'cluster' (one node is enough)"
+              .formatted(provider));
+    }
+    settings.contradiction(system.settings().config()).ifPresent(LOG::warn);
+    StreamReader reader = new StreamReader(system, settings.store());
+    ActorRef journal = PluginActors.journal(system.classicSystem(), settings.journal());
+    Failover failover = new Failover(system, settings.failover());
+    StreamEntity.Environment environment =
+        new StreamEntity.Environment(
+            settings,
+            journal,
+            reader,
+            clock,
+            failover.local(),
+            new OpenTerms(settings.appendTimeout(), System::nanoTime),
+            queue(system, settings));
+    EntityTypeKey<StreamCommand> typeKey =
+        EntityTypeKey.create(StreamCommand.class, settings.entityType());
+    ClusterSharding sharding = ClusterSharding.get(system);
+    Entity<StreamCommand, ShardingEnvelope<StreamCommand>> entity =
+        Entity.of(
+                typeKey,
+                context ->
+                    StreamEntity.create(context.getEntityId(), environment, context.getShard()))
+            .withEntityProps(DISPATCHER)
+            .withAllocationStrategy(ShardedStreams.allocation(system, settings))
+            .withStopMessage(StreamCommand.Stop.INSTANCE)
+            .withSettings(ShardingTuning.of(system, settings))
+            .withMessageExtractor(new HashCodeMessageExtractor<>(settings.numberOfShards()));
+    var region =
+        sharding.init(settings.role().isEmpty() ? entity : entity.withRole(settings.role()));
+    Handoffs handoffs = new Handoffs(failover, Adapter.toClassic(region));
+    CallQueue calls = queue(system, settings);
+    StreamAccess access =
+        StreamAccess.to(Adapter.toClassic(region), handoffs, calls, system, settings);
+    access.onSystemEnd(failover.requests()::end);
+    failover.start(
+        Adapter.toClassic(region),
+        streamId -> StreamEntity.create(streamId, environment, null),
+        DISPATCHER_PATH,
+        () -> ShardedStreams.connect(system, settings));
+    return new StreamHost(
+        settings, clock, sharding, typeKey, handoffs, calls, access, failover, system);
+  }
+
+  /** The clock that sets the timestamps of events of the streams on this node. */
+  public InstantSource clock() {
+    return clock;
+  }
+
+  /** Refers to a stream on any node. */
+  public EntityRef<StreamCommand> entityRef(String streamId) {
+    return sharding.entityRefFor(typeKey, streamId);
+  }
+
+  /** Reaches all streams, at less cost than an {@link #entityRef} for each request. */
+  StreamRequests requests() {
+    return requests;
+  }
+
+  ActorSystem<?> system() {
+    return system;
+  }
+
+  CallQueue calls() {
+    return calls;
+  }
+
+  StreamAccess access() {
+    return access;
+  }
+
+  Failover failover() {
+    return failover;
+  }
+
+  /** For the callbacks of applications. */
+  Executor executor() {
+    return system.executionContext();
+  }
+
+  /** For calls that may block. */
+  Executor blocking() {
+    return system.dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  /** Appends to several streams for the actors of this node. */
+  public synchronized org.apache.pekko.actor.typed.ActorRef<AppendAll> severalStreams() {
+    if (severalStreams == null) {
+      severalStreams =
+          AppendAllActor.start(
+              system, new ShardedStreams(this, settings, InstantSource.system()), settings);
+    }
+    return severalStreams;
+  }
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.cursor;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.feed.common.WaitListener;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.metrics.Problem;
+import io.holdfast.internal.writerlog.LogRow;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Says why one reader does not advance, if the cause lasts for {@code feed.settle-timeout}. A
+ * reader with an end fails. Any other reports a problem, tells its {@link WaitListener}, and keeps
+ * waiting. Not thread-safe.
+ */
+public final class Stalls {
+  private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
+  private static final int MAX_REMEMBERED = 1_000;
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(20);
+
+  private record Stall(Moment since, @Nullable Moment reported) {}
+
+  private final LogCursor.Node node;
+  private final boolean hasEnd;
+  private final Consumer<Throwable> fail;
+  private final WaitListener listener;
+
+  /** By cause. Each names a position, so a cause that is seen twice has lasted in between. */
+  private final Map<String, Stall> stalls = new RecentEntries<>(MAX_REMEMBERED);
+
+  public Stalls(
+      LogCursor.Node node, boolean hasEnd, Consumer<Throwable> fail, WaitListener listener) {
+    this.node = node;
+    this.hasEnd = hasEnd;
+    this.fail = fail;
+    this.listener = listener;
+  }
+
+  void inDoubt(UUID writer, LogRow row, int index) {
+    inDoubt(
+        row.entries().get(index).persistenceId(), "its events in " + name(writer, row.position()));
+  }
+
+  public void inDoubt(String stream, String events) {
+    note(
+        "stream '%s' has been claimed by another writer, and whether %s are part of its history is not decided. A node that reads the stream completes that claim within a minute, if it can write; try again"
+            .formatted(stream, events));
+  }
+
+  void unrevoked(UUID writer, LogRow row, int index) {
+    note(
+        "%s names events of stream '%s' that are not stored, and Cassandra refuses this node's write that would rule them out; check Cassandra's disks and this role's permissions"
+            .formatted(name(writer, row.position()), row.entries().get(index).persistenceId()));
+  }
+
+  void notFound(UUID writer, long position) {
+    note(
+        "%s is needed, but cannot be read; check Cassandra's health, and run 'holdfast verify'"
+            .formatted(name(writer, position)));
+  }
+
+  void unexplained(LogPositions positions) {
+    note(
+        "no row can be taken after the offset %s, although there are more; run 'holdfast verify'"
+            .formatted(FeedPosition.of(positions)));
+  }
+
+  private static String name(UUID writer, long position) {
+    return "row %s of the log of writer %s".formatted(position, writer);
+  }
+
+  private void note(String cause) {
+    Clocks clocks = node.clocks();
+    Duration timeout = node.settings().settleTimeout();
+    Stall stall = stalls.computeIfAbsent(cause, first -> new Stall(clocks.now(), null));
+    if (!clocks.remaining(timeout, stall.since()).isZero()) {
+      return;
+    }
+    String problem =
+        String.format(
+            Locale.ROOT,
+            "a reader of the feed has waited for more than %,d ms (%s): %s",
+            timeout.toMillis(),
+            node.settings().settleTimeoutPath(),
+            cause);
+    if (hasEnd) {
+      fail.accept(new StorageException(problem, Effect.NONE));
+      return;
+    }
+    listener.waits(problem, node.settings().settleDelay());
+    Moment reported = stall.reported();
+    if (reported != null && !clocks.remaining(REPORT_INTERVAL, reported).isZero()) {
+      return;
+    }
+    stalls.put(cause, new Stall(stall.since(), clocks.now()));
+    node.measurements().report(Problem.FEED_STUCK, problem);
+    if (reported == null) {
+      LOG.warn("The feed waits: {}", problem);
+    }
+  }
+}

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.fetch;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.log.CopyFormat;
+import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.cassandra.log.StoredCopies;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.cassandra.table.PageSize;
+import io.holdfast.internal.feed.common.SharedPages;
+import io.holdfast.internal.feed.common.SharedPages.Page;
+import io.holdfast.internal.feed.selection.WantedRow;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.metrics.Quantity;
+import io.holdfast.internal.writerlog.CopyPlace;
+import io.holdfast.internal.writerlog.LogEntry;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes batches from their {@linkplain io.holdfast.internal.writerlog.BatchCopy copies}. The
+ * readers of an actor system share what is read, and each decodes only the batches that it wants.
+ * Nothing fails here: a batch that is not found is read from its stream. Thread-safe.
+ */
+public final class CopyReads {
+  /** A read of a stream costs about as much as a read of this many copies. */
+  private static final int COPIES_PER_STREAM_READ = 20;
+
+  /** Bounds a read whose copies are much larger than the previous ones. */
+  private static final int MAX_COPIES = 2_500;
+
+  private record Key(CopyPlace place, Lanes lanes) {}
+
+  private final CassandraStorage storage;
+  private final Clocks clocks;
+  private final Measurements measurements;
+  private final IntSupplier readers;
+  private final Supplier<Lanes> lanesOfReaders;
+  private final SharedPages<Key, StoredCopies> pages;
+
+  /** The average size of the copies that were read last. */
+  private volatile long copyBytes = StoredCopies.MAX_COPY_BYTES;
+
+  /**
+   * @param readers the number of readers that the actor system has at the moment
+   * @param maxBytes the most memory for copies that are kept for other readers
+   */
+  public CopyReads(
+      CassandraStorage storage,
+      Clocks clocks,
+      Measurements measurements,
+      IntSupplier readers,
+      Supplier<Lanes> lanesOfReaders,
+      long maxBytes) {
+    this.storage = storage;
+    this.clocks = clocks;
+    this.measurements = measurements;
+    this.readers = readers;
+    this.lanesOfReaders = lanesOfReaders;
+    this.pages = new SharedPages<>(clocks, maxBytes, StoredCopies::bytes);
+  }
+
+  /** The most copies that the rows of one {@link #read} should have together. */
+  public long copiesAtOnce() {
+    return Math.min(MAX_COPIES, Math.min(PageSize.BYTES, storage.maxReadBytes() / 16) / copyBytes);
+  }
+
+  /** The room for a read that brings in this many copies, of which some are decoded. */
+  public Need need(long copies, int decoded) {
+    return Need.of(
+        Math.min(
+            storage.maxReadBytes() / 4,
+            Math.max(copies * copyBytes, PageSize.held(decoded, decoded * copyBytes))));
+  }
+
+  /**
+   * The number of copies that a read of the row brings in. It is 0 if only a few of many batches
+   * are wanted, unless other readers may want the rest.
+   */
+  public int copiesOf(WantedRow row) {
+    long users = (long) row.parts().size() * Math.max(1, readers.getAsInt());
+    return storage.readsCopies() && users * COPIES_PER_STREAM_READ >= row.copies()
+        ? row.copies()
+        : 0;
+  }
+
+  /**
+   * The batches that were found.
+   *
+   * @param batches for each wanted batch, in order, its events; null if none
+   * @param events the number of all events
+   * @param bytes the size of their copies
+   */
+  public record Copied(List<@Nullable List<EventRow>> batches, long events, long bytes) {}
+
+  /**
+   * Reads the copies of those batches for which it is worth it.
+   *
+   * @param since when the reader began
+   */
+  public CompletionStage<Copied> read(List<WantedBatch> batches, Lanes lanes, Moment since) {
+    if (readers.getAsInt() <= 1) {
+      // Later readers could not use these pages, and this one needs only its last ones again.
+      pages.trimTo(PageSize.BYTES);
+    }
+    Lookup lookup = new Lookup(batches, lanes.with(lanesOfReaders.get()));
+    return lookup
+        .find(since)
+        .thenCompose(first -> lookup.find(lookup.asked))
+        .thenApply(second -> lookup.end());
+  }
+
+  public void clear() {
+    pages.clear();
+  }
+
+  /** One reader's search for some batches. */
+  private final class Lookup {
+    private final Lanes lanes;
+    final Moment asked = clocks.now();
+
+    /** For each batch, its entry as long as a read may find its copy. */
+    private final List<@Nullable LogEntry> missing = new ArrayList<>();
+
+    private final List<@Nullable List<EventRow>> found;
+
+    private int wanted;
+    private int used;
+    private long events;
+    private long bytes;
+
+    Lookup(List<WantedBatch> batches, Lanes lanes) {
+      this.lanes = lanes;
+      for (WantedBatch batch : batches) {
+        missing.add(batch.copies() > 0 ? batch.part().entry() : null);
+        wanted += batch.copies() > 0 ? 1 : 0;
+      }
+      found = new ArrayList<>(Collections.nCopies(missing.size(), null));
+    }
+
+    /**
+     * Afterwards, only those batches are missing whose copies may have arrived after their pages
+     * were read: the batches of one place are acknowledged in several rounds.
+     */
+    CompletionStage<Void> find(Moment since) {
+      Set<Key> places = new LinkedHashSet<>();
+      for (LogEntry batch : missing) {
+        if (batch != null) {
+          places.add(keyOf(batch));
+        }
+      }
+      if (places.isEmpty()) {
+        return completedFuture(null);
+      }
+      Map<Key, Page<StoredCopies>> mine =
+          pages.shareAll(places, since, unread -> readPlaces(unread, lanes));
+      return Stages.all(mine.values(), page -> page.content()).thenRun(() -> take(mine));
+    }
+
+    private Key keyOf(LogEntry batch) {
+      return new Key(requireNonNull(batch.copy(), "place"), lanes);
+    }
+
+    private void take(Map<Key, Page<StoredCopies>> arrived) {
+      for (int i = 0; i < missing.size(); i++) {
+        LogEntry batch = missing.set(i, null);
+        Page<StoredCopies> page = batch == null ? null : arrived.get(keyOf(batch));
+        if (batch == null || page == null) {
+          continue;
+        }
+        ByteBuffer copy = page.content().toCompletableFuture().join().find(batch);
+        if (copy == null) {
+          missing.set(i, page.beganAfter(asked) ? null : batch);
+          continue;
+        }
+        List<EventRow> rows = CopyFormat.decode(copy, batch);
+        if (rows != null) {
+          found.set(i, rows);
+          used++;
+          events += rows.size();
+          bytes += copy.remaining();
+        }
+      }
+    }
+
+    Copied end() {
+      measurements.add(Quantity.COPIES_USED, used);
+      measurements.add(Quantity.COPIES_MISSED, wanted - used);
+      return new Copied(found, events, bytes);
+    }
+  }
+
+  private CompletionStage<Map<Key, StoredCopies>> readPlaces(List<Key> keys, Lanes lanes) {
+    return storage
+        .with(tables -> tables.copies().read(keys.stream().map(Key::place).toList(), lanes))
+        .exceptionally(failure -> Map.of())
+        .thenApply(
+            all -> {
+              count(all);
+              return keys.stream()
+                  .collect(
+                      Collectors.toMap(
+                          key -> key,
+                          key -> all.getOrDefault(key.place(), StoredCopies.none(key.place()))));
+            });
+  }
+
+  private void count(Map<CopyPlace, StoredCopies> read) {
+    long copies = read.values().stream().mapToLong(StoredCopies::size).sum();
+    if (copies > 0) {
+      copyBytes = read.values().stream().mapToLong(StoredCopies::bytes).sum() / copies;
+      measurements.add(Quantity.COPIES_READ, copies);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.fetch;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.EventRanges;
+import io.holdfast.internal.cassandra.events.EventRanges.Found;
+import io.holdfast.internal.cassandra.events.EventRanges.StreamRange;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.feed.common.SharedPages;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Reads the events of batches from their streams. Readers that want the same ranges at the same
+ * time share one read. This is usual while no reader is behind. Thread-safe.
+ */
+public final class EntryReads {
+  private final CassandraStorage storage;
+  private final int parallelism;
+  private final SharedPages<List<StreamRange>, Found> inFlight;
+
+  public EntryReads(CassandraStorage storage, Clocks clocks, int parallelism) {
+    this.storage = storage;
+    this.parallelism = parallelism;
+    // Nothing is kept after its arrival, because these events may be large.
+    this.inFlight = new SharedPages<>(clocks, 0, found -> 1);
+  }
+
+  /**
+   * The room that a read needs.
+   *
+   * @param largestRow of the reader's previous read
+   */
+  public Need need(List<StreamRange> ranges, int largestRow) {
+    return ranges.isEmpty()
+        ? Need.of(0)
+        : EventRanges.size(ranges, parallelism, storage.eventPageSize(largestRow))
+            .need(storage.maxReadBytes());
+  }
+
+  /**
+   * Reads as much as fits the room, or joins a read that may have more room.
+   *
+   * @param since when the reader began
+   */
+  public CompletionStage<Found> read(List<StreamRange> ranges, long room, Moment since) {
+    return ranges.isEmpty()
+        ? completedFuture(Found.NOTHING)
+        : inFlight.share(ranges, since, () -> storage.readRanges(ranges, parallelism, room));
+  }
+}

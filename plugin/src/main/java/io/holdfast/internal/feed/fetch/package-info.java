@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Stage 6 of the feed: reads the events of a page from their copies, or else from their streams.
+ */
+@NullMarked
+package io.holdfast.internal.feed.fetch;
+
+import org.jspecify.annotations.NullMarked;

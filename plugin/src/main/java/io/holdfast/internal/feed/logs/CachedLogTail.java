@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.logs;
+
+import io.holdfast.internal.cassandra.log.LogPage;
+import io.holdfast.internal.writerlog.LogRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The latest rows of a log that has not ended, as far as they have been read. Not thread-safe. */
+final class CachedLogTail {
+  private static final int MAX_ROWS = 1_000;
+  private static final int MAX_ENTRIES = 20_000;
+
+  private final List<LogRow> rows = new ArrayList<>();
+  private int entries;
+  private long end;
+  private boolean hasMore;
+
+  /**
+   * The read that began at the end of these rows, at {@code readFrom}. The end may have moved
+   * since.
+   */
+  @Nullable CompletableFuture<List<LogRow>> reading;
+
+  long readFrom;
+
+  CachedLogTail(long end) {
+    this.end = end;
+  }
+
+  /** The position after the last row. */
+  long end() {
+    return end;
+  }
+
+  /**
+   * Whether there were rows after the last one when that was read. Then nobody waits at the end:
+   * readers that come there read on.
+   */
+  boolean hasMore() {
+    return hasMore;
+  }
+
+  /**
+   * Adds rows that were read from a position on. Returns whether readers that wait at the end must
+   * go on.
+   */
+  boolean add(long from, LogPage page) {
+    boolean isNews = add(page.rows());
+    if (from + page.rows().size() == end) {
+      hasMore = !page.isLast();
+    }
+    return isNews || hasMore;
+  }
+
+  /**
+   * Adds the rows that follow the last one. If there are too many then, the first ones go. Returns
+   * whether a row was added.
+   */
+  boolean add(List<LogRow> more) {
+    long before = end;
+    for (LogRow row : more) {
+      if (row.position() == end) {
+        rows.add(row);
+        entries += row.entries().size();
+        end++;
+      }
+    }
+    int surplus = 0;
+    while (rows.size() - surplus > MAX_ROWS || (entries > MAX_ENTRIES && surplus < rows.size())) {
+      entries -= rows.get(surplus++).entries().size();
+    }
+    rows.subList(0, surplus).clear();
+    return end > before;
+  }
+
+  /** The rows from a position on; empty if the first of them must be read. */
+  Optional<List<LogRow>> from(long position) {
+    long begin = end - rows.size();
+    return position < begin || position > end || (position == end && hasMore)
+        ? Optional.empty()
+        : Optional.of(List.copyOf(rows.subList((int) (position - begin), rows.size())));
+  }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.logs;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.feed.common.SharedPages;
+import io.holdfast.internal.writerlog.LogRow;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Lets readers that are behind share the rows of the logs. Thread-safe. */
+final class CatchUpReads {
+  /** The approximate memory that a row or an entry takes, without its strings. */
+  private static final int OBJECT_BYTES = 250;
+
+  private record Key(UUID writer, long position) {}
+
+  private final Clocks clocks;
+
+  /** For each position, the rows of its page from there on. */
+  private final SharedPages<Key, List<LogRow>> pages;
+
+  CatchUpReads(Clocks clocks, long maxBytes) {
+    this.clocks = clocks;
+    this.pages =
+        new SharedPages<>(
+            clocks, maxBytes, rows -> rows.isEmpty() ? OBJECT_BYTES : bytes(rows.get(0)));
+  }
+
+  private static long bytes(LogRow row) {
+    return Stream.concat(row.entries().stream(), row.adopted().stream())
+            .mapToLong(entry -> OBJECT_BYTES + entry.sizeInBytes())
+            .sum()
+        + OBJECT_BYTES;
+  }
+
+  /**
+   * The rows of a log from a position on. Only rows are shared: each reader finds the end of a log,
+   * and failures, by its own read.
+   *
+   * @param since when the reader began
+   */
+  CompletionStage<List<LogRow>> read(
+      UUID writer, long from, Moment since, Supplier<CompletionStage<List<LogRow>>> ownRead) {
+    AtomicBoolean isOwn = new AtomicBoolean();
+    return pages
+        .share(
+            new Key(writer, from),
+            since,
+            () -> {
+              isOwn.set(true);
+              Moment began = clocks.now();
+              return ownRead
+                  .get()
+                  .thenApply(
+                      rows -> {
+                        for (int i = 1; i < rows.size(); i++) {
+                          pages.add(
+                              new Key(writer, from + i),
+                              began,
+                              completedFuture(rows.subList(i, rows.size())));
+                        }
+                        return rows;
+                      });
+            })
+        .exceptionallyCompose(
+            failure -> isOwn.get() ? failedFuture(failure) : completedFuture(List.<LogRow>of()))
+        .thenCompose(
+            rows -> rows.isEmpty() && !isOwn.get() ? ownRead.get() : completedFuture(rows));
+  }
+
+  void clear() {
+    pages.clear();
+  }
+}

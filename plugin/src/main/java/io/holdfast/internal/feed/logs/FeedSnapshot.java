@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.logs;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogReads;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Positions in all logs at one moment. All events that were acknowledged earlier are before these
+ * positions. No row before them depends on a row after them.
+ *
+ * @param lastWriter the number of the last writer at that moment
+ * @param positions for each log that had not ended, the position of the first row that is not
+ *     included
+ */
+public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long> positions) {
+  /** The same positions as a beginning for readers. */
+  public LogPositions logPositions() {
+    SortedMap<Long, Long> open = new TreeMap<>();
+    positions.forEach(
+        (id, position) -> {
+          RegisteredWriter writer = writers.get(writers.numberOf(id).orElseThrow());
+          if (position < writer.end().orElse(Long.MAX_VALUE)) {
+            open.put(writer.number(), position);
+          }
+        });
+    return LogPositions.of(lastWriter + 1, open);
+  }
+
+  /**
+   * Takes a snapshot of the present ends of all logs. The ends are read twice. Rows before the
+   * first ends existed when the second read began, so everything that they depend on is before the
+   * second ends. Rows between the first and the second ends may depend on later rows of other logs;
+   * those rows are added. If a row may depend on a log that was begun in the meantime, the snapshot
+   * is taken again.
+   */
+  public static CompletionStage<FeedSnapshot> atPresent(LogReads storage, LogCache logs) {
+    return logs.readWriters().thenCompose(writers -> atPresent(storage, logs, writers));
+  }
+
+  private static CompletionStage<FeedSnapshot> atPresent(
+      LogReads storage, LogCache logs, KnownWriters writers) {
+    long last = writers.last();
+    List<RegisteredWriter> living = writers.living(RegisteredWriter.FIRST_NUMBER, last + 1);
+    CompletionStage<Map<UUID, Long>> firstEnds = ends(logs, living);
+    return firstEnds
+        .thenCompose(read -> logs.readWriters())
+        .thenCompose(
+            now -> {
+              if (now != writers || now.last() > last) {
+                return atPresent(storage, logs, now);
+              }
+              return firstEnds
+                  .thenCombine(
+                      ends(logs, living),
+                      (first, second) -> new EndsWithDependencies(writers, last, first, second))
+                  .thenCompose(ends -> addDependencies(storage, ends))
+                  .thenCompose(complete -> snapshot(storage, logs, complete));
+            });
+  }
+
+  private static CompletionStage<FeedSnapshot> snapshot(
+      LogReads storage, LogCache logs, EndsWithDependencies complete) {
+    UUID later = complete.again;
+    return later == null
+        ? completedFuture(new FeedSnapshot(complete.writers, complete.last, complete.ends))
+        : logs.find(later).thenCompose(writers -> atPresent(storage, logs, writers));
+  }
+
+  private static CompletionStage<Map<UUID, Long>> ends(
+      LogCache logs, List<RegisteredWriter> writers) {
+    return Stages.resultsByItem(writers, logs::readEnd)
+        .thenApply(
+            byWriter -> {
+              Map<UUID, Long> ends = new HashMap<>();
+              byWriter.forEach((writer, end) -> ends.put(writer.id(), end));
+              return ends;
+            });
+  }
+
+  /** Rows of one log, {@code to} excluded, whose dependencies are not known yet. */
+  private record Unread(UUID writer, long from, long to) {}
+
+  /**
+   * The ends of the logs at the second read, moved on until no row before them depends on a row
+   * after them.
+   */
+  private static final class EndsWithDependencies {
+    final KnownWriters writers;
+    final long last;
+    final Map<UUID, Long> ends;
+
+    /**
+     * A writer because of which the snapshot must be taken again: a row depends on it and it was
+     * not in the list, or rows of its log were deleted before their dependencies were read.
+     */
+    @Nullable UUID again;
+
+    final Deque<Unread> unread = new ArrayDeque<>();
+
+    EndsWithDependencies(
+        KnownWriters writers, long last, Map<UUID, Long> first, Map<UUID, Long> second) {
+      this.writers = writers;
+      this.last = last;
+      ends = new HashMap<>(second);
+      second.forEach(
+          (writer, end) -> {
+            long before = first.getOrDefault(writer, LogRow.FIRST_POSITION);
+            if (before < end) {
+              unread.add(new Unread(writer, before, end));
+            }
+          });
+    }
+
+    void add(LogRow row) {
+      row.after()
+          .forEach(
+              (writer, position) -> {
+                Long end = ends.get(writer);
+                if (end != null && position > end) {
+                  unread.add(new Unread(writer, end, position));
+                  ends.put(writer, position);
+                } else if (end == null
+                    && position > LogRow.FIRST_POSITION
+                    && writers.numberOf(writer).orElse(Long.MAX_VALUE) > last) {
+                  again = writer;
+                }
+              });
+    }
+  }
+
+  private static CompletionStage<EndsWithDependencies> addDependencies(
+      LogReads storage, EndsWithDependencies ends) {
+    Unread next = ends.unread.poll();
+    if (next == null) {
+      return completedFuture(ends);
+    }
+    return storage
+        .readLog(next.writer(), next.from())
+        .thenCompose(
+            rows -> {
+              List<LogRow> wanted = new ArrayList<>(rows);
+              wanted.removeIf(row -> row.position() >= next.to());
+              wanted.forEach(ends::add);
+              long reached = next.from() + wanted.size();
+              if (rows.isEmpty()) {
+                return passMissing(storage, ends, next);
+              }
+              if (reached < next.to()) {
+                ends.unread.add(new Unread(next.writer(), reached, next.to()));
+              }
+              return addDependencies(storage, ends);
+            });
+  }
+
+  /** Rows are missing because they were deleted meanwhile, or because the log is damaged. */
+  private static CompletionStage<EndsWithDependencies> passMissing(
+      LogReads storage, EndsWithDependencies ends, Unread missing) {
+    return storage
+        .readLogBegin(missing.writer())
+        .thenCompose(
+            begin -> {
+              if (missing.from() < begin.position()) {
+                ends.again = missing.writer();
+              }
+              return addDependencies(storage, ends);
+            });
+  }
+}

@@ -1,0 +1,509 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.logs;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.feed.ExpiredOffsetException;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.cassandra.log.LogPage;
+import io.holdfast.internal.feed.common.FeedSettings;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.writerlog.EarlierWriters;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogStorage;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.WriterList;
+import io.holdfast.internal.writerlog.WriterListReader;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The data that all readers of an actor system share: the list of writers, and the latest rows of
+ * their logs. Thread-safe.
+ *
+ * <p>While there are readers, the ends of the logs are read for all of them: when their writers
+ * send notifications, and at intervals. Rows that this actor system writes are known without a
+ * read. A reader that is further behind reads for itself, and for others that come to the same rows
+ * soon. So do all readers of logs that have ended.
+ */
+public final class LogCache {
+  private static final Logger LOG = LoggerFactory.getLogger(LogCache.class);
+
+  /**
+   * The time without a heartbeat after which a writer is probably dead. Living writers send one
+   * each minute.
+   */
+  private static final Duration SILENCE = Duration.ofMinutes(3);
+
+  private final LogStorage storage;
+  private final LogQueries table;
+  private final FeedSettings settings;
+  private final Clocks clocks;
+
+  private final WriterListReader writers;
+  private final CatchUpReads pages;
+  private final Runnable onUnused;
+  private final CompletableFuture<Void> firstReader = new CompletableFuture<>();
+
+  @GuardedBy("this")
+  private final Map<UUID, CachedLogTail> tails = new HashMap<>();
+
+  /** For each writer that sends notifications, the end of its log according to the last one. */
+  private final Map<UUID, Long> hintedEnds = new ConcurrentHashMap<>();
+
+  /** For each log in which a read has met a gap, its {@link LogPage#storedTo}. */
+  private final Map<UUID, Long> storedTo = new ConcurrentHashMap<>();
+
+  private final Listeners listeners;
+  private final Map<Runnable, Lanes> wantedLanes = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
+  private boolean polling;
+
+  /**
+   * @param sharedBytes the most memory for pages that are kept for other readers
+   * @param onUnused is called when the last reader has gone
+   */
+  public LogCache(
+      LogStorage storage,
+      LogQueries table,
+      FeedSettings settings,
+      Clocks clocks,
+      long sharedBytes,
+      Runnable onUnused) {
+    this.clocks = clocks;
+    this.listeners = new Listeners(clocks);
+    this.storage = storage;
+    this.table = table;
+    this.writers = new WriterListReader(storage, this::ended, this::replaced, listeners::wake);
+    this.settings = settings;
+    this.pages = new CatchUpReads(clocks, sharedBytes);
+    this.onUnused = onUnused;
+  }
+
+  /** Completes when the first reader listens. Until then, the node needs no notifications. */
+  public CompletionStage<Void> firstReader() {
+    return firstReader;
+  }
+
+  public int readers() {
+    return listeners.size();
+  }
+
+  /** Calls the listener whenever there may be more to read, until {@link #forget} is called. */
+  public void listen(Runnable listener, Lanes lanes) {
+    wantedLanes.put(listener, lanes);
+    listeners.add(listener);
+    boolean begin;
+    synchronized (this) {
+      begin = !polling;
+      polling = true;
+    }
+    firstReader.complete(null);
+    if (begin) {
+      new LogPolls(this, settings, clocks).pollLater();
+    }
+  }
+
+  public void forget(Runnable listener) {
+    listeners.remove(listener);
+    wantedLanes.remove(listener);
+  }
+
+  /**
+   * The lanes that any reader wants. Rows that were read before a reader came may lack its lanes.
+   */
+  public Lanes lanes() {
+    return wantedLanes.values().stream().reduce(Lanes.NONE, Lanes::with);
+  }
+
+  /** Reads the list of writers up to its present end. */
+  public CompletionStage<KnownWriters> readWriters() {
+    return writers.read().thenApply(done -> writers.known());
+  }
+
+  /** The failure of a reader that has begun before the stored list was replaced. */
+  public static StorageException listReplaced() {
+    return new StorageException(
+        "rows of the table 'writers' were deleted, so that the numbers in offsets mean nothing any"
+            + " more; read from the beginning, and reset durable subscriptions",
+        Effect.NONE);
+  }
+
+  /** The writers that are known. It is another object if the stored list has been replaced. */
+  public KnownWriters writers() {
+    return writers.known();
+  }
+
+  /** Readers read the rest of a log that has ended for themselves. */
+  private void ended(UUID writer) {
+    synchronized (this) {
+      tails.remove(writer);
+    }
+    hintedEnds.remove(writer);
+    storedTo.remove(writer);
+  }
+
+  private synchronized void replaced() {
+    LOG.warn("Rows of the table 'writers' were deleted. The list is read anew");
+    tails.clear();
+  }
+
+  /** See {@link PositionChecks#requireReachable}. */
+  public CompletionStage<KnownWriters> check(LogPositions positions) {
+    return new PositionChecks(this, storage, table).requireReachable(positions);
+  }
+
+  /** See {@link PositionChecks#requireKept(LogPositions)}. */
+  public CompletionStage<Void> requireKept(LogPositions positions) {
+    return new PositionChecks(this, storage, table).requireKept(positions.beforeAwaited());
+  }
+
+  /**
+   * Finds a writer that a row refers to. If it is not in the list, its entry was deleted. It is
+   * then registered again at the end of the list.
+   */
+  public CompletionStage<KnownWriters> find(UUID writer) {
+    return readWriters()
+        .thenCompose(known -> new EarlierWriters(storage, known).find(writer))
+        .thenCompose(
+            known -> {
+              if (known.numberOf(writer).isPresent()) {
+                return completedFuture(known);
+              }
+              LOG.warn(
+                  "Writer {} has logged, but its entry in the table 'writers' is gone; it is made"
+                      + " again, with a number of its own",
+                  writer);
+              return new WriterList(storage)
+                  .register(writer, clocks.wall().instant())
+                  .thenCompose(number -> readWriters());
+            });
+  }
+
+  /**
+   * The latest rows of a log from a position on. The list is empty if the position is the end of
+   * the log.
+   *
+   * @return empty if the rows must be {@linkplain #read read}
+   */
+  public synchronized Optional<List<LogRow>> latest(UUID writer, long from) {
+    CachedLogTail latest = tails.get(writer);
+    return latest == null ? Optional.empty() : latest.from(from);
+  }
+
+  /**
+   * Reads the rows of a log from a position on. The list is empty only if there is no row at that
+   * position. Fails with an {@link ExpiredOffsetException} if there was one.
+   *
+   * @param isThere whether a row is known to be at that position. A read that is in flight may have
+   *     begun before the row was stored
+   */
+  CompletionStage<List<LogRow>> read(UUID writer, long from, boolean isThere) {
+    CompletableFuture<List<LogRow>> joined;
+    synchronized (this) {
+      CachedLogTail latest = tails.get(writer);
+      boolean isOther =
+          latest != null && latest.reading != null && (isThere || latest.readFrom != from);
+      boolean mayBeDeleted = from < storedTo(writer);
+      if (latest == null || latest.end() != from || isOther || mayBeDeleted) {
+        return readAlone(writer, from);
+      }
+      joined = latest.reading;
+      if (joined != null) {
+        return joined;
+      }
+      joined = new CompletableFuture<>();
+      latest.reading = joined;
+      latest.readFrom = from;
+    }
+    return readOn(writer, from, joined);
+  }
+
+  /** Reads a whole row that was stored. Fails if it is deleted or lost. */
+  public CompletionStage<LogRow> readRow(UUID writer, long position) {
+    return storage
+        .readLog(writer, position)
+        .thenCompose(
+            rows ->
+                rows.isEmpty()
+                    ? storage
+                        .readLogBegin(writer)
+                        .<LogRow>thenApply(
+                            begin -> {
+                              PositionChecks.requireKept(writer, position, begin.position());
+                              throw rowLost(writer, position);
+                            })
+                    : completedFuture(rows.get(0)));
+  }
+
+  private static DamageException rowLost(UUID writer, long position) {
+    return new DamageException(
+        null,
+        "row %s of the log of writer %s is not in the table 'commit_log' any more; run 'holdfast verify' for the remedy, or begin with FeedOffset.streamsFirst, which needs no earlier rows, or later, with FeedOffset.since"
+            .formatted(position, writer));
+  }
+
+  private CompletionStage<List<LogRow>> readAlone(UUID writer, long from) {
+    return readPage(writer, from)
+        .thenCompose(
+            page ->
+                page.rows().isEmpty()
+                    ? storage
+                        .readLogBegin(writer)
+                        .thenApply(
+                            begin -> {
+                              PositionChecks.requireKept(writer, from, begin.position());
+                              return page;
+                            })
+                    : completedFuture(page))
+        .thenApply(
+            page -> {
+              if (update(writer, from, page)) {
+                listeners.wake();
+              }
+              followHints(writer);
+              return page.rows();
+            });
+  }
+
+  /**
+   * Like {@link #read}, but uses rows that other readers have just read. Fails if a row that is
+   * known to be there is not.
+   *
+   * @param since when the reader began
+   * @param lanes those with which it listens
+   */
+  public CompletionStage<List<LogRow>> readShared(
+      UUID writer, long from, boolean isThere, Moment since, Lanes lanes) {
+    boolean isKnownInPart = latest(writer, from).filter(rows -> !rows.isEmpty()).isPresent();
+    // A reader that begins later could not use the rows of a lone one.
+    CompletionStage<List<LogRow>> shared =
+        listeners.size() <= 1
+            ? read(writer, from, isThere)
+            : pages.read(writer, from, since, () -> read(writer, from, isThere));
+    return shared
+        .thenCompose(rows -> lanes.areIn(rows) ? completedFuture(rows) : readAlone(writer, from))
+        .thenCompose(
+            rows ->
+                rows.isEmpty() && isThere
+                    ? readRow(writer, from).thenApply(List::of)
+                    : completedFuture(rows))
+        // The rest of the row has not reached a quorum yet, and the reader asks again immediately.
+        .thenCompose(
+            rows ->
+                rows.isEmpty() && isKnownInPart
+                    ? clocks.pause(settings.pollInterval()).thenApply(passed -> rows)
+                    : completedFuture(rows));
+  }
+
+  /**
+   * A position below which all rows of a log were stored, although a read has missed one of them; 0
+   * if that has not happened.
+   */
+  public long storedTo(UUID writer) {
+    return storedTo.getOrDefault(writer, 0L);
+  }
+
+  /** Tells the readers if a row is missing, since they would wait for it for ever. */
+  private CompletionStage<LogPage> readPage(UUID writer, long from) {
+    return table
+        .read(writer, from, lanes())
+        .thenApply(
+            page -> {
+              if (page.storedTo() > Math.max(from + page.rows().size(), storedTo(writer))) {
+                storedTo.merge(writer, page.storedTo(), Math::max);
+                listeners.wake();
+              }
+              return page;
+            });
+  }
+
+  private CompletionStage<List<LogRow>> readOn(
+      UUID writer, long from, CompletableFuture<List<LogRow>> result) {
+    readPage(writer, from)
+        .whenComplete(
+            (page, failure) -> {
+              boolean isNews = false;
+              synchronized (this) {
+                CachedLogTail latest = tails.get(writer);
+                if (latest != null) {
+                  latest.reading = null;
+                  isNews = failure == null && latest.add(from, page);
+                }
+              }
+              if (isNews) {
+                // One reader alone may have asked for them. Later reads begin after these rows, so
+                // the other readers would not learn of them.
+                listeners.wake();
+              }
+              Stages.complete(result, failure == null ? page.rows() : null, failure);
+            });
+    return result;
+  }
+
+  /**
+   * Stores rows that one reader has read for itself, if they are later than the known ones. Returns
+   * whether the other readers must be told. After the last reader has gone, nothing is stored:
+   * nobody would follow the log from there on, or forget the rows.
+   */
+  private synchronized boolean update(UUID writer, long from, LogPage page) {
+    CachedLogTail latest = tails.get(writer);
+    long end = from + page.rows().size();
+    if (!polling || !writers.known().isLiving(writer) || (latest != null && latest.end() >= end)) {
+      return false;
+    }
+    CachedLogTail later = new CachedLogTail(from);
+    later.add(from, page);
+    if (latest != null) {
+      later.reading = latest.reading;
+      later.readFrom = latest.readFrom;
+    }
+    tails.put(writer, later);
+    return latest != null;
+  }
+
+  /** This actor system has stored a row. */
+  public void written(UUID writer, LogRow row) {
+    boolean isNews;
+    synchronized (this) {
+      CachedLogTail latest = tails.get(writer);
+      isNews = latest != null && latest.add(List.of(row));
+    }
+    if (isNews) {
+      listeners.wake();
+    }
+  }
+
+  /**
+   * A writer has sent a notification. Readers find a new writer through the list, and then read its
+   * log.
+   *
+   * @param end the position after the last row that can be read
+   */
+  public void hinted(UUID writer, long end) {
+    KnownWriters known = writers.known();
+    boolean isNew = known.numberOf(writer).isEmpty();
+    if (!isNew && !known.isLiving(writer)) {
+      return;
+    }
+    hintedEnds.put(writer, end);
+    if (!isNew) {
+      followHints(writer);
+    } else if (listeners.size() > 0) {
+      writers.readNew();
+    }
+  }
+
+  /**
+   * Reads the rows of a log up to the end that the last notification named. Does nothing while no
+   * reader waits for them, or if the next row is missing: readers then look for it themselves.
+   */
+  private void followHints(UUID writer) {
+    long hinted = hintedEnds.getOrDefault(writer, LogRow.FIRST_POSITION);
+    long end;
+    CompletionStage<List<LogRow>> earlier;
+    synchronized (this) {
+      CachedLogTail latest = tails.get(writer);
+      if (latest == null || latest.end() >= hinted || latest.end() < storedTo(writer)) {
+        return;
+      }
+      end = latest.end();
+      earlier = latest.reading;
+      if (earlier == null && latest.hasMore()) {
+        return;
+      }
+    }
+    if (earlier != null) {
+      // It may have begun before the row was stored.
+      earlier.whenComplete((rows, failure) -> followHints(writer));
+    } else {
+      read(writer, end, false);
+    }
+  }
+
+  /**
+   * Returns whether the last reader has gone. Nobody follows the logs then, so their rows are
+   * forgotten.
+   */
+  synchronized boolean stopIfUnused() {
+    polling = listeners.size() > 0;
+    if (!polling) {
+      pages.clear();
+      onUnused.run();
+      tails.clear();
+    }
+    return !polling;
+  }
+
+  /** Reads the first position of a log that has no row. */
+  CompletionStage<Long> readEnd(RegisteredWriter writer) {
+    long near = Math.max(writer.idleAt(), hintedEnds.getOrDefault(writer.id(), 0L));
+    return near == 0 ? storage.readLogEnd(writer.id()) : table.readEnd(writer.id(), near);
+  }
+
+  /**
+   * Whether a log must be read at the shorter interval: its writer lives, and has sent no
+   * notification for the latest known rows.
+   */
+  boolean mayGrowWithoutHint(RegisteredWriter writer) {
+    Long hinted = hintedEnds.get(writer.id());
+    boolean isHinted = hinted != null && endOf(writer).equals(OptionalLong.of(hinted));
+    return !isHinted && !isSilent(writer);
+  }
+
+  boolean isSilent(RegisteredWriter writer) {
+    return Duration.between(writer.lastHeartbeat(), clocks.wall().instant()).compareTo(SILENCE)
+        >= 0;
+  }
+
+  /**
+   * Forgets the known rows of a log if the next one is deleted. That happens when this node, or all
+   * of its readers, stood still for longer than rows are kept. Readers then read for themselves,
+   * and fail.
+   */
+  CompletionStage<Void> forgetDeleted(UUID writer) {
+    return storage
+        .readLogBegin(writer)
+        .thenAccept(
+            begin -> {
+              boolean isForgotten;
+              synchronized (this) {
+                CachedLogTail latest = tails.get(writer);
+                isForgotten =
+                    latest != null
+                        && latest.end() < begin.position()
+                        && tails.remove(writer, latest);
+              }
+              if (isForgotten) {
+                listeners.wake();
+              }
+            });
+  }
+
+  /** The position of the next row of a log; empty if no reader waits for it. */
+  synchronized OptionalLong endOf(RegisteredWriter writer) {
+    CachedLogTail latest = tails.get(writer.id());
+    return latest == null || latest.hasMore()
+        ? OptionalLong.empty()
+        : OptionalLong.of(latest.end());
+  }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.logs;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.common.FeedSettings;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for rows that no notification has announced, while a node has readers. One read of the list
+ * of writers tells which logs may have grown. A writer may die between a row and its report, so the
+ * other logs are read, too, but only one now and then. Polls follow each other, so they need no
+ * lock.
+ */
+final class LogPolls {
+  private static final Logger LOG = LoggerFactory.getLogger(LogPolls.class);
+
+  /** How often one of the logs is read that should not have grown. */
+  private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
+
+  /** How often to check whether rows were deleted that readers still wait for. */
+  private static final Duration DELETION_INTERVAL = Duration.ofMinutes(5);
+
+  /** A report that a log rests counts for this long. Living writers repeat it sooner. */
+  private static final Duration IDLE_REPORT_AGE = Duration.ofSeconds(30);
+
+  private enum Task {
+    FULL_POLL,
+    SAMPLE,
+    DELETIONS
+  }
+
+  private final LogCache logs;
+  private final FeedSettings settings;
+  private final Clocks clocks;
+  private final Map<Task, Moment> lastRuns = new EnumMap<>(Task.class);
+  private int samples;
+
+  LogPolls(LogCache logs, FeedSettings settings, Clocks clocks) {
+    this.logs = logs;
+    this.settings = settings;
+    this.clocks = clocks;
+  }
+
+  void pollLater() {
+    clocks.pause(settings.pollInterval()).thenRun(this::poll);
+  }
+
+  private void poll() {
+    if (logs.stopIfUnused()) {
+      return;
+    }
+    boolean isFull = isDue(Task.FULL_POLL, settings.hintedPollInterval());
+    if (!isFull
+        && logs.writers().living().stream()
+            .noneMatch(
+                writer -> logs.endOf(writer).isPresent() && logs.mayGrowWithoutHint(writer))) {
+      pollLater();
+      return;
+    }
+    logs.readWriters()
+        .exceptionally(failure -> logs.writers())
+        .thenCompose(listed -> readLogs(isFull))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                LOG.debug("Could not read the ends of the logs; it is tried again", failure);
+              }
+              pollLater();
+            });
+  }
+
+  private CompletionStage<Void> readLogs(boolean isFull) {
+    boolean checksDeletions = isFull && isDue(Task.DELETIONS, DELETION_INTERVAL);
+    List<CompletableFuture<?>> reads = new ArrayList<>();
+    List<RegisteredWriter> resting = new ArrayList<>();
+    for (RegisteredWriter writer : logs.writers().living()) {
+      if (isIdle(writer) || logs.isSilent(writer)) {
+        resting.add(writer);
+      } else if (isFull || logs.mayGrowWithoutHint(writer)) {
+        reads.add(read(writer, checksDeletions));
+      }
+    }
+    if (!resting.isEmpty() && isDue(Task.SAMPLE, SAMPLE_INTERVAL)) {
+      RegisteredWriter writer = resting.get(Math.floorMod(samples++, resting.size()));
+      reads.add(read(writer, !isIdle(writer)));
+    }
+    return Stages.all(reads);
+  }
+
+  private boolean isIdle(RegisteredWriter writer) {
+    return logs.endOf(writer).stream().anyMatch(writer::isIdleAt)
+        && writer.lastHeartbeat().plus(IDLE_REPORT_AGE).isAfter(clocks.wall().instant());
+  }
+
+  private CompletableFuture<Void> read(RegisteredWriter writer, boolean checksDeletion) {
+    OptionalLong end = logs.endOf(writer);
+    return end.isEmpty()
+        ? completedFuture(null)
+        : logs.read(writer.id(), end.getAsLong(), false)
+            .<Void>thenCompose(
+                rows -> checksDeletion ? logs.forgetDeleted(writer.id()) : completedFuture(null))
+            .toCompletableFuture();
+  }
+
+  private boolean isDue(Task task, Duration interval) {
+    boolean isDue =
+        clocks.remaining(interval, lastRuns.computeIfAbsent(task, first -> clocks.now())).isZero();
+    if (isDue) {
+      lastRuns.put(task, clocks.now());
+    }
+    return isDue;
+  }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.logs;
+
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.cassandra.log.LogPage;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+
+/** The reads of writer logs that only the feed makes. They are at quorum. Thread-safe. */
+public interface LogQueries {
+  /** Rows from a position on, with at least the entries of some lanes. */
+  CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes);
+
+  /**
+   * The first position that has no row.
+   *
+   * @param near where to begin the search
+   */
+  CompletionStage<Long> readEnd(UUID writer, long near);
+
+  CompletionStage<Boolean> contains(UUID writer, long position);
+
+  static LogQueries of(CassandraStorage storage) {
+    return new LogQueries() {
+      @Override
+      public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
+        return storage.with(tables -> tables.commitLog().read(writer, from, lanes));
+      }
+
+      @Override
+      public CompletionStage<Long> readEnd(UUID writer, long near) {
+        return storage.with(tables -> tables.commitLog().readEnd(writer, near));
+      }
+
+      @Override
+      public CompletionStage<Boolean> contains(UUID writer, long position) {
+        return storage.with(tables -> tables.commitLog().contains(writer, position));
+      }
+    };
+  }
+}

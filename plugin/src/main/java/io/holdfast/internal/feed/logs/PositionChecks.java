@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.logs;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.ExpiredOffsetException;
+import io.holdfast.feed.ForeignOffsetException;
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.writerlog.EarlierWriters;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogStorage;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+
+/** Checks whether readers can begin at given positions. Thread-safe. */
+final class PositionChecks {
+  /** How many ended logs, of which a reader has read nothing, are checked before it begins. */
+  private static final int CHECKED_UNREAD_LOGS = 10;
+
+  private final LogCache logs;
+  private final LogStorage storage;
+  private final LogQueries table;
+
+  PositionChecks(LogCache logs, LogStorage storage, LogQueries table) {
+    this.table = table;
+    this.logs = logs;
+    this.storage = storage;
+  }
+
+  /**
+   * Checks that a reader of this feed can have come to these positions. A reader that begins beyond
+   * the end of a log would miss rows, and would hide new rows from the other readers.
+   *
+   * @return the writers; fails with a {@link ForeignOffsetException}
+   */
+  CompletionStage<KnownWriters> requireReachable(LogPositions positions) {
+    long named = positions.nextWriter() - 1;
+    KnownWriters writers = logs.writers();
+    return (writers.last() > 0 && named <= writers.last()
+            ? completedFuture(writers)
+            : logs.readWriters())
+        .thenCompose(
+            known -> {
+              if (named > known.last()) {
+                throw new ForeignOffsetException(
+                    FeedPosition.of(positions),
+                    String.format(
+                        Locale.ROOT,
+                        "names %,d writers, but this feed has had only %,d",
+                        named,
+                        known.last()));
+              }
+              return withNeeded(known, positions)
+                  .thenCompose(all -> requireRows(known, positions))
+                  .thenApply(checked -> known);
+            });
+  }
+
+  /** A reader of all durable states looks for uncertain writes in every log. */
+  private CompletionStage<KnownWriters> withNeeded(KnownWriters known, LogPositions positions) {
+    EarlierWriters earlier = new EarlierWriters(storage, known);
+    return positions.streams() == null
+        ? earlier.read(
+            LongStream.concat(
+                positions.unfinished(known.last()),
+                positions.awaited().stream().mapToLong(EntryPlace::writer)))
+        : earlier.readAll();
+  }
+
+  private CompletionStage<Void> requireRows(KnownWriters known, LogPositions positions) {
+    CompletionStage<Void> checked = completedFuture(null);
+    for (Map.Entry<Long, Long> log : positions.positions().entrySet()) {
+      long last = log.getValue() - 1;
+      UUID writer = known.get(log.getKey()).id();
+      CompletionStage<Boolean> isThere =
+          logs.latest(writer, last + 1).isPresent()
+              ? completedFuture(true)
+              : table.contains(writer, last);
+      checked =
+          checked
+              .thenCombine(isThere, (before, found) -> found)
+              .thenCompose(
+                  found ->
+                      found
+                          ? completedFuture(null)
+                          : explainMissing(positions, log.getKey(), writer, last));
+    }
+    return checked;
+  }
+
+  /** The row before a position may be deleted, but not the row at that position. */
+  private CompletionStage<Void> explainMissing(
+      LogPositions positions, long number, UUID writer, long last) {
+    long next = last + 1;
+    return storage
+        .readLogBegin(writer)
+        .thenCompose(
+            begin -> {
+              if (next > begin.position()) {
+                throw new ForeignOffsetException(
+                    FeedPosition.of(positions),
+                    String.format(
+                        Locale.ROOT,
+                        "goes on after row %,d of writer %d, but this feed has no such row",
+                        last,
+                        number));
+              }
+              // A row before the beginning is kept while a subscription needs it.
+              return next == begin.position()
+                  ? completedFuture(null)
+                  : table
+                      .contains(writer, next)
+                      .thenAccept(
+                          found -> requireKept(writer, next, found ? next : begin.position()));
+            });
+  }
+
+  /**
+   * Checks that a new reader can begin at these positions: no log that it needs must begin later.
+   * Of the ended logs that it would read from their first rows on, only some are checked: the
+   * oldest, which are the first to lose rows. If a later one has lost some, the reader itself fails
+   * when it gets there.
+   *
+   * @return fails with an {@link ExpiredOffsetException}
+   */
+  CompletionStage<Void> requireKept(LogPositions positions) {
+    return logs.readWriters()
+        .thenCompose(known -> withNeeded(known, positions))
+        .thenCompose(
+            known -> {
+              CompletionStage<Void> checked = completedFuture(null);
+              int unread = 0;
+              for (long number : positions.unfinished(known.last()).toArray()) {
+                RegisteredWriter writer = known.get(number);
+                long needed = positions.firstNeeded(number);
+                boolean isFirst = needed == LogRow.FIRST_POSITION && writer.end().isPresent();
+                if (!(isFirst && unread++ >= CHECKED_UNREAD_LOGS)) {
+                  checked =
+                      checked
+                          .thenCompose(kept -> storage.readLogBegin(writer.id()))
+                          .thenAccept(begin -> requireKept(writer.id(), needed, begin.position()));
+                }
+              }
+              return checked;
+            });
+  }
+
+  /**
+   * Checks that the row at a position is not deleted.
+   *
+   * @param begin where the log begins
+   * @throws ExpiredOffsetException if the log begins later
+   */
+  static void requireKept(UUID writer, long position, long begin) {
+    if (position < begin) {
+      throw new ExpiredOffsetException(
+          String.format(
+              Locale.ROOT, "row %,d of the log of writer %s is deleted", position, writer));
+    }
+  }
+}

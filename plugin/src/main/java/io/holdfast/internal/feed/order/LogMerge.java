@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.order;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.internal.feed.logs.FeedRange;
+import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.MergedLogs;
+import io.holdfast.internal.writerlog.MergedLogs.Taken;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * The logs that one reader has begun and not finished, with the rows that it has read of them.
+ * LogCache that have ended are begun a few at a time: the oldest first, and those that other logs
+ * wait for. A log costs nothing until it is begun. Not thread-safe.
+ */
+public final class LogMerge {
+  /** A log is read further when at most this many of its rows are left. */
+  private static final int ROWS_AHEAD = 30;
+
+  /** The most ended logs that are read at a time. More are begun when half of them are finished. */
+  private static final int MAX_ENDED_LOGS = 64;
+
+  private final KnownWriters writers;
+  private final FeedRange range;
+  private final ReadingPositions positions;
+  private final MergedLogs merged;
+
+  /** The numbers of the writers. */
+  private final Map<UUID, Long> open = new HashMap<>();
+
+  /** All ended logs of writers below this number have been begun. */
+  private long nextEnded = RegisteredWriter.FIRST_NUMBER;
+
+  public LogMerge(KnownWriters writers, FeedRange range, ReadingPositions positions) {
+    this.writers = writers;
+    this.range = range;
+    this.positions = positions;
+    this.merged =
+        new MergedLogs(id -> positions.isFinished(writers.numberOf(id).orElse(Long.MAX_VALUE)));
+    positions.begun().forEach(this::begin);
+    beginLiving(RegisteredWriter.FIRST_NUMBER);
+    UsedPart part = positions.usedPart();
+    if (part != null) {
+      beginIfUnread(part.writer());
+    }
+  }
+
+  public KnownWriters writers() {
+    return writers;
+  }
+
+  public Set<UUID> ids() {
+    return open.keySet();
+  }
+
+  public long numberOf(UUID id) {
+    return requireNonNull(open.get(id), "the log is not open");
+  }
+
+  /**
+   * Finishes and begins logs.
+   *
+   * @param unknown gets the writers that rows wait for, and that are not in the list
+   */
+  public void update(Consumer<UUID> unknown) {
+    long last = Math.min(writers.last(), range.lastWriter());
+    long first = positions.nextWriter();
+    if (last >= first) {
+      positions.addWriters(last);
+      beginLiving(first);
+    }
+    List.copyOf(open.keySet()).forEach(this::finishIfAtEnd);
+    beginEnded();
+    for (UUID id : merged.awaited()) {
+      writers.numberOf(id).ifPresentOrElse(this::beginIfUnread, () -> unknown.accept(id));
+    }
+  }
+
+  private void beginLiving(long first) {
+    writers.living(first, positions.nextWriter()).forEach(writer -> beginIfUnread(writer.number()));
+  }
+
+  private void beginIfUnread(long number) {
+    if (positions.unread().contains(number)) {
+      begin(number);
+    }
+  }
+
+  private void beginEnded() {
+    long reading =
+        open.keySet().stream().filter(id -> endOf(id).isPresent() && !merged.isAtEnd(id)).count();
+    if (reading > MAX_ENDED_LOGS / 2) {
+      return;
+    }
+    for (OptionalLong next = nextUnread();
+        next.isPresent() && reading < MAX_ENDED_LOGS;
+        next = nextUnread()) {
+      nextEnded = next.getAsLong() + 1;
+      if (begin(next.getAsLong())) {
+        reading++;
+      }
+    }
+  }
+
+  private OptionalLong nextUnread() {
+    return positions.unread().ceiling(nextEnded);
+  }
+
+  /** Returns false if the log is open already or has nothing to read. */
+  private boolean begin(long number) {
+    UUID id = writers.get(number).id();
+    if (open.putIfAbsent(id, number) != null) {
+      return false;
+    }
+    merged.add(id, positions.of(number));
+    range.endOf(id).ifPresent(end -> merged.endAt(id, end));
+    finishIfAtEnd(id);
+    return open.containsKey(id);
+  }
+
+  private void finishIfAtEnd(UUID id) {
+    long number = numberOf(id);
+    if (positions.of(number) >= endOf(id).orElse(Long.MAX_VALUE)) {
+      merged.finish(id);
+      open.remove(id);
+      positions.finish(number);
+    }
+  }
+
+  /**
+   * A closed log may have rows after its end, and readers take them until they learn of the end. A
+   * row that is used in part is always completed.
+   */
+  private OptionalLong endOf(UUID id) {
+    long number = numberOf(id);
+    OptionalLong end = writers.get(number).end();
+    UsedPart used = positions.usedPart();
+    return end.isPresent() && used != null && used.writer() == number
+        ? OptionalLong.of(Math.max(end.getAsLong(), positions.of(number) + 1))
+        : end;
+  }
+
+  /** Whether all rows of the range have been taken. */
+  public boolean isAtEnd() {
+    return range.end().isPresent()
+        && nextUnread().isEmpty()
+        && open.keySet().stream().allMatch(merged::isAtEnd);
+  }
+
+  /** Whether the reader knows of a row that it has not taken. */
+  public boolean isBehind() {
+    return positions.usedPart() != null
+        || open.keySet().stream()
+            .anyMatch(
+                id ->
+                    !merged.isAtEnd(id) && (merged.ahead(id) > 0 || nextToRead(id) < storedTo(id)));
+  }
+
+  /** The logs whose next row has not been found, although a row of another log waits for it. */
+  public List<UUID> lacking() {
+    return merged.awaited().stream()
+        .filter(id -> open.containsKey(id) && merged.ahead(id) == 0 && !merged.isAtEnd(id))
+        .toList();
+  }
+
+  /** Whether a log has ended, and all of its rows have been read. */
+  public boolean isReadWhole(UUID id) {
+    return nextToRead(id) >= endOf(id).orElse(Long.MAX_VALUE);
+  }
+
+  public boolean needsRows(UUID id) {
+    return merged.ahead(id) <= ROWS_AHEAD && !merged.isAtEnd(id) && !isReadWhole(id);
+  }
+
+  public long nextToRead(UUID id) {
+    return merged.nextToRead(id);
+  }
+
+  /** A position below which the log is known to have all rows. */
+  public long storedTo(UUID id) {
+    return Math.max(range.endOf(id).orElse(0L), endOf(id).orElse(0L));
+  }
+
+  /** Adds rows from {@link #nextToRead} on. */
+  public void add(UUID id, List<LogRow> rows) {
+    if (open.containsKey(id)) {
+      merged.read(id, rows);
+    }
+  }
+
+  /**
+   * The next row, if one may be taken. A row of which a part has been used comes before all others.
+   *
+   * @param reading the logs with a read in flight, which may turn out to have the oldest row
+   */
+  public Optional<Taken> take(Set<UUID> reading) {
+    UsedPart used = positions.usedPart();
+    if (used != null) {
+      UUID id = writers.get(used.writer()).id();
+      return open.containsKey(id) ? merged.take(id) : Optional.empty();
+    }
+    return reading.stream().anyMatch(id -> open.containsKey(id) && merged.ahead(id) == 0)
+        ? Optional.empty()
+        : merged.take();
+  }
+
+  /** The next row of a log, if it could be taken but is not final. */
+  public Optional<LogRow> undecided(UUID id) {
+    UsedPart used = positions.usedPart();
+    return open.containsKey(id) && (used == null || used.writer() == numberOf(id))
+        ? merged.undecided(id)
+        : Optional.empty();
+  }
+
+  /** Takes the {@link #undecided} row. */
+  public Taken decide(UUID id, Set<Integer> voided) {
+    return merged.decide(id, voided);
+  }
+
+  /** Moves the positions behind a row that was taken. */
+  public void pass(Taken taken) {
+    positions.use(numberOf(taken.writer()), taken.row().position());
+    finishIfAtEnd(taken.writer());
+  }
+}

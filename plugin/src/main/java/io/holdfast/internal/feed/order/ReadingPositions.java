@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.order;
+
+import static io.holdfast.internal.Invariant.WHOLE_FEED;
+
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.offset.NumberRanges;
+import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.writerlog.LogRow;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** How far one reader has read all logs, row by row. Not thread-safe. */
+public final class ReadingPositions {
+  private long nextWriter;
+  private NumberRanges unread;
+  private final SortedMap<Long, Long> positions;
+  private @Nullable UsedPart usedPart;
+  private List<EntryPlace> awaited;
+
+  /** These positions as they are now; {@code null} after a change, until somebody asks. */
+  private @Nullable LogPositions current;
+
+  public ReadingPositions(LogPositions begin) {
+    this.nextWriter = begin.nextWriter();
+    this.unread = begin.unread();
+    this.positions = new TreeMap<>(begin.positions());
+    this.usedPart = begin.usedPart();
+    this.awaited = begin.awaited();
+  }
+
+  /** The positions between two rows. */
+  public LogPositions current() {
+    LogPositions now = current;
+    if (now == null) {
+      now = new LogPositions(nextWriter, unread, new TreeMap<>(positions), null, null, awaited);
+      current = now;
+    }
+    return now;
+  }
+
+  /** See {@link LogPositions#nextWriter}. */
+  long nextWriter() {
+    return nextWriter;
+  }
+
+  /** See {@link LogPositions#unread}. */
+  NumberRanges unread() {
+    return unread;
+  }
+
+  /** The part of the next row that was used before this run, if it is not taken yet. */
+  public @Nullable UsedPart usedPart() {
+    return usedPart;
+  }
+
+  /** The writers of the logs of which some rows have been used, but not all. */
+  List<Long> begun() {
+    return List.copyOf(positions.keySet());
+  }
+
+  /** The next row to use of a log that is not finished. */
+  long of(long writer) {
+    return positions.getOrDefault(writer, LogRow.FIRST_POSITION);
+  }
+
+  boolean isFinished(long writer) {
+    return writer < nextWriter && !unread.contains(writer) && !positions.containsKey(writer);
+  }
+
+  /** Adds the logs of new writers, up to this one. */
+  void addWriters(long last) {
+    unread = unread.with(nextWriter, last);
+    nextWriter = last + 1;
+    current = null;
+  }
+
+  /** Moves on behind a row. */
+  void use(long writer, long position) {
+    assert position == of(writer) && !isFinished(writer)
+        : WHOLE_FEED.violated("an offset moves row by row", current());
+    usedPart = null;
+    unread = unread.without(writer);
+    positions.put(writer, position + 1);
+    current = null;
+  }
+
+  /** Replaces the {@linkplain LogPositions#awaited awaited} entries. */
+  public void await(Collection<EntryPlace> entries) {
+    awaited = List.copyOf(entries);
+    current = null;
+  }
+
+  void finish(long writer) {
+    unread = unread.without(writer);
+    positions.remove(writer);
+    current = null;
+  }
+}

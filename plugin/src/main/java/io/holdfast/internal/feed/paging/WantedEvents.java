@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.paging;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.datastax.oss.driver.api.core.session.Request;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.cassandra.events.EventPages;
+import io.holdfast.internal.cassandra.events.EventRanges.Found;
+import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.cassandra.memory.PageCursor;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Reservation;
+import io.holdfast.internal.cassandra.table.PageSize;
+import io.holdfast.internal.feed.fetch.CopyReads;
+import io.holdfast.internal.feed.fetch.EntryReads;
+import io.holdfast.internal.feed.fetch.WantedBatch;
+import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.WantedRow;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
+
+/**
+ * The events that one reader has taken from the logs, as pages. They come from copies, or else from
+ * their streams. Rows may be added while a page is read.
+ */
+public final class WantedEvents implements PageCursor<FeedRow> {
+  /**
+   * The lessons of the previous page.
+   *
+   * @param eventBytes the average size of an event
+   * @param maxEvents falls after a page was cut. Streams are read in parallel, but used in the
+   *     order of the logs, so everything behind a cut is read again
+   */
+  private record Estimate(long eventBytes, long maxEvents, int largestRow) {
+    static final Estimate FIRST = new Estimate(64 << 10, Long.MAX_VALUE, 0);
+
+    Estimate after(List<WantedBatch> window, Window.Page page, Found found) {
+      long read = events(window) - events(page.rest());
+      return new Estimate(
+          1 + (page.events().isEmpty() ? eventBytes / 2 : page.bytes() / page.events().size()),
+          page.rest().isEmpty() ? Math.max(maxEvents, 2 * read) : 2 * read,
+          Math.max(found.largestRow(), largestRow / 2));
+    }
+  }
+
+  private final CopyReads copies;
+  private final EntryReads streams;
+  private final FeedFilter filter;
+  private final Moment began;
+
+  @GuardedBy("this")
+  private final Deque<WantedBatch> unread = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private long size;
+
+  private volatile Estimate estimate = Estimate.FIRST;
+  private volatile LongConsumer onDeleted = events -> {};
+
+  public WantedEvents(CopyReads copies, EntryReads streams, FeedFilter filter, Moment began) {
+    this.copies = copies;
+    this.streams = streams;
+    this.filter = filter;
+    this.began = began;
+  }
+
+  /** Tells the listener how many deleted events each page has passed. */
+  void onDeleted(LongConsumer listener) {
+    onDeleted = listener;
+  }
+
+  synchronized void add(WantedRow row) {
+    double share = (double) copies.copiesOf(row) / row.parts().size();
+    for (EntryPart part : row.parts()) {
+      unread.add(new WantedBatch(row, part, part.entry().copy() == null ? 0 : share));
+      size += unread.getLast().size();
+    }
+  }
+
+  /** The {@linkplain WantedBatch#size size} of the batches that wait for their page. */
+  synchronized long size() {
+    return size;
+  }
+
+  @Override
+  public synchronized boolean hasNext() {
+    return !unread.isEmpty();
+  }
+
+  @Override
+  public synchronized Request<FeedRow> next() {
+    long maxEvents = Math.min(estimate.maxEvents(), PageSize.BYTES / estimate.eventBytes());
+    long maxCopies = copies.copiesAtOnce();
+    List<WantedBatch> window = new ArrayList<>();
+    long events = 0;
+    double copied = 0;
+    for (WantedBatch batch : unread) {
+      events += batch.part().events();
+      if (!window.isEmpty() && (events > maxEvents || copied + batch.copies() > maxCopies)) {
+        break;
+      }
+      copied += batch.copies();
+      window.add(batch);
+    }
+    String operation = EventPages.operation(window.get(0).part().entry().persistenceId());
+    if (copied > 0) {
+      return new Request<>(
+          operation,
+          copies.need((long) copied, window.size()),
+          room -> withCopies(take(window), room));
+    }
+    Window ranges = new Window(window, List.of());
+    return new Request<>(
+        operation,
+        streams.need(ranges.ranges(), estimate.largestRow()),
+        room -> read(take(window), ranges, room, 0));
+  }
+
+  private CompletionStage<List<FeedRow>> withCopies(List<WantedBatch> batches, Reservation room) {
+    return copies
+        .read(batches, Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max()), began)
+        .thenCompose(
+            copied -> {
+              Window window = new Window(batches, copied.batches());
+              long held = PageSize.held(copied.events(), copied.bytes());
+              Need rest = streams.need(window.ranges(), estimate.largestRow());
+              return room.resize(new Need(held + rest.least(), held + rest.most()))
+                  ? read(batches, window, room, held)
+                  : completedFuture(drop(batches, room));
+            });
+  }
+
+  /** Reads the window's ranges into the room that its copies leave. */
+  private CompletionStage<List<FeedRow>> read(
+      List<WantedBatch> batches, Window window, Reservation room, long heldByCopies) {
+    return streams
+        .read(window.ranges(), room.bytes() - heldByCopies, began)
+        .thenApply(
+            found -> {
+              Window.Page page = window.page(found.parts(), filter);
+              estimate = estimate.after(batches, page, found);
+
+              if (!room.resize(heldByCopies + found.heldBytes())) {
+                return drop(batches, room);
+              }
+              putBack(page.rest());
+              onDeleted.accept(page.deleted());
+              return page.events();
+            });
+  }
+
+  /** Gives up a page that does not fit. Reads of streams can be cut to any room. */
+  private List<FeedRow> drop(List<WantedBatch> batches, Reservation room) {
+    putBack(batches.stream().map(batch -> batch.inStreamFrom(0)).toList());
+    room.resize(0);
+    return List.of();
+  }
+
+  private synchronized List<WantedBatch> take(List<WantedBatch> first) {
+    for (int i = 0; i < first.size(); i++) {
+      size -= unread.remove().size();
+    }
+    return first;
+  }
+
+  private synchronized void putBack(List<WantedBatch> batches) {
+    for (int i = batches.size() - 1; i >= 0; i--) {
+      unread.addFirst(batches.get(i));
+      size += batches.get(i).size();
+    }
+  }
+
+  private static long events(List<WantedBatch> batches) {
+    return batches.stream().mapToLong(batch -> batch.part().events()).sum();
+  }
+}

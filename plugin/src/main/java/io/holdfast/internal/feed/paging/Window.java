@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.paging;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.cassandra.events.EventRanges.Part;
+import io.holdfast.internal.cassandra.events.EventRanges.StreamRange;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.feed.fetch.WantedBatch;
+import io.holdfast.internal.feed.selection.EntryPart;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The batches of one page of the feed. Those without a copy become ranges of their streams, and
+ * consecutive ones share a range.
+ */
+final class Window {
+  /**
+   * The events up to the first one that was not read.
+   *
+   * @param events without those that the filter excludes
+   * @param bytes their size
+   * @param rest the batches from there on
+   * @param deleted the number of deleted events that were passed
+   */
+  record Page(List<FeedRow> events, long bytes, List<WantedBatch> rest, long deleted) {}
+
+  private static final Part UNREAD = new Part(List.of(), 0, 0);
+
+  private final List<WantedBatch> batches;
+  private final List<@Nullable List<EventRow>> copies;
+  private final List<StreamRange> ranges = new ArrayList<>();
+
+  /** For each batch without a copy, the index of its range. */
+  private final int[] rangeOf;
+
+  /**
+   * @param copies see {@code CopyReads.Copied#batches}; empty if there are none
+   */
+  Window(List<WantedBatch> batches, List<@Nullable List<EventRow>> copies) {
+    this.batches = batches;
+    this.copies = copies;
+    this.rangeOf = new int[batches.size()];
+    Map<String, Integer> lastRanges = new HashMap<>();
+    for (int i = 0; i < batches.size(); i++) {
+      if (copyOf(i) == null) {
+        rangeOf[i] = add(batches.get(i).part(), lastRanges);
+      }
+    }
+  }
+
+  private @Nullable List<EventRow> copyOf(int batch) {
+    return copies.isEmpty() ? null : copies.get(batch);
+  }
+
+  private int add(EntryPart part, Map<String, Integer> lastRanges) {
+    String id = part.entry().persistenceId();
+    long to = part.entry().lastSequenceNr();
+    Integer last = lastRanges.get(id);
+    if (last != null && ranges.get(last).to() + 1 == part.fromSequenceNr()) {
+      ranges.set(last, new StreamRange(id, ranges.get(last).from(), to));
+      return last;
+    }
+    lastRanges.put(id, ranges.size());
+    ranges.add(new StreamRange(id, part.fromSequenceNr(), to));
+    return ranges.size() - 1;
+  }
+
+  List<StreamRange> ranges() {
+    return ranges;
+  }
+
+  /** Puts the copies and the parts of the first ranges in the order of the batches. */
+  Page page(List<Part> read, FeedFilter filter) {
+    List<FeedRow> events = new ArrayList<>();
+    long bytes = 0;
+    long deleted = 0;
+    int[] usedRows = new int[ranges.size()];
+    for (int i = 0; i < batches.size(); i++) {
+      WantedBatch batch = batches.get(i);
+      long last = batch.part().entry().lastSequenceNr();
+      List<EventRow> copy = copyOf(i);
+      Part source =
+          copy != null
+              ? new Part(copy, last, 0)
+              : rangeOf[i] < read.size() ? read.get(rangeOf[i]) : UNREAD;
+      int next = copy == null ? usedRows[rangeOf[i]] : 0;
+      for (; next < source.rows().size() && source.rows().get(next).sequenceNr() <= last; next++) {
+        EventRow event = source.rows().get(next);
+        if (event.sequenceNr() >= batch.part().fromSequenceNr()
+            && filter.includes(event.persistenceId(), event.type(), event.tags())) {
+          events.add(new FeedRow(event, batch.row().offsetAfter(batch.part(), event.sequenceNr())));
+          bytes += event.sizeInBytes();
+        }
+      }
+      deleted +=
+          Math.max(0, Math.min(last, source.deletedTo()) - batch.part().fromSequenceNr() + 1);
+      if (source.readTo() < last) {
+        List<WantedBatch> rest = new ArrayList<>(batches.subList(i, batches.size()));
+        rest.set(0, batch.inStreamFrom(source.readTo() + 1));
+        return new Page(events, bytes, rest, deleted);
+      } else if (copy == null) {
+        usedRows[rangeOf[i]] = next;
+      }
+    }
+    return new Page(events, bytes, List.of(), deleted);
+  }
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.selection;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.ForeignOffsetException;
+import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.order.ReadingPositions;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.MergedLogs.Taken;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The early entries that one reader has passed without their events. A reader that cannot write
+ * cannot revoke such an entry, but must still get the acknowledged events beside and behind it.
+ *
+ * <p>Its offsets name these entries, so no event is lost that arrives later. Such an event is
+ * delivered when its stream shows it, and at the latest before the stream's next one. Not
+ * thread-safe.
+ */
+public final class AwaitedEntries {
+  /** An entry, with its row. */
+  public record Awaited(EntryPlace place, UUID writer, LogRow row) {
+    public LogEntry entry() {
+      return row.entries().get(place.index());
+    }
+  }
+
+  private record Known(Awaited awaited, Verdict verdict) {}
+
+  private final ReadingPositions positions;
+  private final Map<EntryPlace, Known> entries = new LinkedHashMap<>();
+
+  public AwaitedEntries(ReadingPositions positions) {
+    this.positions = positions;
+  }
+
+  /** Reads the rows of the entries that an offset names. */
+  public static CompletionStage<List<Awaited>> read(
+      LogPositions offset, KnownWriters writers, LogCache logs) {
+    Map<List<Long>, CompletionStage<LogRow>> rows = new HashMap<>();
+    List<Awaited> found = new ArrayList<>();
+    CompletionStage<?> all = completedFuture(null);
+    for (EntryPlace place : offset.awaited()) {
+      UUID writer = writers.get(place.writer()).id();
+      CompletionStage<LogRow> read =
+          rows.computeIfAbsent(
+              List.of(place.writer(), place.position()),
+              key -> logs.readRow(writer, place.position()));
+      all =
+          all.thenCombine(
+              read,
+              (before, row) -> {
+                if (place.index() >= row.entries().size()) {
+                  throw new ForeignOffsetException(
+                      FeedPosition.of(offset),
+                      "awaits entry %s in row %s of writer %s, but this feed has no such entry"
+                          .formatted(place.index(), place.position(), place.writer()));
+                }
+                return found.add(new Awaited(place, writer, row));
+              });
+    }
+    return all.thenApply(done -> found);
+  }
+
+  boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
+  public boolean contains(EntryPlace place) {
+    return entries.containsKey(place);
+  }
+
+  public void addAll(List<Awaited> more, Verdict verdict) {
+    more.forEach(one -> entries.put(one.place(), new Known(one, verdict)));
+    positions.await(entries.keySet());
+  }
+
+  void remove(Awaited one) {
+    entries.remove(one.place());
+    positions.await(entries.keySet());
+  }
+
+  /** Notes a new verdict, unless the entry is awaited no more. */
+  public void update(Awaited one, Verdict verdict) {
+    if (verdict == Verdict.VOID) {
+      remove(one);
+    } else {
+      entries.replace(one.place(), new Known(one, verdict));
+    }
+  }
+
+  /** The entries whose last verdict matches. */
+  public List<Awaited> with(Predicate<Verdict> verdict) {
+    return entries.isEmpty()
+        ? List.of()
+        : entries.values().stream()
+            .filter(one -> verdict.test(one.verdict()))
+            .map(Known::awaited)
+            .toList();
+  }
+
+  /**
+   * Removes the entries whose sequence numbers a row logs again, and returns those whose events
+   * must be delivered before the row, because it continues their streams.
+   */
+  List<Awaited> overtakenBy(Taken taken) {
+    List<Awaited> due = new ArrayList<>();
+    for (Awaited one : with(any -> true)) {
+      if (one.writer().equals(taken.writer()) && one.place().position() == taken.row().position()) {
+        continue;
+      }
+      long number = one.entry().lastSequenceNr();
+      Predicate<LogEntry> reaches =
+          other ->
+              other.lastSequenceNr() >= number
+                  && other.persistenceId().equals(one.entry().persistenceId());
+      if (taken.entries().values().stream()
+          .filter(reaches)
+          .anyMatch(other -> other.firstSequenceNr() <= number)) {
+        remove(one);
+      } else if (Stream.concat(taken.row().entries().stream(), taken.row().adopted().stream())
+          .filter(reaches)
+          .anyMatch(other -> other.firstSequenceNr() > number)) {
+        due.add(one);
+      }
+    }
+    return due;
+  }
+}

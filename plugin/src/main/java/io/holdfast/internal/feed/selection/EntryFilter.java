@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.selection;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.writerlog.LogEntry;
+
+/** Decides which entries of the logs a reader wants. */
+public interface EntryFilter {
+  /**
+   * Whether the reader wants an entry. Called once for each entry, in the reader's order.
+   *
+   * @param from the entry's first sequence number, or a later one if the reader has used what is
+   *     before it
+   */
+  boolean wants(LogEntry entry, long from);
+
+  /** Whether the reader may want an entry. Changes nothing. */
+  boolean selects(LogEntry entry);
+
+  /** The slices of all entries that it may want. */
+  FeedFilter.SliceRange slices();
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.selection;
+
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.order.LogMerge;
+import io.holdfast.internal.feed.order.ReadingPositions;
+import io.holdfast.internal.feed.selection.AwaitedEntries.Awaited;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.metrics.Quantity;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.MergedLogs.Taken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Selects the entries that one reader wants of a row, and gives them their offsets. Not
+ * thread-safe.
+ */
+public record RowSelection(
+    String storeId,
+    EntryFilter filter,
+    ReadingPositions positions,
+    AwaitedEntries awaited,
+    Clocks clocks,
+    Measurements measurements) {
+  /**
+   * Moves on behind a row.
+   *
+   * @param missing the row's entries that are to be awaited
+   * @param wanted gets the events to deliver
+   */
+  public void pass(Taken taken, List<Awaited> missing, LogMerge logs, List<WantedRow> wanted) {
+    if (!awaited.isEmpty() || !missing.isEmpty()) {
+      deliver(awaited.overtakenBy(taken), wanted);
+      awaited.addAll(missing, Verdict.UNREVOKED);
+    }
+    select(taken, logs).ifPresent(wanted::add);
+  }
+
+  /** Moves on behind awaited entries whose events have arrived. */
+  public void deliver(List<Awaited> arrived, List<WantedRow> wanted) {
+    for (Awaited one : arrived) {
+      LogPositions before = positions.current();
+      awaited.remove(one);
+      LogEntry entry = one.entry();
+      if (filter.wants(entry, entry.firstSequenceNr())) {
+        FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before);
+        wanted.add(
+            new WantedRow(
+                (part, sequenceNr) -> after,
+                after,
+                List.of(new EntryPart(entry, 0, entry.firstSequenceNr()))));
+      }
+    }
+  }
+
+  /** Whether the reader needs to know the outcome of an entry of the next row. */
+  public boolean needs(long writer, LogRow row, int index) {
+    UsedPart used = positions.usedPart();
+    return filter.selects(row.entries().get(index))
+        && (used == null || index >= used.entry())
+        && !isAwaited(writer, row, index);
+  }
+
+  private boolean isAwaited(long writer, LogRow row, int index) {
+    return !awaited.isEmpty() && awaited.contains(new EntryPlace(writer, row.position(), index));
+  }
+
+  /** Empty if the reader wants nothing of the row. */
+  private Optional<WantedRow> select(Taken taken, LogMerge logs) {
+    measurements.add(Quantity.FEED_ROWS, 1);
+    long writer = logs.numberOf(taken.writer());
+    List<EntryPart> wanted = wanted(taken, writer);
+    if (wanted.isEmpty()) {
+      logs.pass(taken);
+      return Optional.empty();
+    }
+    if (measurements.isBound()) {
+      measurements.add(
+          Quantity.FEED_DELAY,
+          Math.max(0, clocks.wall().millis() - taken.row().loggedAt().toEpochMilli()));
+    }
+    LogPositions before = positions.current();
+    logs.pass(taken);
+    EntryPart last = wanted.get(wanted.size() - 1);
+    UsedPart lastEvent = new UsedPart(writer, last.index(), last.entry().lastSequenceNr());
+    return Optional.of(
+        new WantedRow(
+            (part, sequenceNr) ->
+                FeedPosition.of(before.at(new UsedPart(writer, part.index(), sequenceNr)))
+                    .in(storeId),
+            FeedPosition.afterRow(storeId, positions.current(), before.at(lastEvent)),
+            wanted,
+            copies(taken, wanted)));
+  }
+
+  private List<EntryPart> wanted(Taken taken, long writer) {
+    UsedPart used = positions.usedPart();
+    List<EntryPart> wanted = new ArrayList<>();
+    taken.forEach(
+        (entry, index) -> {
+          long from = entry.firstSequenceNr();
+          if (used != null && index <= used.entry()) {
+            from = index < used.entry() ? Long.MAX_VALUE : used.sequenceNr() + 1;
+          }
+          if (!isAwaited(writer, taken.row(), index) && filter.wants(entry, from)) {
+            wanted.add(new EntryPart(entry, index, from));
+          }
+        });
+    return wanted;
+  }
+
+  private static int copies(Taken taken, List<EntryPart> wanted) {
+    int copies = 0;
+    if (wanted.stream().anyMatch(part -> part.entry().copy() != null)) {
+      for (LogEntry entry : taken.row().entries()) {
+        copies += entry.copy() == null ? 0 : 1;
+      }
+    }
+    return copies;
+  }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.selection;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.metrics.Quantity;
+import io.holdfast.internal.writerlog.LogEntry;
+import java.util.Map;
+
+/**
+ * The highest sequence numbers that one reader has seen in its most recent streams. With them it
+ * skips events that a claim has logged again. Events of streams that it has forgotten may be
+ * delivered again. Not thread-safe.
+ */
+public final class SeenStreams {
+  private static final int MAX_STREAMS = 10_000;
+
+  private final Map<String, Long> highest = new RecentEntries<>(MAX_STREAMS);
+
+  /**
+   * Each stream's events are first delivered in order, so everything up to the highest sequence
+   * number has been seen.
+   */
+  boolean isSeen(LogEntry batch) {
+    Long seen = highest.get(batch.persistenceId());
+    return seen != null && seen >= batch.lastSequenceNr();
+  }
+
+  public void add(LogEntry batch) {
+    highest.put(batch.persistenceId(), batch.lastSequenceNr());
+  }
+
+  /**
+   * Wants batches that may have an event that matches, unless the reader has seen them lately. For
+   * one run of a source only.
+   */
+  public record UnseenEvents(FeedFilter filter, SeenStreams seen, Measurements measurements)
+      implements EntryFilter {
+    @Override
+    public FeedFilter.SliceRange slices() {
+      return filter.sliceRange();
+    }
+
+    @Override
+    public boolean selects(LogEntry batch) {
+      return batch.firstSequenceNr() <= batch.lastSequenceNr()
+          && filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags());
+    }
+
+    @Override
+    public boolean wants(LogEntry batch, long from) {
+      if (from > batch.lastSequenceNr() || !selects(batch)) {
+        return false;
+      }
+      if (seen.isSeen(batch)) {
+        measurements.add(Quantity.FEED_DUPLICATES, 1);
+        return false;
+      }
+      seen.add(batch);
+      return true;
+    }
+  }
+}

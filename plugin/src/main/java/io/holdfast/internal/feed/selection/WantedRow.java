@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.selection;
+
+import io.holdfast.feed.FeedOffset;
+import java.util.List;
+
+/**
+ * Events that a reader wants, and that are read together: those of a log row, or those of a stream.
+ *
+ * @param offsets makes the offsets between the events
+ * @param after the offset after all of them
+ * @param parts at least one, in the order of the entries
+ * @param copies how many entries of the log row have copies, wanted or not; 0 if no part has one
+ */
+public record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts, int copies) {
+  /** Events without copies. */
+  public WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts) {
+    this(offsets, after, parts, 0);
+  }
+
+  /** Makes the offsets between the events of a row. */
+  public interface Offsets {
+    FeedOffset after(EntryPart part, long sequenceNr);
+  }
+
+  long events() {
+    long events = 0;
+    for (EntryPart part : parts) {
+      events += part.events();
+    }
+    return events;
+  }
+
+  /**
+   * How far this row takes its reader ahead. Copies that the reader does not want count, too, so
+   * that readers with different filters stay close enough to share pages.
+   */
+  public long size() {
+    return Math.max(events(), Math.max(parts.size(), copies));
+  }
+
+  public FeedOffset offsetAfter(EntryPart part, long sequenceNr) {
+    boolean isLast = part.index() == parts.get(parts.size() - 1).index();
+    return isLast && sequenceNr == part.entry().lastSequenceNr()
+        ? after
+        : offsets.after(part, sequenceNr);
+  }
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.start;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.feed.ExpiredOffsetException;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.writerlog.EarlierWriters;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogDeletion;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Finds the time at which the latest events begin. It reads the logs backwards and counts the
+ * events of their entries, without reading an event. A log is read no further once its rows are
+ * older than the result so far. For one search only.
+ */
+public final class LatestSearch {
+  private static final int PARALLELISM = 16;
+
+  /** A few rows are often enough, and rows can be large. */
+  private static final int FIRST_ROWS = 16;
+
+  private static final int FURTHER_ROWS = 100;
+
+  /** The most entries of one log that are searched. A row without entries counts as one. */
+  private static final int MAX_ENTRIES = 10_000;
+
+  private final ActorSystem system;
+  private final CassandraStorage storage;
+  private final FeedFilter filter;
+  private final Instant before;
+  private final int wanted;
+
+  /** The numbers of the events that were found, by the time of their rows. */
+  @GuardedBy("this")
+  private final NavigableMap<Instant, Long> found = new TreeMap<>();
+
+  /** The result so far. It only grows. */
+  @GuardedBy("this")
+  private Instant begin = Instant.MIN;
+
+  public LatestSearch(
+      ActorSystem system, CassandraStorage storage, FeedFilter filter, Instant before, int wanted) {
+    this.system = system;
+    this.storage = storage;
+    this.filter = filter;
+    this.before = before;
+    this.wanted = wanted;
+  }
+
+  /** Empty if the whole feed has fewer events. */
+  public CompletionStage<Optional<Instant>> begin(KnownWriters writers) {
+    return new EarlierWriters(storage, writers).readAll().thenCompose(this::searchAll);
+  }
+
+  private CompletionStage<Optional<Instant>> searchAll(KnownWriters writers) {
+    List<RegisteredWriter> latestFirst =
+        LongStream.rangeClosed(RegisteredWriter.FIRST_NUMBER, writers.last())
+            .mapToObj(writers::get)
+            .sorted(Comparator.comparing(TimestampSearch::latestRowTime).reversed())
+            .toList();
+    return Source.from(latestFirst)
+        .takeWhile(writer -> matters(TimestampSearch.latestRowTime(writer)))
+        .mapAsyncUnordered(PARALLELISM, writer -> search(writer).thenApply(done -> writer))
+        .runWith(Sink.ignore(), system)
+        .thenApplyAsync(done -> result(), system.dispatcher());
+  }
+
+  private CompletionStage<Void> search(RegisteredWriter writer) {
+    UUID id = writer.id();
+    return storage
+        .readLogBegin(id)
+        .thenCompose(
+            kept -> {
+              if (kept.position() > LogRow.FIRST_POSITION) {
+                beginNotBefore(kept.loggedAt().plusMillis(1));
+              }
+              return end(writer, kept.position())
+                  .thenCompose(end -> searchBack(id, kept.position(), end, 0));
+            });
+  }
+
+  /** The position after the last row that was logged before the search's time. */
+  private CompletionStage<Long> end(RegisteredWriter writer, long first) {
+    CompletionStage<Long> end =
+        writer.end().isPresent()
+            ? completedFuture(writer.end().getAsLong())
+            : storage.readLogEnd(writer.id());
+    return before.isAfter(TimestampSearch.latestRowTime(writer)) || before.equals(Instant.MAX)
+        ? end
+        : end.thenCompose(to -> LogDeletion.firstSince(storage, writer.id(), before, first, to));
+  }
+
+  private CompletionStage<Void> searchBack(UUID writer, long first, long to, long searched) {
+    if (to <= first) {
+      return completedFuture(null);
+    }
+    long from = Math.max(first, to - (searched == 0 ? FIRST_ROWS : FURTHER_ROWS));
+    return read(writer, from, to, new ArrayList<>())
+        .thenCompose(
+            rows -> {
+              if (rows.isEmpty()) {
+                // Readers of the feed tell whether these rows are deleted or lost.
+                return completedFuture(null);
+              }
+              count(rows);
+              Instant oldest = rows.get(0).loggedAt();
+              long all =
+                  searched + rows.stream().mapToInt(row -> Math.max(1, row.entries().size())).sum();
+              if (all >= MAX_ENTRIES) {
+                beginNotBefore(oldest);
+              }
+              return matters(oldest) ? searchBack(writer, first, from, all) : completedFuture(null);
+            });
+  }
+
+  /** Adds the rows of a range, {@code to} excluded. */
+  private CompletionStage<List<LogRow>> read(UUID writer, long from, long to, List<LogRow> rows) {
+    return storage
+        .readLog(writer, from)
+        .thenCompose(
+            page -> {
+              page.stream().filter(row -> row.position() < to).forEach(rows::add);
+              long next = from + page.size();
+              return page.isEmpty() || next >= to
+                  ? completedFuture(rows)
+                  : read(writer, next, to, rows);
+            });
+  }
+
+  private synchronized void count(List<LogRow> rows) {
+    for (LogRow row : rows) {
+      for (LogEntry batch : row.entries()) {
+        if (!batch.isState()
+            && filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags())) {
+          found.merge(
+              row.loggedAt(), batch.lastSequenceNr() - batch.firstSequenceNr() + 1, Long::sum);
+        }
+      }
+    }
+    long events = 0;
+    for (Map.Entry<Instant, Long> logged : found.descendingMap().entrySet()) {
+      events += logged.getValue();
+      if (events >= wanted) {
+        beginNotBefore(logged.getKey());
+        return;
+      }
+    }
+  }
+
+  private synchronized void beginNotBefore(Instant time) {
+    begin = matters(time) ? time : begin;
+  }
+
+  /** Whether rows of this time can change the result. */
+  private synchronized boolean matters(Instant time) {
+    return time.isAfter(begin);
+  }
+
+  private synchronized Optional<Instant> result() {
+    if (begin.equals(Instant.MIN)) {
+      return Optional.empty();
+    } else if (!begin.isBefore(before)) {
+      throw new ExpiredOffsetException(
+          "a row that was logged before %s is deleted".formatted(begin));
+    }
+    return Optional.of(begin);
+  }
+}

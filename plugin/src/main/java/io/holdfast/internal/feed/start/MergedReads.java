@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.start;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.feed.common.FeedInterruptedException;
+import io.holdfast.internal.feed.logs.FeedRange;
+import io.holdfast.internal.feed.logs.FeedSnapshot;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.offset.SliceOffsets;
+import io.holdfast.internal.feed.offset.SliceOffsets.Range;
+import io.holdfast.internal.feed.paging.FeedRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * One run of a reader that begins at a merged offset. One range of slices after the other is read
+ * from its own place up to a common one, so that no event is missed or repeated. Until then, the
+ * offsets of the events are merged ones, too.
+ *
+ * @param begin resolved offsets, for just the slices of the filter
+ * @param end the common place; taken after the offsets were resolved
+ * @param afterEnd the positions there, which await the events that the ranges may have left out
+ * @param events reads a part of the feed
+ */
+public record MergedReads(
+    String storeId,
+    FeedFilter filter,
+    List<Range> begin,
+    FeedSnapshot end,
+    LogPositions afterEnd,
+    BiFunction<FeedFilter, FeedRange, Source<FeedRow, NotUsed>> events) {
+
+  /** The events before the common place. */
+  public Source<FeedRow, NotUsed> current() {
+    return Source.from(IntStream.range(0, begin.size()).boxed().toList())
+        .flatMapConcat(this::catchUp)
+        // The place of an interruption is that of one range only.
+        .mapError(FeedInterruptedException.class, FeedInterruptedException::reason);
+  }
+
+  /** All events. The source does not end. */
+  public Source<FeedRow, NotUsed> live() {
+    FeedRange rest = new FeedRange(storeId, afterEnd, Optional.empty());
+    return current().concatLazy(Source.lazySource(() -> events.apply(filter, rest)));
+  }
+
+  private Source<FeedRow, NotUsed> catchUp(int index) {
+    FeedPosition common = FeedPosition.of(afterEnd).in(storeId);
+    List<Range> ranges = new ArrayList<>(begin);
+    ranges.subList(0, index).replaceAll(done -> done.at(common));
+    SliceOffsets places = new SliceOffsets(ranges);
+    Range range = begin.get(index);
+    return events
+        .apply(
+            filter.slices(range.min(), range.max()),
+            new FeedRange(storeId, range.offset().logPositions().orElseThrow(), Optional.of(end)))
+        .map(
+            event ->
+                new FeedRow(
+                    event.row(),
+                    places.with(event.row().persistenceId(), FeedPosition.of(event.offset()))));
+  }
+}

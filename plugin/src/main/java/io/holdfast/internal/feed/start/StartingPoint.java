@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.start;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.internal.Backoff;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.Polling;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.feed.logs.FeedSnapshot;
+import io.holdfast.internal.feed.logs.LogQueries;
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.verdicts.EntryVerdicts;
+import io.holdfast.internal.fence.EntryResolver.Verdict;
+import io.holdfast.internal.fence.FenceStorage;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+
+/**
+ * Turns the present ends of the logs into the positions of a new reader. The events of rows that
+ * are not final may still be acknowledged, and the reader would miss them. So it waits for these
+ * rows.
+ *
+ * @param limit how long to wait for a row, from when it was logged. After that, its writer has
+ *     probably died
+ */
+public record StartingPoint(
+    FenceStorage<?> storage, LogQueries pages, Clocks clocks, Duration limit) {
+  /** A writer makes its last row final after some 10 ms. */
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
+
+  CompletionStage<FeedSnapshot> await(FeedSnapshot place) {
+    return await(place, (writer, row) -> completedFuture(null));
+  }
+
+  /**
+   * @param ifOpen gets each row that is still not final after the wait
+   */
+  private CompletionStage<FeedSnapshot> await(
+      FeedSnapshot place, BiFunction<UUID, LogRow, CompletionStage<Void>> ifOpen) {
+    Moment began = clocks.now();
+    return Stages.all(
+            place.positions().entrySet(),
+            log -> awaitRows(log.getKey(), log.getValue(), began, ifOpen))
+        .thenApply(done -> place);
+  }
+
+  private CompletionStage<Void> awaitRows(
+      UUID writer, long end, Moment began, BiFunction<UUID, LogRow, CompletionStage<Void>> ifOpen) {
+    if (end <= LogRow.FIRST_POSITION) {
+      return completedFuture(null);
+    }
+    return polling()
+        .until(
+            began,
+            () -> readOpen(writer, end - 1, end, LogRow.FIRST_POSITION),
+            open -> open.stream().allMatch(this::isOld))
+        .thenCompose(open -> Stages.tryEach(open, row -> ifOpen.apply(writer, row)));
+  }
+
+  private static List<EntryPlace> placesIn(long writer, LogRow row) {
+    return IntStream.range(0, row.entries().size())
+        .mapToObj(index -> new EntryPlace(writer, row.position(), index))
+        .toList();
+  }
+
+  private Polling polling() {
+    return new Polling(clocks, new Backoff(FIRST_PAUSE, limit), limit, Runnable::run);
+  }
+
+  /**
+   * Waits, and then decides the early entries that still lack their events. So the event of each
+   * entry before the positions is in its stream, or is logged again after them, or is {@linkplain
+   * LogPositions#awaited awaited}.
+   */
+  public CompletionStage<LogPositions> find(FeedSnapshot place, EntryVerdicts verdicts) {
+    Queue<EntryPlace> awaited = new ConcurrentLinkedQueue<>();
+    return await(
+            place,
+            (writer, row) -> {
+              long number = place.writers().numberOf(writer).orElseThrow();
+              return Stages.tryEach(
+                  placesIn(number, row),
+                  entry ->
+                      mayArrive(writer, row, entry.index(), verdicts)
+                          .thenApply(may -> may && awaited.add(entry)));
+            })
+        .thenApply(waited -> place.logPositions().awaiting(awaited));
+  }
+
+  private CompletionStage<Boolean> mayArrive(
+      UUID writer, LogRow row, int index, EntryVerdicts verdicts) {
+    LogEntry entry = row.entries().get(index);
+    if (!entry.mayBeEarly()) {
+      return completedFuture(false);
+    }
+    return storage
+        .readBatch(entry.persistenceId(), entry.lastSequenceNr())
+        .thenCompose(
+            batch ->
+                batch.isPresent()
+                    ? completedFuture(Verdict.VALID)
+                    : verdicts.decide(writer, row, index))
+        .thenCompose(
+            verdict ->
+                verdict == Verdict.MISSING
+                    ? mayArrive(writer, row, index, verdicts)
+                    : completedFuture(!verdict.isFinal()))
+        // Damage stops only the readers of that stream.
+        .exceptionallyCompose(
+            failure ->
+                DamageException.in(failure).isPresent()
+                    ? completedFuture(false)
+                    : failedFuture(failure));
+  }
+
+  /**
+   * The rows before an end that are not final.
+   *
+   * @param from a row before the end. It moves back to the first row that may not be final
+   * @param first the rows before this position are final
+   */
+  private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end, long first) {
+    return readFrom(writer, from, new ArrayList<>())
+        .thenCompose(
+            rows -> {
+              if (rows.isEmpty() && from + 1 < end) {
+                return readOpen(writer, from + 1, end, from + 1); // retention has deleted the row
+              }
+              long settledTo =
+                  Math.max(first, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
+              return settledTo < from
+                  ? readOpen(writer, settledTo, end, first)
+                  : completedFuture(
+                      rows.stream()
+                          .filter(row -> row.position() >= settledTo && row.position() < end)
+                          .filter(row -> !row.entries().isEmpty())
+                          .toList());
+            });
+  }
+
+  private boolean isOld(LogRow row) {
+    return row.loggedAt().plus(limit).isBefore(clocks.wall().instant());
+  }
+
+  /** Adds all rows from a position on. */
+  private CompletionStage<List<LogRow>> readFrom(UUID writer, long from, List<LogRow> rows) {
+    return pages
+        .read(writer, from, Lanes.ALL)
+        .thenCompose(
+            page -> {
+              rows.addAll(page.rows());
+              return page.isLast()
+                  ? completedFuture(rows)
+                  : readFrom(writer, from + page.rows().size(), rows);
+            });
+  }
+}

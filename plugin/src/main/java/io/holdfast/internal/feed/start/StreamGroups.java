@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.start;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.Tables;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.FirstRows;
+import io.holdfast.internal.cassandra.events.StoredStream;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
+import io.holdfast.internal.cassandra.table.TableScan;
+import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.internal.feed.offset.StreamPlace;
+import io.holdfast.internal.fence.Decision;
+import io.holdfast.internal.fence.Revocation;
+import io.holdfast.internal.fence.ScannedStreams;
+import io.holdfast.internal.fence.SettledStream;
+import io.holdfast.internal.fence.StreamOwnership;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads streams in groups of neighbours in the order of their tokens, with a few requests for each
+ * group. For one run of a source.
+ *
+ * <p>The table {@code streams} is read by token ranges. The table {@code events} is not: its tokens
+ * are in another order than the one that offsets name, and a range would also have all streams that
+ * the filter excludes, and the tombstones of all deleted ones.
+ */
+public final class StreamGroups {
+  private static final Logger LOG = LoggerFactory.getLogger(StreamGroups.class);
+
+  private static final int GROUPS_IN_FLIGHT = 3;
+
+  /** A row of a range costs about this many times less than one that is read by its key. */
+  private static final int RANGE_GAIN = 4;
+
+  /**
+   * A stream of a group.
+   *
+   * @param settled how far the events are settled; not complete if they are not all
+   * @param events the first events after the deleted ones
+   */
+  public record Stream(String persistenceId, SettledStream settled, List<EventRow> events) {
+    public static Stream unread(String persistenceId) {
+      return new Stream(persistenceId, new SettledStream(0, 0, false, null, null), List.of());
+    }
+  }
+
+  /**
+   * @param isDense whether many of the streams between the first and the last one are wanted
+   */
+  private record Group(Map<String, StreamOwnership> streams, boolean isDense) {}
+
+  private final CassandraStorage storage;
+  private final Tables tables;
+  private final FirstRows firstRows;
+  private final FeedFilter filter;
+  private final int maxStreams;
+
+  public StreamGroups(
+      CassandraStorage storage, Tables tables, Use use, FeedFilter filter, int maxStreams) {
+    this.storage = storage;
+    this.tables = tables;
+    this.firstRows = tables.events().firstRows(use);
+    this.filter = filter;
+    this.maxStreams = maxStreams;
+  }
+
+  /** The streams from a place on that the filter includes. Run it once. */
+  Source<List<Stream>, NotUsed> read(StreamPlace begin) {
+    return Source.<TableScan<StoredStream>, List<StoredStream>>unfoldAsync(
+            begin.equals(StreamPlace.BEGINNING)
+                ? tables.streams().scan(TokenRange.part(0, 1))
+                : tables.streams().scanFrom(begin.persistenceId()),
+            pages ->
+                StorageException.withoutEffect(pages.next())
+                    .thenApply(
+                        page ->
+                            page.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(Pair.create(pages, page))))
+        .mapConcat(this::groups)
+        .mapAsync(GROUPS_IN_FLIGHT, this::read);
+  }
+
+  private List<Group> groups(List<StoredStream> page) {
+    List<StoredStream> wanted =
+        page.stream()
+            .filter(row -> row.owner().isPresent() && filter.includesStream(row.persistenceId()))
+            .toList();
+    int most = Math.min(maxStreams, firstRows.streamsAtOnce());
+    int count = (wanted.size() + most - 1) / most;
+    List<Group> groups = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Map<String, StreamOwnership> streams = new LinkedHashMap<>();
+      wanted
+          .subList(i * wanted.size() / count, (i + 1) * wanted.size() / count)
+          .forEach(row -> streams.put(row.persistenceId(), row.owner().orElseThrow()));
+      groups.add(new Group(streams, wanted.size() * RANGE_GAIN >= page.size()));
+    }
+    return groups;
+  }
+
+  private CompletionStage<List<Stream>> read(Group group) {
+    List<String> ids = List.copyOf(group.streams().keySet());
+    return firstRows
+        .read(group.streams())
+        .thenCompose(found -> findSettled(found, new GroupChecks(ids, group.isDense())))
+        .exceptionally(StreamGroups::nothing)
+        .thenApply(
+            read -> ids.stream().map(id -> read.computeIfAbsent(id, Stream::unread)).toList());
+  }
+
+  /** Cassandra may refuse for a group what it does for each stream: it limits keys in a query. */
+  private static Map<String, Stream> nothing(Throwable failure) {
+    if (!(Stages.unwrap(failure) instanceof StorageException cause)) {
+      throw new CompletionException(Stages.unwrap(failure));
+    }
+    LOG.debug("Streams are read one by one: {}", cause.getMessage());
+    return new HashMap<>();
+  }
+
+  private static CompletionStage<Map<String, Stream>> findSettled(
+      List<FirstRows.Found> found, GroupChecks checks) {
+    Map<String, Stream> streams = new HashMap<>();
+    if (found.isEmpty()) {
+      return completedFuture(streams);
+    }
+    return ScannedStreams.findSettled(found.stream().map(FirstRows.Found::scan).toList(), checks)
+        .thenApply(
+            settled -> {
+              for (int i = 0; i < found.size(); i++) {
+                String id = found.get(i).scan().persistenceId();
+                streams.put(id, new Stream(id, settled.get(i), found.get(i).events()));
+              }
+              return streams;
+            });
+  }
+
+  private final class GroupChecks implements ScannedStreams.Checks {
+    private final List<String> ids;
+    private final boolean isDense;
+
+    GroupChecks(List<String> ids, boolean isDense) {
+      this.ids = ids;
+      this.isDense = isDense;
+    }
+
+    @Override
+    public CompletionStage<Optional<Decision>> readDecision(UUID transaction) {
+      return storage.readDecision(transaction);
+    }
+
+    @Override
+    public CompletionStage<List<Revocation>> readRevocations(Map<String, UUID> writers) {
+      return storage.with(now -> now.revocations().read(writers));
+    }
+
+    @Override
+    public CompletionStage<Map<String, StreamOwnership>> readOwnerships() {
+      return storage.with(now -> now.streams().read(ids, isDense));
+    }
+  }
+}

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.start;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.feed.common.WaitListener;
+import io.holdfast.internal.feed.cursor.LogCursor;
+import io.holdfast.internal.feed.cursor.Stalls;
+import io.holdfast.internal.feed.logs.FeedRange;
+import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.StreamPlace;
+import io.holdfast.internal.feed.paging.FeedPages;
+import io.holdfast.internal.feed.paging.FeedRow;
+import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.SeenStreams;
+import io.holdfast.internal.feed.selection.WantedRow;
+import io.holdfast.internal.fence.FenceStorage;
+import io.holdfast.internal.fence.SettledReads;
+import io.holdfast.internal.fence.SettledStream;
+import io.holdfast.internal.metrics.Quantity;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Reads the streams for readers that want every stored event, whether or not a log has it. Such a
+ * reader has a position in each log. It reads all streams first, and then the logs from these
+ * positions on. For one run of a source.
+ *
+ * <p>No event is missed. If the entry of a batch is after the positions, the reader gets the batch
+ * from the logs. If it is before them, the batch was in its stream before any stream was read
+ * ({@link StartingPoint}), and {@link SettledReads#readBeforeLogs} decides it. The positions never
+ * move back.
+ *
+ * <p>{@link StreamGroups} reads most streams. If it does not find all events of a stream, or cannot
+ * show that they are settled, the rest of that stream is read by itself.
+ *
+ * <p>Events that are logged while the streams are read come from their stream and from a log.
+ *
+ * <p>Only {@link #rows} needs Pekko. A simulation calls the same steps in the same order.
+ */
+public final class StreamReads {
+  /** The delay before the next look at a stream that is being claimed. */
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /**
+   * The parts of one run of a source.
+   *
+   * @param range begins in the streams
+   * @param seen remembers the streams that were read
+   */
+  public record Reader(FeedRange range, FeedFilter filter, SeenStreams seen) {}
+
+  /**
+   * @param scanned the part of the stream that was read with its group
+   * @param settled the whole stream
+   */
+  public record FoundStream(StreamGroups.Stream scanned, SettledStream settled) {}
+
+  private final SettledReads settledReads;
+  private final LogCursor.Node node;
+  private final Reader reader;
+  private final FeedRange range;
+  private final StreamPlace begin;
+  private final KnownWriters writers;
+
+  private StreamReads(
+      FenceStorage<?> storage, LogCursor.Node node, Reader reader, KnownWriters writers) {
+    this.settledReads = new SettledReads(storage);
+    this.node = node;
+    this.reader = reader;
+    this.range = reader.range();
+    this.begin = requireNonNull(range.begin().streams(), "streams");
+    this.writers = writers;
+  }
+
+  /** Begins a run, if the reader's positions belong to the logs. */
+  public static CompletionStage<StreamReads> begin(
+      FenceStorage<?> storage, LogCursor.Node node, Reader reader) {
+    return node.logs()
+        .readWriters()
+        .thenCompose(known -> node.logs().check(reader.range().begin()))
+        .thenApply(writers -> new StreamReads(storage, node, reader, writers));
+  }
+
+  /**
+   * Reads the streams that the reader has not read yet, and then the logs.
+   *
+   * @param pages reads the events of single streams
+   * @param logged reads the events of the logs
+   */
+  public Source<FeedRow, NotUsed> rows(
+      StreamGroups groups, FeedPages pages, Function<FeedRange, Source<FeedRow, NotUsed>> logged) {
+    return Source.fromMaterializer(
+            (materializer, attributes) ->
+                groups.read(begin).mapAsync(1, group -> find(group, WaitListener.in(attributes))))
+        .mapMaterializedValue(ignored -> NotUsed.getInstance())
+        // In lists, since each element of an inner source costs a message.
+        .flatMapConcat(group -> events(group, pages))
+        .mapConcat(events -> events)
+        .concatLazy(Source.lazyCompletionStageSource(() -> rest().thenApply(logged)));
+  }
+
+  /** Waits until all streams of a group are settled. */
+  public CompletionStage<List<FoundStream>> find(
+      List<StreamGroups.Stream> group, WaitListener waits) {
+    return Stages.results(
+        group,
+        stream ->
+            stream.settled().complete()
+                ? completedFuture(new FoundStream(stream, stream.settled()))
+                : awaitSettled(stream.persistenceId(), waits)
+                    .thenApply(settled -> new FoundStream(stream, settled)));
+  }
+
+  private CompletionStage<SettledStream> awaitSettled(String persistenceId, WaitListener waits) {
+    CompletableFuture<SettledStream> result = new CompletableFuture<>();
+    look(
+        persistenceId,
+        new Stalls(node, range.end().isPresent(), result::completeExceptionally, waits),
+        result);
+    return result;
+  }
+
+  private void look(String persistenceId, Stalls stalls, CompletableFuture<SettledStream> result) {
+    settledReads
+        .readBeforeLogs(persistenceId)
+        .whenComplete(
+            (settled, failure) -> {
+              if (failure != null || settled.complete()) {
+                Stages.complete(result, settled, failure);
+                return;
+              }
+              stalls.inDoubt(persistenceId, "its last events");
+              if (!result.isDone()) {
+                node.clocks().pause(PAUSE).thenRun(() -> look(persistenceId, stalls, result));
+              }
+            });
+  }
+
+  /** The events of a group that have not been used, one stream after the other. */
+  private Source<List<FeedRow>, NotUsed> events(List<FoundStream> group, FeedPages pages) {
+    List<FeedRow> read = new ArrayList<>();
+    List<WantedRow> unread = new ArrayList<>();
+    Map<String, Integer> order = new HashMap<>();
+    for (FoundStream stream : group) {
+      order.put(stream.scanned().persistenceId(), order.size());
+      add(stream, read, unread);
+    }
+    node.measurements().add(Quantity.FEED_EVENTS, read.size());
+    if (unread.isEmpty()) {
+      return Source.single(read);
+    }
+    return Source.from(read)
+        .mergeSorted(
+            Source.single(unread).via(pages),
+            Comparator.<FeedRow>comparingInt(
+                    event -> requireNonNull(order.get(event.row().persistenceId())))
+                .thenComparingLong(event -> event.row().sequenceNr()))
+        .map(List::of);
+  }
+
+  /** Adds the unused events of a stream: those that its group has read, and the later ones. */
+  public void add(FoundStream stream, List<FeedRow> read, List<WantedRow> unread) {
+    SettledStream settled = stream.settled();
+    String id = stream.scanned().persistenceId();
+    long used = id.equals(begin.persistenceId()) ? begin.sequenceNr() : 0;
+    long first = 1 + Math.max(used, settled.deletedTo());
+    long scannedTo = stream.scanned().settled().sequenceNr();
+    long last = Math.max(scannedTo, settled.sequenceNr());
+    if (first > last) {
+      return;
+    }
+    // These events stand for a batch. Nobody asks for its epoch, types and tags.
+    LogEntry events = new LogEntry(id, first, last, 0, Set.of(), Set.of());
+    reader.seen().add(events);
+    LongFunction<FeedOffset> offsets =
+        sequenceNr ->
+            FeedPosition.of(range.begin().withStreams(new StreamPlace(id, sequenceNr)))
+                .in(range.storeId());
+    for (EventRow event : stream.scanned().events()) {
+      if (event.sequenceNr() >= first
+          && event.sequenceNr() <= scannedTo
+          && reader.filter().includes(id, event.type(), event.tags())) {
+        read.add(new FeedRow(event, offsets.apply(event.sequenceNr())));
+      }
+    }
+    if (scannedTo < last) {
+      unread.add(
+          new WantedRow(
+              (part, sequenceNr) -> offsets.apply(sequenceNr),
+              offsets.apply(last),
+              List.of(new EntryPart(events, 0, Math.max(first, scannedTo + 1)))));
+    }
+  }
+
+  /** The range in the logs that follows the last stream. */
+  public CompletionStage<FeedRange> rest() {
+    return node.logs()
+        .readWriters()
+        .thenApply(
+            now -> {
+              if (now != writers) {
+                throw LogCache.listReplaced();
+              }
+              return range.withoutStreams();
+            });
+  }
+}

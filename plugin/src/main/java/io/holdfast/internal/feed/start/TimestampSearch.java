@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.start;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.ExpiredOffsetException;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.writerlog.EarlierWriters;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogDeletion;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Finds the position in each log from which on rows were logged at or after a time. The timestamps
+ * of a log never decrease, so a binary search finds the position. In a log that has ended, the last
+ * row is checked first. If its writer's last heartbeat is much older than the time, the log is not
+ * read at all. If a row of that time or later is deleted, the search fails with an {@link
+ * ExpiredOffsetException}.
+ */
+public final class TimestampSearch {
+  private static final int PARALLELISM = 16;
+
+  /**
+   * A writer logs nothing after a day without a heartbeat. The second day allows for a clock that
+   * was set back: the timestamps of a log never decrease, so they may be ahead of the clock.
+   */
+  private static final Duration LATEST_AFTER_HEARTBEAT = Duration.ofDays(2);
+
+  /** The position from which a writer's log is to be read. */
+  private record Begin(RegisteredWriter writer, long position) {}
+
+  private final ActorSystem system;
+  private final CassandraStorage storage;
+  private final Instant time;
+
+  public TimestampSearch(ActorSystem system, CassandraStorage storage, Instant time) {
+    this.system = system;
+    this.storage = storage;
+    this.time = time;
+  }
+
+  public CompletionStage<LogPositions> logPositions(KnownWriters writers) {
+    return new EarlierWriters(storage, writers).readAll().thenCompose(this::searchAll);
+  }
+
+  private CompletionStage<LogPositions> searchAll(KnownWriters writers) {
+    long last = writers.last();
+    return Source.range(1, (int) last)
+        .map(writers::get)
+        .mapAsyncUnordered(PARALLELISM, this::search)
+        .runWith(Sink.seq(), system)
+        .thenApplyAsync(begins -> logPositions(begins, last), system.dispatcher());
+  }
+
+  private static LogPositions logPositions(List<Begin> begins, long last) {
+    SortedMap<Long, Long> open = new TreeMap<>();
+    for (Begin begin : begins) {
+      if (begin.position() < begin.writer().end().orElse(Long.MAX_VALUE)) {
+        open.put(begin.writer().number(), begin.position());
+      }
+    }
+    return LogPositions.of(last + 1, open);
+  }
+
+  /** No row of the writer's log is later than this. */
+  static Instant latestRowTime(RegisteredWriter writer) {
+    return writer.end().isPresent()
+        ? writer.lastHeartbeat().plus(LATEST_AFTER_HEARTBEAT)
+        : Instant.MAX;
+  }
+
+  private CompletionStage<Begin> search(RegisteredWriter writer) {
+    if (latestRowTime(writer).isBefore(time)) {
+      return completedFuture(new Begin(writer, writer.end().orElseThrow()));
+    }
+    return storage
+        .readLogBegin(writer.id())
+        .thenCompose(
+            begin -> {
+              if (begin.position() > LogRow.FIRST_POSITION && !begin.loggedAt().isBefore(time)) {
+                throw new ExpiredOffsetException(
+                    "a row that writer %s logged at %s is deleted"
+                        .formatted(writer.id(), begin.loggedAt()));
+              }
+              return search(writer, begin.position());
+            })
+        .thenApply(from -> new Begin(writer, from));
+  }
+
+  private CompletionStage<Long> search(RegisteredWriter writer, long begin) {
+    OptionalLong retired = writer.end();
+    if (retired.isEmpty()) {
+      return storage.readLogEnd(writer.id()).thenCompose(end -> search(writer, begin, end));
+    }
+    long end = retired.getAsLong();
+    return search(writer, Math.max(begin, end - 1), end)
+        .thenCompose(last -> last == end ? completedFuture(last) : search(writer, begin, last));
+  }
+
+  private CompletionStage<Long> search(RegisteredWriter writer, long low, long high) {
+    return LogDeletion.firstSince(storage, writer.id(), time, low, high);
+  }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.states;
+
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.cassandra.states.DurableStateRow;
+import io.holdfast.internal.feed.selection.EntryFilter;
+import io.holdfast.internal.writerlog.LogEntry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects durable states.
+ *
+ * @param ids selects by the persistence id
+ * @param tag the tag that the states have; null for any
+ */
+public record StateFilter(FeedFilter ids, @Nullable String tag) implements EntryFilter {
+  /** All states with a tag. */
+  public static StateFilter tagged(String tag) {
+    return new StateFilter(FeedFilter.all(), requireNonNull(tag, "tag"));
+  }
+
+  /** The states of entities of one type in a range of slices. */
+  public static StateFilter slices(String entityType, int minSlice, int maxSlice) {
+    return new StateFilter(
+        FeedFilter.all().entityType(entityType).slices(minSlice, maxSlice), null);
+  }
+
+  /** The log does not know the tag of a state that is deleted. */
+  @Override
+  public boolean wants(LogEntry write, long from) {
+    return write.isState()
+        && from <= write.firstSequenceNr()
+        && ids.includesStream(write.persistenceId())
+        && (tag == null || write.tags().isEmpty() || write.tags().contains(tag));
+  }
+
+  @Override
+  public boolean selects(LogEntry write) {
+    return wants(write, write.firstSequenceNr());
+  }
+
+  @Override
+  public FeedFilter.SliceRange slices() {
+    return ids.sliceRange();
+  }
+
+  boolean includes(DurableStateRow state) {
+    return tag == null || tag.equals(state.tag());
+  }
+}

@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.states;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Backoff;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Polling;
+import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.DurableStateStorage;
+import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
+import io.holdfast.internal.cassandra.states.DurableStateRow;
+import io.holdfast.internal.cassandra.states.StoredState;
+import io.holdfast.internal.cassandra.table.PersistenceIdPages;
+import io.holdfast.internal.feed.common.FeedSettings;
+import io.holdfast.internal.feed.logs.FeedRange;
+import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.offset.StreamPlace;
+import io.holdfast.internal.feed.selection.EntryPart;
+import io.holdfast.internal.feed.selection.WantedRow;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.OverflowStrategy;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Reads the durable states that have changed. Thread-safe.
+ *
+ * <p>Every write is logged before it is made. For each entry, the reader reads the state. If that
+ * has the write's revision or a later one, it is what the reader wants: entries of later writes
+ * follow. Otherwise the write is on its way, or its node has died. The reader waits for it, and
+ * finally {@linkplain DurableStateStorage#decide refuses} it. So it never passes an entry whose
+ * write takes effect later.
+ *
+ * <p>A reader that begins has a position in each log. It reads all stored states first, and then
+ * the logs. The outcome of all writes before these positions is certain, so the states have them.
+ */
+public final class StateReads {
+  /** The most states that one reader reads at a time; each may be large. */
+  private static final int PARALLEL_READS = 8;
+
+  /** How many entries of logs a reader knows before it reads their states. */
+  private static final int ENTRIES_AHEAD = 1_000;
+
+  private static final Backoff PAUSES = Backoff.ofMillis(10, 1_000);
+
+  /** For this number of ids, a reader leaves out changes that it has delivered already. */
+  private static final int REMEMBERED_STATES = 10_000;
+
+  private final ActorSystem system;
+  private final CassandraStorage storage;
+  private final DurableStateStorage states;
+  private final LogCache logs;
+  private final FeedSettings settings;
+  private final Clocks clocks;
+
+  public StateReads(
+      ActorSystem system,
+      CassandraStorage storage,
+      DurableStateStorage states,
+      LogCache logs,
+      FeedSettings settings,
+      Clocks clocks) {
+    this.system = system;
+    this.storage = storage;
+    this.states = states;
+    this.logs = logs;
+    this.settings = settings;
+    this.clocks = clocks;
+  }
+
+  /**
+   * Reads the stored states, if the range begins with them, and then the changes.
+   *
+   * @param logRows reads the entries of the filter from the logs
+   */
+  public Source<StateChange, NotUsed> read(
+      StateFilter filter,
+      FeedRange range,
+      Function<FeedRange, Source<List<WantedRow>, NotUsed>> logRows) {
+    return Source.lazyCompletionStageSource(
+            () ->
+                states
+                    .requireLogged()
+                    .thenCompose(logged -> new Run(filter, range, logRows).changes()))
+        .mapMaterializedValue(ignored -> NotUsed.getInstance());
+  }
+
+  /**
+   * The first position of a log that may have a write whose outcome is not certain. The last row
+   * says so of all writes that had been logged by then.
+   */
+  private CompletionStage<Pair<RegisteredWriter, Long>> firstUncertain(RegisteredWriter writer) {
+    return (writer.end().isPresent()
+            ? completedFuture(writer.end().getAsLong())
+            : storage.readLogEnd(writer.id()))
+        .thenCompose(
+            end ->
+                end == LogRow.FIRST_POSITION
+                    ? completedFuture(List.<LogRow>of())
+                    : storage.readLog(writer.id(), end - 1))
+        .thenApply(
+            last ->
+                Pair.create(writer, last.isEmpty() ? Long.MAX_VALUE : uncertainFrom(last.get(0))));
+  }
+
+  /** {@link Long#MAX_VALUE} if the outcome of all writes was certain when the row was logged. */
+  private static long uncertainFrom(LogRow last) {
+    boolean isAll = last.entries().isEmpty() && last.deletableTo() == last.position();
+    return isAll || last.deletableTo() == 0 ? Long.MAX_VALUE : last.deletableTo();
+  }
+
+  /** One run of a source. */
+  private final class Run {
+    /** A logged write, the offset after it, and when the reader met it. */
+    private record Write(LogEntry entry, FeedOffset offset, Moment met) {}
+
+    private final StateFilter filter;
+    private final FeedRange range;
+    private final Function<FeedRange, Source<List<WantedRow>, NotUsed>> logRows;
+    private final Use use;
+
+    /** The latest revisions that the reader has delivered, or left out because of the filter. */
+    private final Map<String, Long> passed = new RecentEntries<>(REMEMBERED_STATES);
+
+    Run(
+        StateFilter filter,
+        FeedRange range,
+        Function<FeedRange, Source<List<WantedRow>, NotUsed>> logRows) {
+      this.filter = filter;
+      this.range = range;
+      this.logRows = logRows;
+      this.use = range.end().isPresent() ? Use.byConsumer() : Use.bySubscriber();
+    }
+
+    CompletionStage<Source<StateChange, NotUsed>> changes() {
+      StreamPlace place = range.begin().streams();
+      if (place == null) {
+        return completedFuture(logged(range));
+      }
+      boolean isFirst = place.equals(StreamPlace.BEGINNING);
+      return logs.readWriters()
+          .thenCompose(known -> logs.check(range.begin()))
+          .thenCompose(
+              writers ->
+                  (isFirst ? certain(range.begin(), writers) : completedFuture(range.begin()))
+                      .thenCompose(positions -> storedThenLogged(place, positions, writers)));
+    }
+
+    private CompletionStage<Source<StateChange, NotUsed>> storedThenLogged(
+        StreamPlace place, LogPositions positions, KnownWriters writers) {
+      Source<StateChange, ?> logged =
+          Source.lazyCompletionStageSource(() -> afterStored(positions, writers));
+      return states
+          .readIds(
+              place.equals(StreamPlace.BEGINNING)
+                  ? Optional.empty()
+                  : Optional.of(place.persistenceId()))
+          .thenApply(ids -> stored(ids, place, positions).concatLazy(logged));
+    }
+
+    /** Moves the positions back to where the outcome of all earlier writes is certain. */
+    private CompletionStage<LogPositions> certain(LogPositions begin, KnownWriters writers) {
+      return Stages.on(
+          system.dispatcher(),
+          Source.fromJavaStream(
+                  () -> LongStream.rangeClosed(LogPositions.FIRST_WRITER, writers.last()).boxed())
+              .mapAsync(settings.maxParallelReads(), number -> firstUncertain(writers.get(number)))
+              .runFold(
+                  begin,
+                  (positions, log) ->
+                      positions.withLogFrom(
+                          log.first().number(),
+                          log.second(),
+                          log.first().end().orElse(Long.MAX_VALUE)),
+                  system));
+    }
+
+    private Source<StateChange, NotUsed> stored(
+        PersistenceIdPages ids, StreamPlace place, LogPositions positions) {
+      return ids.ids()
+          .filter(id -> filter.ids().includesStream(id) && !id.equals(place.persistenceId()))
+          .mapAsync(PARALLEL_READS, id -> states.read(id, use).thenApply(StoredState::latest))
+          .filter(this::isNews)
+          .map(
+              state ->
+                  new StateChange(
+                      state,
+                      FeedPosition.of(
+                              positions.withStreams(
+                                  new StreamPlace(state.persistenceId(), state.revision())))
+                          .in(range.storeId())));
+    }
+
+    private CompletionStage<Source<StateChange, NotUsed>> afterStored(
+        LogPositions positions, KnownWriters writers) {
+      return logs.readWriters()
+          .thenApply(
+              now -> {
+                if (now != writers) {
+                  throw LogCache.listReplaced();
+                }
+                return logged(
+                    new FeedRange(range.storeId(), positions.withoutStreams(), range.end()));
+              });
+    }
+
+    private Source<StateChange, NotUsed> logged(FeedRange from) {
+      return logRows
+          .apply(from)
+          .mapConcat(rows -> rows)
+          .mapConcat(row -> writes(row, clocks.now()))
+          // Writes that do not come, because their node has died, are awaited together.
+          .buffer(ENTRIES_AHEAD, OverflowStrategy.backpressure())
+          .filter(write -> !isPassed(write.entry()))
+          .mapAsync(
+              PARALLEL_READS,
+              write ->
+                  decided(write.entry(), write.met())
+                      .thenApply(state -> new StateChange(state, write.offset())))
+          .filter(change -> isNews(change.state()));
+    }
+
+    private static List<Write> writes(WantedRow row, Moment met) {
+      List<Write> writes = new ArrayList<>(row.parts().size());
+      for (EntryPart part : row.parts()) {
+        boolean isLast = writes.size() == row.parts().size() - 1;
+        writes.add(
+            new Write(
+                part.entry(),
+                isLast ? row.after() : row.offsets().after(part, part.fromSequenceNr()),
+                met));
+      }
+      return writes;
+    }
+
+    private boolean isPassed(LogEntry write) {
+      return passed.getOrDefault(write.persistenceId(), 0L) >= write.firstSequenceNr();
+    }
+
+    private boolean isNews(DurableStateRow state) {
+      long before = passed.getOrDefault(state.persistenceId(), 0L);
+      if (state.revision() <= before) {
+        return false;
+      }
+      passed.put(state.persistenceId(), state.revision());
+      return filter.includes(state);
+    }
+
+    /** The latest revision of a state when the outcome of a write is certain. */
+    private CompletionStage<DurableStateRow> decided(LogEntry write, Moment began) {
+      return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
+          .until(
+              began,
+              () -> states.read(write.persistenceId(), use),
+              found ->
+                  found.isDecided(write)
+                      || found.latest().revision() != write.firstSequenceNr() - 1)
+          .thenCompose(
+              found ->
+                  found.isDecided(write)
+                      ? completedFuture(found.latest())
+                      : states.decide(write, use));
+    }
+  }
+}

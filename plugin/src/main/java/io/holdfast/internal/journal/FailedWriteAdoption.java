@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.journal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.fence.Adoption;
+import io.holdfast.internal.fence.Doubt;
+import io.holdfast.internal.fence.Writer;
+import io.holdfast.internal.writerlog.SilentWriters;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings the batches into the feed whose write has failed at this node's writer, and which may be
+ * stored nevertheless. Usually their actors recover soon and do that. Otherwise an {@link Adoption}
+ * does. Thread-safe.
+ */
+public final class FailedWriteAdoption {
+  private final Clocks clocks;
+  private final Function<Predicate<UUID>, Adoption> adoptions;
+  private final boolean feed;
+
+  @GuardedBy("this")
+  private final Map<Doubt, Moment> since = new HashMap<>();
+
+  /** The writer keeps a stream in doubt until it recovers it, also after an adoption. */
+  @GuardedBy("this")
+  private final Set<Doubt> adopted = new HashSet<>();
+
+  @GuardedBy("this")
+  private boolean isAdopting;
+
+  /**
+   * @param adoptions begins an adoption from the selected writers
+   * @param feed whether writers keep logs; otherwise there is nothing to do
+   */
+  public FailedWriteAdoption(
+      Clocks clocks, Function<Predicate<UUID>, Adoption> adoptions, boolean feed) {
+    this.clocks = clocks;
+    this.adoptions = adoptions;
+    this.feed = feed;
+  }
+
+  /** Must be called every few seconds, with the current writer. */
+  synchronized CompletionStage<Void> maintain(Writer<?> writer) {
+    if (isAdopting) {
+      return completedFuture(null);
+    }
+    Set<Doubt> doubts = writer.doubts();
+    since.keySet().retainAll(doubts);
+    adopted.retainAll(doubts);
+    Moment now = clocks.now();
+    List<Doubt> due = new ArrayList<>();
+    for (Doubt doubt : doubts) {
+      if (!adopted.contains(doubt)
+          && clocks
+              .remaining(SilentWriters.TIMEOUT, since.computeIfAbsent(doubt, one -> now))
+              .isZero()) {
+        due.add(doubt);
+      }
+    }
+    isAdopting = true;
+    return adopt(writer, due.stream().map(Doubt::persistenceId).toList())
+        .whenComplete((done, failure) -> ended(due, failure));
+  }
+
+  private synchronized void ended(List<Doubt> due, @Nullable Throwable failure) {
+    isAdopting = false;
+    due.forEach(since::remove);
+    if (failure == null) {
+      adopted.addAll(due);
+    }
+  }
+
+  /**
+   * Ends and seals a writer. The seal names the doubts, so it need not wait for their claims, which
+   * may outlast a stop. If they cannot be adopted, the writer is not retired: it falls silent, and
+   * other nodes {@linkplain StreamSweep sweep} its streams.
+   */
+  CompletionStage<Void> end(Writer<?> writer) {
+    return writer.end(doubts -> writer.seal().thenCompose(stored -> adopt(writer, doubts)));
+  }
+
+  private CompletionStage<Void> adopt(Writer<?> writer, List<String> persistenceIds) {
+    if (!feed || persistenceIds.isEmpty()) {
+      return completedFuture(null);
+    }
+    Adoption adoption = adoptions.apply(writer.id()::equals);
+    return adoption.inspectDoubts(persistenceIds).thenCompose(done -> adoption.finish());
+  }
+}

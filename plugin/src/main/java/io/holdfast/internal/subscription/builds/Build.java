@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.builds;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedFilter.SliceRange;
+import io.holdfast.internal.eventstore.TypeSelection;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import io.holdfast.serialization.TypeChange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * The properties of a subscription that a deployment may change. One build is stored, and only its
+ * nodes pass events.
+ *
+ * @param id the same for builds that agree in all other components but the sources
+ * @param filter see {@link FeedFilter#conditions}
+ * @param types a hash for each version of each known type. Hashes keep the row small, which is read
+ *     often
+ * @param sources the stored types that upcasters may convert to those of the filter
+ */
+public record Build(
+    String id,
+    String service,
+    Map<String, Set<String>> filter,
+    SliceRange slices,
+    Set<String> types,
+    boolean keepsOrder,
+    Set<String> sources) {
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+  static final String EXCEPTED = "exceptStream";
+  private static final int SHORT_HASH_LENGTH = 10;
+
+  /** The state of the node that has stored a build. */
+  public enum Phase {
+    /** The node is no member of a cluster yet, so other nodes cannot ask it. */
+    JOINING,
+    /** The node is a member. */
+    UP,
+    /** The node has stopped, as the last member with this build. */
+    STOPPED
+  }
+
+  /**
+   * The content of the column {@code build}.
+   *
+   * @param node the address of the node that has written it
+   * @param token new with each write, so that a conditional write fails after any other one
+   * @param hasLedger whether the handler is a {@code LedgerStore}
+   */
+  public record Stored(
+      Build build, String node, Phase phase, UUID token, BuildHistory lineage, boolean hasLedger) {
+    /**
+     * Whether a start of the other build is a step back, so that it waits until this one is gone.
+     */
+    public boolean outranks(Build other) {
+      return !other.covers(build) && (build.covers(other) || lineage.cameBefore(other, build));
+    }
+
+    /** Empty if the subscription's row names no build. */
+    public static Optional<Stored> in(Subscription definition) {
+      return Optional.ofNullable(definition.build()).map(Stored::parse);
+    }
+
+    public static Stored parse(String text) {
+      try {
+        return JSON.readValue(text.substring(text.indexOf(' ') + 1), Stored.class);
+      } catch (JsonProcessingException e) {
+        throw new IllegalStateException(
+            "the column subscriptions.build is damaged; set it to null: " + text, e);
+      }
+    }
+
+    public String text() {
+      return build.id() + " " + JSON.valueToTree(this);
+    }
+  }
+
+  public static Build of(
+      String service,
+      FeedFilter filter,
+      Map<String, Integer> knownTypes,
+      List<TypeChange> changes,
+      boolean keepsOrder) {
+    Set<String> wanted = filter.eventTypes();
+    Set<String> types = new TreeSet<>();
+    knownTypes.forEach(
+        (type, highest) -> {
+          if (wanted.isEmpty() || wanted.contains(type)) {
+            for (int version = 1; version <= highest; version++) {
+              types.add(typeHash(type, version));
+            }
+          }
+        });
+    SliceRange slices = filter.sliceRange();
+    List<Object> all =
+        List.of(service, filter.conditions(), slices.min(), slices.max(), types, keepsOrder);
+    return new Build(
+        hash(JSON.valueToTree(all).toString()),
+        service,
+        filter.conditions(),
+        slices,
+        types,
+        keepsOrder,
+        new TreeSet<>(TypeSelection.of(changes, filter).stored(filter).eventTypes()));
+  }
+
+  boolean knows(String type, int version) {
+    return types.contains(typeHash(type, version));
+  }
+
+  static String typeHash(String type, int version) {
+    return shortHash(version + " " + type);
+  }
+
+  String shortId() {
+    return shortHash(id);
+  }
+
+  /** The same for builds with the same filter. */
+  String filterId() {
+    Map<String, Set<String>> sorted = new TreeMap<>();
+    filter.forEach((name, values) -> sorted.put(name, new TreeSet<>(values)));
+    return shortHash(JSON.valueToTree(List.of(sorted, slices.min(), slices.max())).toString());
+  }
+
+  private static String shortHash(String text) {
+    return hash(text).substring(0, SHORT_HASH_LENGTH);
+  }
+
+  private static String hash(String text) {
+    return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString().replace("-", "");
+  }
+
+  /** Whether no other build is stored. */
+  public boolean countsIn(Subscription definition) {
+    String stored = definition.build();
+    return stored == null || stored.startsWith(id);
+  }
+
+  /**
+   * Whether this build gets and knows all events that the other one does, and keeps their order if
+   * that one does.
+   */
+  public boolean covers(Build other) {
+    return selectsAllOf(other)
+        && types.containsAll(other.types)
+        && (keepsOrder || !other.keepsOrder);
+  }
+
+  /** Whether this build covers the other one, and more. */
+  public boolean exceeds(Build other) {
+    return covers(other) && !other.covers(this);
+  }
+
+  private boolean selectsAllOf(Build other) {
+    return slices.min() <= other.slices.min()
+        && slices.max() >= other.slices.max()
+        && filter.keySet().stream()
+            .allMatch(
+                name ->
+                    name.equals(EXCEPTED)
+                        ? other.values(name).containsAll(values(name))
+                        : other.filter.containsKey(name)
+                            && values(name).containsAll(other.values(name)));
+  }
+
+  Set<String> values(String condition) {
+    return filter.getOrDefault(condition, Set.of());
+  }
+
+  public boolean hasFilterOf(Build other) {
+    return filter.equals(other.filter) && slices.equals(other.slices);
+  }
+
+  @Override
+  public String toString() {
+    return "service '%s' with the filter %s".formatted(service, filter);
+  }
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.builds;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The builds that a subscription has had. Their order tells a rollback from a change on purpose: a
+ * build or filter that comes back awaits the build that it replaces, and {@linkplain Selection
+ * defers} events for it. A new one applies at once.
+ *
+ * <p>The types that accepted rollbacks have given up are one more entry of the order, because nodes
+ * of earlier releases keep its entries, and drop fields that they do not know. The entry names the
+ * build that may skip these types. So it does not count for another build that such a node stores,
+ * which may have brought a type back.
+ *
+ * @param order hashes of builds and of filters, the latest last
+ * @param awaited each stays until a build covers it, or an operator accepts the rollback
+ */
+public record BuildHistory(List<String> order, List<Build> awaited) {
+  /** Keeps the row small. It is enough for 50 builds. */
+  private static final int MAX_ORDER = 100;
+
+  /** Follows the hash of the build, and separates the hashes of its abandoned types. */
+  private static final String WITHOUT = "-";
+
+  public static BuildHistory beginningWith(Build first) {
+    return new BuildHistory(hashes(first), List.of());
+  }
+
+  private static List<String> hashes(Build build) {
+    return List.of(build.filterId(), build.shortId());
+  }
+
+  /** The lineage after a build has replaced the stored one. */
+  public BuildHistory after(Build stored, Build next) {
+    boolean isBack =
+        !next.covers(stored)
+            && (next.hasFilterOf(stored)
+                ? cameBefore(next, stored)
+                : cameBefore(next.filterId(), stored.filterId()));
+    Set<String> all = new LinkedHashSet<>(order);
+    List<Build> open = new ArrayList<>(awaited);
+    if (isBack) {
+      open.add(stored);
+    }
+    open.removeIf(next::covers);
+    if (open.isEmpty()) {
+      hashes(next).forEach(all::remove);
+    }
+    all.addAll(hashes(next));
+    return new BuildHistory(entries(all, next, abandonedBy(stored).stream()), open);
+  }
+
+  /** The hashes in an order, and then the abandoned types that the build does not know. */
+  private static List<String> entries(Set<String> order, Build build, Stream<String> abandoned) {
+    List<String> all = new ArrayList<>(order);
+    all.removeIf(entry -> entry.contains(WITHOUT));
+    List<String> types =
+        abandoned.filter(type -> !build.types().contains(type)).distinct().sorted().toList();
+    if (!types.isEmpty()) {
+      all.add(build.shortId() + WITHOUT + String.join(WITHOUT, types));
+    }
+    return all.stream().skip(Math.max(0, all.size() - MAX_ORDER)).toList();
+  }
+
+  /** The hashes of the types that only the builds of accepted rollbacks knew. */
+  Set<String> abandonedBy(Build build) {
+    String start = build.shortId() + WITHOUT;
+    return order.stream()
+        .filter(entry -> entry.startsWith(start))
+        .flatMap(entry -> Arrays.stream(entry.split(WITHOUT, -1)).skip(1))
+        .collect(Collectors.toSet());
+  }
+
+  boolean cameBefore(Build one, Build other) {
+    return cameBefore(one.shortId(), other.shortId());
+  }
+
+  private boolean cameBefore(String one, String other) {
+    return order.contains(one) && order.indexOf(one) < order.indexOf(other);
+  }
+
+  /**
+   * The lineage in which the stored build is the latest, and the awaited ones were never started.
+   */
+  BuildHistory accepting(Build stored) {
+    Set<String> all = new LinkedHashSet<>(order);
+    awaited.forEach(build -> hashes(build).forEach(all::remove));
+    hashes(stored).forEach(all::remove);
+    all.addAll(hashes(stored));
+    Stream<String> types = awaited.stream().flatMap(build -> build.types().stream());
+    return new BuildHistory(
+        entries(all, stored, Stream.concat(abandonedBy(stored).stream(), types)), List.of());
+  }
+
+  /** Stops awaiting builds. Fails with an {@link IllegalArgumentException} if none is awaited. */
+  public static CompletionStage<Void> acceptRollback(SubscriptionStore store, String name) {
+    return store
+        .read(name)
+        .thenCompose(
+            now -> {
+              Build.Stored stored =
+                  Build.Stored.in(now)
+                      .filter(found -> !found.lineage().awaited().isEmpty())
+                      .orElseThrow(
+                          () ->
+                              new IllegalArgumentException(
+                                  "there is no rollback to accept: it is accepted already, or the old build has not taken over yet. That happens when the last new node has left"));
+              return store.setBuild(
+                  name,
+                  now.build(),
+                  new Build.Stored(
+                          stored.build(),
+                          stored.node(),
+                          stored.phase(),
+                          SubscriptionStore.newOwner(),
+                          stored.lineage().accepting(stored.build()),
+                          stored.hasLedger())
+                      .text());
+            })
+        .thenCompose(isStored -> isStored ? completedFuture(null) : acceptRollback(store, name));
+  }
+}

@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.builds;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventQuery;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.StoreView;
+import io.holdfast.internal.subscription.handler.EventConsumer;
+import io.holdfast.internal.subscription.reading.Delivery;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The events that a subscription must not skip: those of its own filter, and those of the builds
+ * that its {@link BuildHistory} awaits. An event that only such a build selects or knows is
+ * <em>deferred</em>: parked until the stored build or the awaited ones change.
+ *
+ * <p>The feed is read with one filter that includes all others. A decoded event does not show why
+ * it was selected, so a doubtful one is read again with each filter. Thread-safe.
+ */
+public final class Selection {
+  /** The result of reading one event with one filter. */
+  private record Found(List<StreamDomainEvent<?>> parts, Optional<String> unreadableType) {
+    boolean has(int part) {
+      return parts.stream().anyMatch(event -> event.part() == part);
+    }
+
+    boolean includes(Found other) {
+      return unreadableType.isPresent()
+          || (other.unreadableType.isEmpty()
+              && other.parts.stream().allMatch(event -> has(event.part())));
+    }
+  }
+
+  private final EventStore store;
+  private final FeedFilter own;
+  private final List<Build> awaited;
+  private final Map<String, Integer> knownTypes;
+  private final List<FeedFilter> others;
+  private final FeedFilter widest;
+  private final String reason;
+
+  /** The ids of the stored build and of the awaited ones; empty if none is awaited. */
+  private final List<String> builds;
+
+  private final Class<?> payloadType;
+  private final Set<String> abandoned;
+
+  /** The rows whose events are known to be deferred. */
+  private final Set<UUID> deferredRows = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param build this node's
+   * @param stored empty if the subscription's row names no build
+   */
+  Selection(EventConsumer consumer, Build build, Optional<Build.Stored> stored) {
+    Build running = stored.map(Build.Stored::build).orElse(build);
+    this.store = consumer.store();
+    this.own = consumer.filter();
+    this.payloadType = consumer.handling().payloadType();
+    BuildHistory lineage =
+        stored.map(Build.Stored::lineage).orElseGet(() -> BuildHistory.beginningWith(build));
+    this.awaited = lineage.awaited();
+    this.abandoned = lineage.abandonedBy(running);
+    this.knownTypes = store.knownTypes();
+    this.others = awaited.stream().map(other -> including(List.of(other), build)).toList();
+    this.widest =
+        awaited.isEmpty()
+            ? own
+            : including(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
+    this.builds =
+        awaited.isEmpty()
+            ? List.of()
+            : Stream.concat(Stream.of(running), awaited.stream()).map(Build::id).toList();
+    this.reason =
+        "waits for a newer build, which knows it: build %s has replaced %s. Start the newer one again, or give its events up with acceptRollback() or holdfast subscriptions accept-rollback"
+            .formatted(running.shortId(), awaited.stream().map(Build::shortId).toList());
+  }
+
+  /**
+   * The narrowest filter with which a reader gets all events of some builds. It leaves out the
+   * reader's damaged streams.
+   */
+  private static FeedFilter including(List<Build> builds, Build reader) {
+    FeedFilter filter =
+        FeedFilter.all()
+            .slices(
+                builds.stream().mapToInt(build -> build.slices().min()).min().orElseThrow(),
+                builds.stream().mapToInt(build -> build.slices().max()).max().orElseThrow());
+    String[] entities = anyOf(builds, build -> build.values("entityType"));
+    String[] categories = anyOf(builds, build -> build.values("category"));
+    String[] tags = anyOf(builds, build -> build.values("tag"));
+    String[] types =
+        anyOf(
+            builds,
+            build -> {
+              Set<String> named = new HashSet<>(build.sources());
+              named.removeAll(reader.sources()); // The reader's upcasters tell what these become.
+              named.addAll(build.values("eventType"));
+              return named;
+            });
+    filter = entities.length == 1 ? filter.entityType(entities[0]) : filter;
+    filter = categories.length > 0 ? filter.category(categories) : filter;
+    filter = tags.length > 0 ? filter.tag(tags) : filter;
+    filter = types.length > 0 ? filter.eventType(types) : filter;
+    for (String stream : reader.values(Build.EXCEPTED)) {
+      filter = filter.exceptStream(stream);
+    }
+    return filter;
+  }
+
+  /** The values of a condition in all builds; none if one of them lacks the condition. */
+  private static String[] anyOf(List<Build> builds, Function<Build, Set<String>> condition) {
+    List<Set<String>> all = builds.stream().map(condition).toList();
+    return all.contains(Set.<String>of())
+        ? new String[0]
+        : all.stream().flatMap(Set::stream).distinct().toArray(String[]::new);
+  }
+
+  public FeedFilter widest() {
+    return widest;
+  }
+
+  /** Explains why the own filter gives no events, if only other writers have its streams. */
+  public CompletionStage<Optional<String>> blindSpot() {
+    Streams streams = StoreView.of(store).streams();
+    return streams == null ? completedFuture(Optional.empty()) : streams.stored().blindSpot(own);
+  }
+
+  private boolean awaitsBuilds() {
+    return !awaited.isEmpty();
+  }
+
+  /** The text in the rows of deferred events. Nodes of releases compare it, so it must stay. */
+  public String reason() {
+    return reason;
+  }
+
+  public boolean isSameAs(Selection other) {
+    return builds.equals(other.builds);
+  }
+
+  /** Like {@link #defers}, for a row that is looked at again and again. */
+  public CompletionStage<Boolean> hasDeferred(ParkedEvent row) {
+    return deferredRows.contains(row.generation())
+        ? completedFuture(true)
+        : defers(row.streamId(), row.version())
+            .thenApply(
+                defers -> {
+                  if (defers) {
+                    deferredRows.add(row.generation());
+                  }
+                  return defers;
+                });
+  }
+
+  /**
+   * Leaves out the events that a handler of typed streams does not take: those of other classes,
+   * and those of types that an accepted rollback has given up. It gets an event of any other
+   * unknown type, and fails at it.
+   */
+  public List<FeedEvent> forHandler(List<FeedEvent> parts) {
+    if (parts.stream().allMatch(part -> isForHandler(part.event()))) {
+      return parts;
+    }
+    List<FeedEvent> kept = new ArrayList<>();
+    for (FeedEvent part : parts) {
+      FeedEvent before = kept.isEmpty() ? null : kept.get(kept.size() - 1);
+      if (isForHandler(part.event())) {
+        kept.add(part);
+      } else if (part.last() && before != null && !before.last()) {
+        kept.set(
+            kept.size() - 1,
+            new FeedEvent(before.event(), part.offset(), true, before.storedBytes()));
+      }
+    }
+    return kept;
+  }
+
+  private boolean isForHandler(StreamDomainEvent<?> event) {
+    return payloadType.isInstance(event.payload())
+        || payloadType.equals(Object.class)
+        || event.payload() instanceof ErasedPayload
+        || !(knownTypes.containsKey(event.type())
+            || abandoned.contains(Build.typeHash(event.type(), 1)));
+  }
+
+  public CompletionStage<Boolean> defers(String stream, long version) {
+    return awaitsBuilds()
+        ? read(own, stream, version).thenCompose(found -> defers(stream, version, found))
+        : completedFuture(false);
+  }
+
+  private CompletionStage<Boolean> defers(String stream, long version, Found found) {
+    CompletionStage<Boolean> any =
+        completedFuture(
+            found.parts().stream().anyMatch(this::isUnknown)
+                || found.unreadableType().filter(this::hasNewerVersion).isPresent());
+    for (FeedFilter other : others) {
+      any =
+          any.thenCompose(
+              known ->
+                  known
+                      ? completedFuture(true)
+                      : read(other, stream, version).thenApply(wanted -> !found.includes(wanted)));
+    }
+    return any;
+  }
+
+  private boolean isUnknown(StreamDomainEvent<?> event) {
+    return !knownTypes.containsKey(event.type()) && hasNewerVersion(event.type());
+  }
+
+  private boolean hasNewerVersion(String type) {
+    return awaited.stream()
+        .anyMatch(build -> build.knows(type, knownTypes.getOrDefault(type, 0) + 1));
+  }
+
+  /** Applies {@link #sort} to some events, and leaves out those of which nothing remains. */
+  public CompletionStage<List<List<Delivery>>> sortAll(List<List<Delivery>> events) {
+    if (!awaitsBuilds()) {
+      return completedFuture(events);
+    }
+    List<List<Delivery>> sorted = new ArrayList<>();
+    return Stages.oneByOne(
+            events, event -> sort(event).thenApply(parts -> !parts.isEmpty() && sorted.add(parts)))
+        .thenApply(done -> sorted);
+  }
+
+  /**
+   * The deliveries for the instance, given all those that the {@link #widest} filter has of one
+   * stored event.
+   */
+  public CompletionStage<List<Delivery>> sort(List<Delivery> whole) {
+    if (!awaitsBuilds()
+        || whole.stream()
+            .allMatch(
+                part -> part instanceof Delivery.Given given && isOwn(given.event().event()))) {
+      return completedFuture(whole);
+    }
+    Delivery last = whole.get(whole.size() - 1);
+    List<Delivery> deferred =
+        List.of(new Delivery.Deferred(last.streamId(), last.version(), last.offset(), reason));
+    return read(own, last.streamId(), last.version())
+        .thenCompose(
+            found ->
+                defers(last.streamId(), last.version(), found)
+                    .thenApply(defers -> defers ? deferred : ownParts(whole, found)));
+  }
+
+  private boolean isOwn(StreamDomainEvent<?> event) {
+    return own.includes(event.streamId(), event.type(), event.tags()) && !isUnknown(event);
+  }
+
+  private static List<Delivery> ownParts(List<Delivery> whole, Found found) {
+    List<Delivery> kept = new ArrayList<>(whole);
+    kept.removeIf(
+        part ->
+            found.unreadableType().isEmpty()
+                && (part instanceof Delivery.Given
+                    ? !found.has(part.part())
+                    : found.parts().isEmpty()));
+    if (!kept.isEmpty() && kept.get(kept.size() - 1) instanceof Delivery.Given last) {
+      kept.set(
+          kept.size() - 1,
+          new Delivery.Given(
+              new FeedEvent(
+                  last.event().event(),
+                  whole.get(whole.size() - 1).offset(),
+                  true,
+                  last.event().storedBytes())));
+    }
+    return kept;
+  }
+
+  /** Reads the parts of an event that the own filter selects; none if the event is deleted. */
+  public CompletionStage<List<FeedEvent>> selected(String stream, long version, FeedOffset offset) {
+    return parts(own, stream, version).thenApply(parts -> FeedEvent.sharing(offset, parts));
+  }
+
+  /** Reads an event again that the feed has delivered; no parts if it is deleted. */
+  public CompletionStage<List<FeedEvent>> stored(String stream, long version, FeedOffset offset) {
+    // The filter may select only some parts of the event.
+    EventQuery types = new EventQuery(List.of(new EventQuery.Item(own.eventTypes(), Set.of())));
+    return store
+        .readStream(
+            stream, ReadStreamOptions.all().fromVersion(version).toVersion(version).matching(types))
+        .thenApply(read -> FeedEvent.sharing(offset, read.events()));
+  }
+
+  private CompletionStage<Found> read(FeedFilter filter, String stream, long version) {
+    return parts(filter, stream, version)
+        .thenApply(parts -> new Found(parts, Optional.empty()))
+        .exceptionallyCompose(
+            failure ->
+                Stages.unwrap(failure) instanceof UnreadableEventException unreadable
+                    ? completedFuture(new Found(List.of(), Optional.of(unreadable.type())))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletionStage<List<StreamDomainEvent<?>>> parts(
+      FeedFilter filter, String stream, long version) {
+    if (!filter.includesStream(stream)) {
+      return completedFuture(List.of());
+    }
+    Set<String> tags = filter.conditions().getOrDefault("tag", Set.of());
+    Stream<Set<String>> alternatives =
+        tags.isEmpty() ? Stream.of(tags) : tags.stream().map(Set::of);
+    EventQuery query =
+        new EventQuery(
+            alternatives.map(tag -> new EventQuery.Item(filter.eventTypes(), tag)).toList());
+    return store
+        .readStream(
+            stream, ReadStreamOptions.all().fromVersion(version).toVersion(version).matching(query))
+        .thenApply(read -> read.events());
+  }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.handler;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.StoreSubjects;
+import io.holdfast.internal.eventstore.encryption.SubjectKeys;
+import io.holdfast.internal.serialization.ErasureLog;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The application's callback for erasures. Thread-safe.
+ *
+ * <p>The callback must follow the last effect of a subject's event in clear. But an event may have
+ * been decrypted at any earlier time: it was read ahead, its key was cached, or its node was
+ * frozen. So each instance follows the {@link ErasureLog} between its events, and keeps one
+ * invariant: <em>an event takes effect in clear only while the instance's mark is before its
+ * erasure.</em>
+ *
+ * <ul>
+ *   <li>An instance that moves its mark drops the key, and the events that it has decrypted with
+ *       it.
+ *   <li>With transactions, the mark is a part of the offset. A late transaction expects the former
+ *       offset, and fails. A restore takes the mark back together with the data.
+ *   <li>A replay {@linkplain #requireUnerased reads the key} after it has read or locked the
+ *       offset.
+ *   <li>Without transactions, nothing can stop a late call. {@code LateEffects} calls back after
+ *       it.
+ * </ul>
+ *
+ * <p>A lost mark is harmless, because the callback then runs again for each erasure.
+ *
+ * @param forgetKeys removes keys from the cache of the store
+ */
+public record ErasureHandling(
+    ErasureLog log, Consumer<Predicate<String>> forgetKeys, Callback callback) {
+  /** Gets an offset exactly if the handler is transactional. */
+  public interface Callback {
+    CompletionStage<?> onErased(String subject, Optional<OffsetChange> offset) throws Exception;
+  }
+
+  /**
+   * Follows the erasures of a store.
+   *
+   * @throws IllegalStateException if the store encrypts nothing for subjects
+   */
+  public static ErasureHandling of(EventStore store, Callback callback) {
+    if (!(store.subjects() instanceof StoreSubjects subjects)) {
+      throw new IllegalStateException(
+          "onErased needs the subjects() of Holdfast's own store, but %s has others; pass that method on"
+              .formatted(store.getClass().getName()));
+    }
+    SubjectKeys keys = subjects.encryption().keys();
+    return new ErasureHandling(keys.erasures(), keys::forget, callback);
+  }
+
+  /** Whether an event has the decrypted payload of a subject. */
+  public static boolean isInClear(StreamDomainEvent<?> event) {
+    return event.subject() != null
+        && !event.isRedacted()
+        && !(event.payload() instanceof ErasedPayload);
+  }
+
+  /**
+   * Whether the parts of one event are in clear, and erased by now. The next read then shows it.
+   */
+  public CompletionStage<Boolean> areStale(List<FeedEvent> parts) {
+    if (parts.isEmpty() || !isInClear(parts.get(0).event())) {
+      return completedFuture(false);
+    }
+    String subject = requireNonNull(parts.get(0).event().subject());
+    return log.isErased(subject)
+        .thenApply(
+            isErased -> {
+              if (isErased) {
+                forgetKeys.accept(subject::equals);
+              }
+              return isErased;
+            });
+  }
+
+  /** Fails with an {@link OutageException} if the parts may be {@linkplain #areStale stale}. */
+  CompletionStage<Void> requireUnerased(List<FeedEvent> parts) {
+    return areStale(parts)
+        .handle(
+            (isStale, failure) -> {
+              if (failure != null || isStale) {
+                throw new OutageException(
+                    failure == null
+                        ? "its subject was erased during the replay; replay it again"
+                        : FailureText.of(Stages.unwrap(failure)),
+                    null);
+              }
+              return null;
+            });
+  }
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.handler;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedFilter.SliceRange;
+
+/**
+ * The application's configuration of a subscription on this node.
+ *
+ * @param instances the number at the first start
+ */
+public record EventConsumer(
+    String name, int instances, FeedFilter filter, EventHandling handling, EventStore store) {
+  /**
+   * Checks that the subscription can be divided among a number of instances.
+   *
+   * @throws IllegalArgumentException if the filter leaves an instance without slices
+   */
+  public void requireSlices(int among) {
+    for (SliceRange slices : FeedFilter.sliceRanges(among)) {
+      try {
+        filter.slices(slices.min(), slices.max());
+      } catch (IllegalArgumentException none) {
+        throw new IllegalArgumentException(
+            "subscription '%s' with %s instances: the filter leaves nothing to the one with slices %s to %s. Start fewer instances, or leave slices(…) out of the filter"
+                .formatted(name, among, slices.min(), slices.max()),
+            none);
+      }
+    }
+  }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.handler;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.eventstore.subscription.FeedBatch;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.eventstore.subscription.FeedBatchHandler;
+import io.holdfast.eventstore.subscription.FeedEventHandler;
+import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The application's handler. Thread-safe.
+ *
+ * @param maxEvents the most stored events of a batch; {@link #ONE_BY_ONE} if the handler gets one
+ *     event at a time, and each part of an event that an upcaster has split separately
+ * @param handler handles events without their offset
+ * @param transactional the same handler, if it stores the offset
+ * @param payloadType the handler gets no events of other known types
+ */
+public record EventHandling(
+    int maxEvents,
+    FeedBatchHandler handler,
+    Optional<TransactionalFeedHandler> transactional,
+    FailurePolicy policy,
+    HandlerCalls calls,
+    Class<?> payloadType,
+    Optional<ErasureHandling> erasures) {
+  public static final int ONE_BY_ONE = 0;
+
+  private EventHandling(
+      int maxEvents, FeedBatchHandler handler, Optional<TransactionalFeedHandler> transactional) {
+    this(
+        maxEvents,
+        handler,
+        transactional,
+        FailurePolicy.parkEvent(),
+        new HandlerCalls(Runnable::run, Clocks.system(), Optional.empty()),
+        transactional.orElse(null) instanceof LedgerStore ledger
+            ? ledger.payloadType()
+            : Object.class,
+        Optional.empty());
+  }
+
+  /** The same handler with a policy, and with other threads than those of its callers. */
+  public EventHandling with(FailurePolicy onFailure, HandlerCalls through) {
+    return new EventHandling(
+        maxEvents, handler, transactional, onFailure, through, payloadType, erasures);
+  }
+
+  /** The same handler for the events of typed streams. */
+  public EventHandling of(Class<?> payloads) {
+    return new EventHandling(maxEvents, handler, transactional, policy, calls, payloads, erasures);
+  }
+
+  public EventHandling withErasures(Optional<ErasureHandling> given) {
+    return new EventHandling(maxEvents, handler, transactional, policy, calls, payloadType, given);
+  }
+
+  public static EventHandling oneByOne(FeedEventHandler handler) {
+    return new EventHandling(ONE_BY_ONE, events -> handler.handle(events.get(0)), Optional.empty());
+  }
+
+  public static EventHandling inBatches(int maxEvents, FeedBatchHandler handler) {
+    return new EventHandling(maxEvents, handler, Optional.empty());
+  }
+
+  public static EventHandling inTransactions(int maxEvents, TransactionalFeedHandler handler) {
+    return new EventHandling(
+        maxEvents,
+        events -> handler.handle(new FeedBatch(events, Optional.empty())),
+        Optional.of(handler));
+  }
+
+  /** Passes events to the handler, without an offset. If there are none, it is not called. */
+  public CompletionStage<?> handle(Turn turn, List<FeedEvent> events) {
+    return handle(turn, events, handler);
+  }
+
+  public CompletionStage<?> handle(Turn turn, List<FeedEvent> events, FeedBatchHandler through) {
+    return events.size() == 1 || (maxEvents != ONE_BY_ONE && !events.isEmpty())
+        ? handleTogether(turn, events, through)
+        : Stages.oneByOne(events, event -> handleTogether(turn, List.of(event), through));
+  }
+
+  /** A failure quotes no payload of a subject. */
+  private CompletionStage<?> handleTogether(
+      Turn turn, List<FeedEvent> events, FeedBatchHandler through) {
+    return Stages.translated(
+        calls.<Object>call(turn, () -> through.handle(events)),
+        failure -> HandlerException.at(events, failure));
+  }
+
+  /** Runs the callback for an erasure. A failure quotes none of the rows that it has met. */
+  public CompletionStage<Object> erase(Turn turn, String subject, Optional<OffsetChange> offset) {
+    return Stages.translated(
+        calls.<Object>call(turn, () -> erasures.orElseThrow().callback().onErased(subject, offset)),
+        HandlerException::withheld);
+  }
+
+  /** See {@link ErasureHandling#requireUnerased}. */
+  public CompletionStage<Void> requireUnerased(List<FeedEvent> parts) {
+    return erasures.map(given -> given.requireUnerased(parts)).orElse(completedFuture(null));
+  }
+
+  /**
+   * Passes events to the handler one by one: at the same time if they are of different streams.
+   * Completes when no call is in progress any more, also after a failure.
+   */
+  public static CompletionStage<?> inParallel(List<FeedEvent> events, FeedEventHandler handler) {
+    Map<String, CompletableFuture<Object>> streams = new HashMap<>();
+    // Any thread may complete a stage, and the next call may block.
+    Executor threads = oneAtATime(HandlerCalls.threads());
+    for (FeedEvent event : events) {
+      streams.compute(
+          event.event().streamId(),
+          (stream, earlier) ->
+              earlier == null
+                  ? call(() -> handler.handle(event))
+                  : earlier.thenComposeAsync(
+                      done -> call(() -> handler.handle(event)),
+                      earlier.isDone() ? Runnable::run : threads));
+    }
+    return Stages.all(streams.values());
+  }
+
+  /** Keeps a large batch from starting a thread for each stream. */
+  private static Executor oneAtATime(Executor threads) {
+    AtomicReference<CompletionStage<Void>> last = new AtomicReference<>(completedFuture(null));
+    return task -> {
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      requireNonNull(last.getAndSet(done))
+          .thenRunAsync(task, threads)
+          .handle((ran, failure) -> done.complete(null));
+    };
+  }
+
+  private static CompletableFuture<Object> call(Callable<CompletionStage<?>> handler) {
+    CompletableFuture<Object> result = new CompletableFuture<>();
+    HandlerCalls.callHere(handler, result);
+    return result;
+  }
+}

@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.handler;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.SharedThreads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+
+/**
+ * Calls a subscription's handler on threads that do no other work, and gives up calls that hang.
+ * Each call in progress has a thread, so a handler that blocks delays only its own instance. Calls
+ * with the same {@link Turn} run one after the other. Thread-safe.
+ */
+public final class HandlerCalls {
+  /** The subscription no longer waits for a call. */
+  static final class GivenUpException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    GivenUpException(String reason) {
+      super(reason);
+    }
+  }
+
+  /**
+   * The instance whose earlier calls a call waits for.
+   *
+   * @param awaitsReturn whether a call that is given up keeps the turn until its method returns.
+   *     Its stage is not awaited, because it may never complete
+   */
+  public record Turn(int instance, boolean awaitsReturn) {
+    /** The call waits for none, and none waits for it. */
+    public static final Turn NONE = new Turn(-1, false);
+  }
+
+  /** The most threads that may stay in calls which were given up. */
+  private static final int MAX_LOST_THREADS = 100;
+
+  private static final Executor THREADS =
+      Executors.newCachedThreadPool(SharedThreads.named("holdfast-handler-"));
+
+  private static final ThreadLocal<CompletionStage<?>> RUNNING = new ThreadLocal<>();
+
+  /**
+   * Reads of offsets are shared, so each must end. A handler's timeout may be far below a pool's.
+   */
+  private static final Duration MIN_READ_TIMEOUT = Duration.ofMinutes(1);
+
+  private final Executor executor;
+  private final Clocks clocks;
+  private final Optional<Duration> timeout;
+
+  @GuardedBy("this")
+  private final Set<Call<?>> inProgress = new LinkedHashSet<>();
+
+  private final Set<Call<?>> lost = ConcurrentHashMap.newKeySet();
+  private final InstanceQueues<Call<?>> turns = new InstanceQueues<>();
+
+  public HandlerCalls(Executor executor, Clocks clocks, Optional<Duration> timeout) {
+    this.executor = executor;
+    this.clocks = clocks;
+    this.timeout = timeout;
+  }
+
+  /**
+   * The threads for handlers. Tasks get the context class loader of the thread that calls this
+   * method.
+   */
+  public static Executor threads() {
+    return SharedThreads.withLoaderOfCaller(THREADS);
+  }
+
+  /**
+   * Runs an action, which may block, if the call that this thread is in is given up. It frees what
+   * an interrupt does not reach.
+   */
+  static void whenGivenUp(Runnable action) {
+    CompletionStage<?> call = RUNNING.get();
+    if (call != null) {
+      call.whenComplete(
+          (value, failure) -> {
+            if (failure != null && failure.getCause() instanceof GivenUpException) {
+              THREADS.execute(action);
+            }
+          });
+    }
+  }
+
+  /** Calls the application. Its failure comes in the stage, as a {@link HandlerException}. */
+  public <T> CompletionStage<T> call(
+      Turn turn, Callable<? extends CompletionStage<? extends T>> handler) {
+    return submit(new Call<T>(turn, false, handler));
+  }
+
+  /** Like {@link #call}, for a read of offsets. */
+  public <T> CompletionStage<T> ask(
+      Turn turn, Callable<? extends CompletionStage<? extends T>> read) {
+    return submit(new Call<T>(turn, true, read));
+  }
+
+  /** Whether a read of the instance's offset has to wait for more than other reads. */
+  public boolean isHandling(int instance) {
+    return turns.hasAny(instance, call -> !call.isRead);
+  }
+
+  private <T> CompletionStage<T> submit(Call<T> call) {
+    lost.removeIf(earlier -> !earlier.hasThread);
+    if (lost.size() >= MAX_LOST_THREADS) {
+      return failedFuture(
+          HandlerException.of(
+              new GivenUpException(
+                  "%s earlier calls of the handler ignore their interrupts; end what blocks them, or restart the node"
+                      .formatted(MAX_LOST_THREADS))));
+    }
+    boolean hasTurn = call.turn.equals(Turn.NONE) || turns.add(call.turn.instance(), call);
+    // The turn passes on before the caller's callbacks run, because those may block.
+    CompletableFuture<T> outcome = new CompletableFuture<>();
+    CompletionStage<T> result = call.result;
+    result.handle(
+        (value, failure) -> {
+          ended(call);
+          call.passTurnIfOver();
+          return failure == null ? outcome.complete(value) : outcome.completeExceptionally(failure);
+        });
+    began(call);
+    if (hasTurn) {
+      call.begin();
+    }
+    return outcome;
+  }
+
+  /** Calls the application on this thread. Each failure becomes a {@link HandlerException}. */
+  public static <T> void callHere(
+      Callable<? extends CompletionStage<? extends T>> handler, CompletableFuture<T> result) {
+    try {
+      requireNonNull(handler.call(), "the handler returned null in place of a stage")
+          .handle(
+              (value, failure) ->
+                  failure == null
+                      ? result.complete(value)
+                      : result.completeExceptionally(HandlerException.of(failure)));
+    } catch (Throwable thrown) {
+      result.completeExceptionally(HandlerException.of(thrown));
+    }
+  }
+
+  private synchronized void began(Call<?> call) {
+    if (!call.result.isDone()) {
+      inProgress.add(call);
+    }
+  }
+
+  private synchronized void ended(Call<?> call) {
+    inProgress.remove(call);
+  }
+
+  /**
+   * An action that gives up the calls which are in progress now or wait for their turn, unless they
+   * have completed by then.
+   */
+  public synchronized Runnable interruption(String reason) {
+    List<Call<?>> calls = new ArrayList<>(inProgress);
+    Collections.reverse(calls); // Otherwise a waiting call would begin just before its interrupt.
+    return () -> calls.forEach(call -> call.giveUp(reason));
+  }
+
+  private final class Call<T> {
+    final Turn turn;
+    final boolean isRead;
+    final CompletableFuture<T> result = new CompletableFuture<>();
+    final FutureTask<Boolean> task;
+    volatile boolean hasThread;
+
+    /** Is set before the last look at the result, so a call that has lost its turn never begins. */
+    private volatile boolean isInMethod;
+
+    Call(Turn turn, boolean isRead, Callable<? extends CompletionStage<? extends T>> handler) {
+      this.turn = turn;
+      this.isRead = isRead;
+      this.task = new FutureTask<>(() -> run(handler), true);
+    }
+
+    /** The wait for the turn does not count towards the timeout. */
+    void begin() {
+      if (isRead) {
+        limit(
+            timeout.filter(time -> time.compareTo(MIN_READ_TIMEOUT) > 0).orElse(MIN_READ_TIMEOUT),
+            "the handler has not read its offset within");
+      } else {
+        timeout.ifPresent(
+            time -> limit(time, "the handler has not completed within its handlerTimeout of"));
+      }
+      executor.execute(task);
+    }
+
+    private void limit(Duration time, String late) {
+      clocks.onTimeout(result, time, () -> giveUp("%s %s ms".formatted(late, time.toMillis())));
+    }
+
+    private void run(Callable<? extends CompletionStage<? extends T>> handler) {
+      hasThread = true;
+      RUNNING.set(result);
+      try {
+        callHere(() -> enter(handler), result);
+      } finally {
+        RUNNING.remove();
+        hasThread = false;
+      }
+    }
+
+    private CompletionStage<? extends T> enter(
+        Callable<? extends CompletionStage<? extends T>> handler) throws Exception {
+      isInMethod = true;
+      try {
+        return result.isDone() ? result : handler.call();
+      } finally {
+        isInMethod = false;
+        passTurnIfOver();
+      }
+    }
+
+    void passTurnIfOver() {
+      if (!turn.equals(Turn.NONE) && result.isDone() && !(isInMethod && turn.awaitsReturn())) {
+        turns.remove(turn.instance(), this).ifPresent(Call::begin);
+      }
+    }
+
+    void giveUp(String reason) {
+      if (result.completeExceptionally(HandlerException.of(new GivenUpException(reason)))) {
+        task.cancel(true);
+        lost.add(this);
+      }
+    }
+  }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.handler;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.ParkEventException;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.serialization.WithheldFailures;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The application's handler has failed. The text of its exception can be anything, and reading it
+ * can fail. {@link java.util.concurrent.CompletableFuture} reads the text when it wraps an
+ * exception, and would then never complete. The text of this exception can always be read.
+ */
+@SuppressWarnings("OverrideThrowableToString") // Its message is already the text of another one.
+public final class HandlerException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+  private static final int MAX_CAUSES = 20;
+
+  /** The reason of a failure. */
+  public enum Blame {
+    /** Perhaps an event. The attempt counts. */
+    EVENT,
+    /** An event, and the handler says that another attempt would fail, too. */
+    HOPELESS,
+    /** No event. The attempt does not count. */
+    OUTAGE
+  }
+
+  private final Blame blame;
+
+  private HandlerException(String text, @Nullable Throwable cause, Blame blame) {
+    super(text, cause, false, false);
+    this.blame = blame;
+  }
+
+  public static HandlerException of(Throwable failure) {
+    Throwable cause = Stages.unwrap(failure);
+    if (cause instanceof HandlerException known) {
+      return known;
+    }
+    try {
+      return new HandlerException(
+          String.valueOf(isOfLedger(cause) ? cause.getMessage() : cause.toString()),
+          cause,
+          blame(cause));
+    } catch (RuntimeException | StackOverflowError e) {
+      return new HandlerException(
+          cause.getClass().getName() + ", whose message cannot be had: " + e.getClass().getName(),
+          null,
+          Blame.EVENT);
+    }
+  }
+
+  private static Blame blame(Throwable failure) {
+    Throwable next = failure;
+    for (int i = 0; next != null && i < MAX_CAUSES; i++, next = next.getCause()) {
+      if (next instanceof ParkEventException) {
+        return Blame.HOPELESS;
+      }
+    }
+    return isOfLedger(failure) ? Blame.OUTAGE : Blame.EVENT;
+  }
+
+  private static boolean isOfLedger(@Nullable Throwable failure) {
+    return failure instanceof LedgerStore.OutageException
+        || failure instanceof LedgerStore.EarlierEventParkedException;
+  }
+
+  /** A failure at events. If one of them has a subject, it has only text of Holdfast's own. */
+  public static HandlerException at(List<FeedEvent> events, Throwable failure) {
+    return events.stream().allMatch(event -> event.event().subject() == null)
+        ? of(failure)
+        : withheld(failure);
+  }
+
+  static HandlerException withheld(Throwable failure) {
+    HandlerException whole = of(failure);
+    Throwable thrown = whole.getCause();
+    if (thrown == null
+        || thrown instanceof HandlerCalls.GivenUpException
+        || (isOfLedger(thrown) && thrown.getCause() == null)) {
+      return whole;
+    }
+    return new HandlerException(WithheldFailures.describe(thrown), null, whole.blame);
+  }
+
+  /** The failure of a transaction after which the offset could not be read. */
+  public HandlerException followedBy(HandlerException reading) {
+    return new HandlerException(
+        toString().equals(reading.toString())
+            ? toString()
+            : "%s; and the handler cannot read its offset: %s".formatted(this, reading),
+        reading,
+        Blame.OUTAGE);
+  }
+
+  /** The blame for this failure, or the given one if the call has timed out or was interrupted. */
+  public Blame blameOr(Blame ifGivenUp) {
+    return getCause() instanceof HandlerCalls.GivenUpException ? ifGivenUp : blame;
+  }
+
+  public Optional<LedgerStore.EarlierEventParkedException> earlierParked() {
+    return getCause() instanceof LedgerStore.EarlierEventParkedException first
+        ? Optional.of(first)
+        : Optional.empty();
+  }
+
+  /** The text of the handler's exception alone. */
+  @Override
+  public String toString() {
+    return String.valueOf(getMessage());
+  }
+}

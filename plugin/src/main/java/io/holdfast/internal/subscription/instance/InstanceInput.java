@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.node.Pulse;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Something that happens to an instance. The result of each {@link Effect} is one, too. */
+sealed interface InstanceInput {
+  enum Signal implements InstanceInput {
+    /** The node asks the instance to stop. */
+    STOP,
+    /** A poll interval has passed. */
+    POLLED,
+    /** The backoff is over. */
+    RESTED,
+    /** The time until the next report is over. */
+    REPORT_DUE,
+    /** The row names a {@link Pulse} that has ended. */
+    PULSE_ENDED,
+    /** Another owner has taken the instance. */
+    SUPERSEDED,
+    /** An inspection has found everything in order. */
+    INSPECTED,
+    /** The store or the build is not as the instance left it. */
+    DISPLACED,
+    /** The handover waits for other instances. */
+    STILL_HANDING_OVER,
+    /** The handover is complete, or was withdrawn. */
+    HANDED_OVER
+  }
+
+  /** The node has read the definition. */
+  record Defined(Orders orders) implements InstanceInput {}
+
+  /**
+   * The instance owns its row.
+   *
+   * @param last the last report of the earlier owners
+   */
+  record Taken(Orders orders, Optional<Progress> last) implements InstanceInput {}
+
+  /**
+   * The node has looked at the events that are set aside.
+   *
+   * @param event names one that is still retried
+   */
+  record Retrying(Optional<String> event) implements InstanceInput {}
+
+  record Opened(FeedOffset offset) implements InstanceInput {}
+
+  record Delivered(List<Delivery> deliveries) implements InstanceInput {}
+
+  /**
+   * The feed is open, but held up.
+   *
+   * @param interval the delay before it tries again, and repeats a cause that lasts
+   */
+  record FeedWaits(String cause, Duration interval) implements InstanceInput {}
+
+  /**
+   * The reading has ended by itself.
+   *
+   * @param error empty if the build or the selection has changed
+   */
+  record FeedEnded(Optional<String> error) implements InstanceInput {}
+
+  /** The first events of the backlog were handled, or the first one was parked. */
+  record Passed(List<Delivery> events, boolean isParked) implements InstanceInput {}
+
+  /**
+   * The first event of the backlog is to be parked.
+   *
+   * @param row empty if the event has one already
+   */
+  record MustPark(List<Delivery> event, Optional<ParkedEvent> row) implements InstanceInput {}
+
+  /**
+   * The first events of the backlog are not passed.
+   *
+   * @param isTheirFault whether the attempt counts against them
+   */
+  record Refused(List<Delivery> events, boolean isTheirFault, String error)
+      implements InstanceInput {}
+
+  /** The step has failed, and its outcome is unknown. */
+  record Failed(String error) implements InstanceInput {}
+
+  /** The feed has no event for the instance between two offsets. */
+  record NothingBetween(Orders orders, FeedOffset from, FeedOffset later)
+      implements InstanceInput {}
+
+  record MovedOn(FeedOffset offset) implements InstanceInput {}
+
+  /**
+   * A report is stored.
+   *
+   * @param pulse the one that the row names now
+   */
+  record Reported(Effect.Report report, Optional<UUID> pulse) implements InstanceInput {}
+
+  record NotReported(Effect.Report report, String error) implements InstanceInput {}
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.instance;
+
+import io.holdfast.internal.subscription.node.Pulse;
+import io.holdfast.internal.subscription.node.SubscriptionSettings;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When an instance stores its progress in its row. Immutable.
+ *
+ * <p>It reports when its status changes, after {@code checkpoint-events} events, and after {@code
+ * checkpoint-interval} if there was any event, otherwise after {@code heartbeat-interval}. The
+ * report of an idle instance names the node's {@link Pulse}, which then beats in its place. There
+ * is one write at a time.
+ *
+ * @param stored the last report that is known to be stored
+ * @param count the failed writes in a row, or the beats since the last write
+ */
+record ReportSchedule(
+    Mode mode, @Nullable InstanceProgress stored, Optional<UUID> pulse, int count) {
+  /** The row is not the instance's to write: it is not taken yet, or has the final report. */
+  static final ReportSchedule OFF = new ReportSchedule(Mode.OFF, null, Optional.empty(), 0);
+
+  static final ReportSchedule FIRST = new ReportSchedule(Mode.WRITTEN, null, Optional.empty(), 0);
+
+  /** An idle instance learns after this many beats that it was replaced. */
+  private static final int BEATS_PER_CHECK = 3;
+
+  /** The thing that the next write waits for. */
+  enum Mode {
+    OFF,
+    WRITING,
+    WRITTEN,
+    BACKOFF,
+    EVENTS,
+    HEARTBEAT,
+    PULSE
+  }
+
+  /** Whether no event may be handled before a write succeeds. */
+  boolean isFull(InstanceProgress now, SubscriptionSettings settings) {
+    return stored == null || now.events() - stored.events() >= settings.checkpointEvents();
+  }
+
+  /**
+   * Writes, beats, or sets the timer, as far as that is due.
+   *
+   * @param hasRung whether the timer has just ended
+   */
+  ReportSchedule next(
+      InstanceProgress now,
+      boolean isWaiting,
+      boolean hasRung,
+      SubscriptionSettings settings,
+      Consumer<Effect> effects) {
+    if (mode == Mode.OFF || mode == Mode.WRITING || (mode == Mode.BACKOFF && !hasRung)) {
+      return this;
+    } else if (stored == null || isFull(now, settings) || !now.hasSameStatus(stored)) {
+      return write(now, false, effects);
+    }
+    boolean isIdle = isWaiting && now.error() == null && now.equals(stored);
+    boolean beats = isIdle && pulse.isPresent() && count < SubscriptionSettings.IDLE_HEARTBEATS;
+    if (hasRung && !(beats && mode == Mode.PULSE)) {
+      return write(now, isIdle, effects);
+    } else if (hasRung) {
+      effects.accept(new Effect.Beat(pulse.orElseThrow(), (count + 1) % BEATS_PER_CHECK == 0));
+    }
+    Mode next = now.events() > stored.events() ? Mode.EVENTS : beats ? Mode.PULSE : Mode.HEARTBEAT;
+    if (next == mode && !hasRung) {
+      return this;
+    }
+    effects.accept(
+        new Effect.Wake(
+            InstanceInput.Signal.REPORT_DUE,
+            next == Mode.EVENTS ? settings.checkpointInterval() : settings.heartbeatInterval()));
+    return new ReportSchedule(
+        next, stored, beats ? pulse : Optional.empty(), hasRung ? count + 1 : count);
+  }
+
+  ReportSchedule write(InstanceProgress now, boolean isIdle, Consumer<Effect> effects) {
+    effects.accept(new Effect.Report(now, isIdle));
+    return new ReportSchedule(
+        Mode.WRITING, stored, Optional.empty(), mode == Mode.BACKOFF ? count : 0);
+  }
+
+  static ReportSchedule written(InstanceInput.Reported done) {
+    return new ReportSchedule(Mode.WRITTEN, done.report().progress(), done.pulse(), 0);
+  }
+
+  ReportSchedule failed(SubscriptionSettings settings, Consumer<Effect> effects) {
+    effects.accept(new Effect.Wake(InstanceInput.Signal.REPORT_DUE, settings.backoff(count + 1)));
+    return new ReportSchedule(Mode.BACKOFF, stored, Optional.empty(), count + 1);
+  }
+}

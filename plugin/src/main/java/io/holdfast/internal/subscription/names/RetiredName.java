@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.names;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.subscription.InstanceStatus.State;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Backoff;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Polling;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.handler.LedgerRows;
+import io.holdfast.internal.subscription.node.Discards;
+import io.holdfast.internal.subscriptionstore.Retirement;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * The rows of a name that has a {@link Retirement}.
+ *
+ * <p>Another caller may finish the work at any time, and the name may then be in use again. So each
+ * change is made in three steps: read the row, {@link #confirm} the mark, and change just the row
+ * that was read. However late that arrives, it meets no row of a later subscription.
+ */
+record RetiredName(
+    SubscriptionStore store, Clocks clocks, String name, Subscription row, Retirement mark) {
+  /** Three heartbeats, by default. The waits only spare repeated events; the mark is the fence. */
+  private static final Duration SILENCE = Duration.ofSeconds(15);
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+  private static final Backoff PAUSES = Backoff.ofMillis(50, 500);
+
+  /** Another caller has finished this stage. */
+  static final class OvertakenException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    OvertakenException() {
+      super("another call has changed the subscription", null, false, false);
+    }
+  }
+
+  CompletionStage<Void> confirm() {
+    return store
+        .find(name)
+        .thenAccept(
+            now -> {
+              if (!now.map(Subscription::build).equals(Optional.of(mark.text()))) {
+                throw new OvertakenException();
+              }
+            });
+  }
+
+  LedgerRows.Held held() {
+    return new LedgerRows.Held(name, row.instances(), this::confirm);
+  }
+
+  /** Gives the instances time to finish their events, and to store their offsets. */
+  CompletionStage<?> awaitInstances() {
+    return new Polling(clocks, PAUSES, MAX_WAIT, Runnable::run)
+        .until(
+            clocks.now(),
+            () ->
+                confirm()
+                    .thenCompose(
+                        marked -> Stages.results(row.instances(), i -> store.progress(name, i))),
+            reports -> reports.stream().flatMap(Optional::stream).noneMatch(this::mayRun));
+  }
+
+  private boolean mayRun(Progress report) {
+    return !report.state().equals(State.STOPPED.name())
+        && !report.state().equals(Progress.HANDED_OVER)
+        && report.at().plus(SILENCE).isAfter(clocks.wall().instant());
+  }
+
+  /** Passes on each row of a parked event or a discard, after a guard for its partition. */
+  CompletionStage<Void> eachParked(
+      RetiredName guard, Function<ParkedEvent, CompletionStage<?>> action) {
+    return Stages.oneByOne(
+        IntStream.range(Discards.PARTITION, row.partitions()).boxed().toList(),
+        partition ->
+            store
+                .parked(name, partition)
+                .thenCompose(
+                    (List<ParkedEvent> rows) ->
+                        rows.isEmpty()
+                            ? completedFuture(null)
+                            : guard
+                                .confirm()
+                                .thenCompose(marked -> Stages.oneByOne(rows, action))));
+  }
+
+  /** Removes all rows but the one with the mark. Deleting a partition would hide later rows. */
+  CompletionStage<Void> clear() {
+    return store
+        .owners(name)
+        .thenCompose(
+            owners ->
+                confirm()
+                    .thenCompose(
+                        marked ->
+                            Stages.oneByOne(
+                                owners.entrySet(),
+                                one -> store.removeInstance(name, one.getKey(), one.getValue()))))
+        .thenCompose(removed -> eachParked(this, event -> store.removeParked(name, event)));
+  }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.node;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.builds.Build;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Gives parked events up. A {@code LedgerStore} has its own list of them, which a restore may bring
+ * back. Each listed event that has no row any more is replayed, unless the event is marked here as
+ * discarded. Thread-safe.
+ */
+public record Discards(ParkedRows rows) {
+  /** Marks are rows of parked events, in a partition that no instance has. */
+  public static final int PARTITION = -1;
+
+  /** Removes an event, if it is parked. */
+  public CompletionStage<Void> discard(ParkedEvent event) {
+    boolean hasLedger =
+        Build.Stored.in(rows.definition()).map(Build.Stored::hasLedger).orElse(false);
+    return rows.rowsOf(event)
+        .thenCompose(
+            found ->
+                hasLedger && !found.isEmpty()
+                    ? mark(event).thenCompose(done -> rows.removeRows(found))
+                    : rows.removeRows(found));
+  }
+
+  private CompletionStage<Void> mark(ParkedEvent event) {
+    return rows.store()
+        .park(
+            rows.name(),
+            new ParkedEvent(
+                PARTITION,
+                event.streamId(),
+                event.version(),
+                FeedOffset.beginning(),
+                0,
+                "discarded",
+                Instant.now(),
+                SubscriptionStore.newOwner()));
+  }
+
+  public CompletionStage<Boolean> isMarked(String stream, long version) {
+    return marks(stream, version).thenApply(found -> !found.isEmpty());
+  }
+
+  /**
+   * Must precede the removal of a row by a replay or a rebuild. The event may have been discarded
+   * before an earlier rebuild.
+   */
+  public CompletionStage<Void> unmark(String stream, long version) {
+    return marks(stream, version).thenCompose(rows::removeRows);
+  }
+
+  private CompletionStage<List<ParkedEvent>> marks(String stream, long version) {
+    return rows.store().parked(rows.name(), PARTITION, stream, version, version);
+  }
+}

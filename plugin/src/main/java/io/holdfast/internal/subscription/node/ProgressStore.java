@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.node;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.serialization.ErasureLog.Entry;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
+import io.holdfast.internal.subscription.handler.FailureText;
+import io.holdfast.internal.subscription.handler.HandlerException;
+import io.holdfast.internal.subscription.handler.HandlerException.Blame;
+import io.holdfast.internal.subscription.handler.OffsetWitnesses;
+import io.holdfast.internal.subscription.handler.Receipt;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Where a subscription's progress is stored, and how its handler is called. Nothing else tells the
+ * kinds of handlers apart. Thread-safe; every failure comes in the stage.
+ */
+public interface ProgressStore {
+  /**
+   * The stored progress of one instance.
+   *
+   * @param parked the versions that the store itself lists as parked, by stream. Each needs a row
+   */
+  record Position(FeedOffset offset, Map<String, Set<Long>> parked) {
+    public Position(FeedOffset offset) {
+      this(offset, Map.of());
+    }
+
+    /** Whether the rows include all events that the store lists. */
+    public boolean isCoveredBy(List<ParkedEvent> rows) {
+      return lacking(rows).isEmpty();
+    }
+
+    /** The listed versions that have none of these rows, in order. */
+    public SortedMap<String, NavigableSet<Long>> lacking(List<ParkedEvent> rows) {
+      SortedMap<String, NavigableSet<Long>> lacking = new TreeMap<>();
+      parked.forEach((stream, versions) -> lacking.put(stream, new TreeSet<>(versions)));
+      for (ParkedEvent row : rows) {
+        lacking.getOrDefault(row.streamId(), new TreeSet<>()).remove(row.version());
+      }
+      lacking.values().removeIf(Set::isEmpty);
+      return lacking;
+    }
+
+    public boolean lists(String stream, long fromVersion, long toVersion) {
+      return parked.getOrDefault(stream, Set.of()).stream()
+          .anyMatch(version -> version >= fromVersion && version <= toVersion);
+    }
+  }
+
+  /** The outcome of an attempt to pass events. */
+  sealed interface Commit {
+    /** The outcome after a failure of the handler; see {@link HandlerException#blameOr}. */
+    static Commit refusedBy(HandlerException failure, Blame ifGivenUp) {
+      return new Refused(failure.blameOr(ifGivenUp), failure);
+    }
+
+    /** The events are passed. */
+    record Committed() implements Commit {}
+
+    /** The store is not where the instance left it, so the instance must open it again. */
+    record Displaced() implements Commit {}
+
+    /** The events are not passed. */
+    record Refused(Blame blame, Throwable cause) implements Commit {
+      public String error() {
+        return FailureText.of(cause);
+      }
+    }
+  }
+
+  /**
+   * One run of an instance. Only {@link #current} may be called while another call is in flight.
+   * After a failed stage the outcome is unknown, so {@link #open} must follow.
+   */
+  interface Session {
+    /**
+     * Finds where the instance continues, and repairs what a restore has left behind.
+     *
+     * @param reported the instance's own offset
+     * @return empty if the offsets belong to another number of instances by now
+     */
+    CompletionStage<Optional<FeedOffset>> open(FeedOffset reported);
+
+    /**
+     * The position, by a read that begins after this call; empty if the session has not put it
+     * there.
+     */
+    CompletionStage<Optional<Position>> current(FeedOffset reported);
+
+    /** Passes events, perhaps none, to the handler, and moves on to the offset. */
+    CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset);
+
+    /** The same for an event that still has rows; see {@link #mayPassParkedLate}. */
+    default CompletionStage<Commit> handle(
+        List<FeedEvent> events, FeedOffset offset, Optional<Receipt> receipt) {
+      return handle(events, offset);
+    }
+
+    /** Moves on past an event whose row is stored. */
+    CompletionStage<Commit> park(Delivery event);
+
+    /** Runs the callback for an erasure, at the instance's present offset. */
+    CompletionStage<Commit> erase(Entry erasure, FeedOffset offset);
+
+    /** The mark in the stored offset; empty if only reports have marks. */
+    Optional<Mark> erased();
+  }
+
+  /** Is called once, before the node runs an instance. */
+  default void meet(OffsetWitnesses witnesses) {}
+
+  /** Lets the store see what a call of {@code resume()} refers to. The stage never fails. */
+  default CompletionStage<Void> beforeResume() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Whether offsets are stored with the effects. The instances' reports are only copies then. */
+  boolean storesOffsets();
+
+  /** Whether it lists parked events itself, so that a discarded one needs a mark. */
+  default boolean listsParked() {
+    return false;
+  }
+
+  /**
+   * Whether a transaction that was given up, or that of a former owner, may still move the offset
+   * past an event of which only a row says that it is parked. Such a store removes the rows of an
+   * event itself, after its commit.
+   */
+  default boolean mayPassParkedLate() {
+    return false;
+  }
+
+  /**
+   * Where an instance would continue. It changes nothing, and calls no handler of events.
+   *
+   * @return empty if the offsets belong to another number of instances
+   */
+  CompletionStage<Optional<Position>> read(
+      Subscription definition, int instance, Optional<Progress> reported);
+
+  /** How far an instance has followed the erasures. It changes nothing. */
+  CompletionStage<Mark> erased(Subscription definition, int instance);
+
+  Session session(Subscription definition, int instance);
+
+  /**
+   * Passes a parked event to the handler. Its row may be removed afterwards.
+   *
+   * @param parts none if the event is gone, or is not for the handler
+   */
+  CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts);
+
+  /** Like {@link #replay}, in place of the instance, which has set the event aside. */
+  default CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
+    return replay(event, parts);
+  }
+
+  /** The reason why the number of instances cannot change like this; empty if it can. */
+  default Optional<String> obstacle(int from, int to) {
+    return Optional.empty();
+  }
+
+  /**
+   * Makes the offset of an instance final, so that no late transaction changes it. May be retried.
+   *
+   * @param old the definition that asks for another number of instances
+   * @return empty if that handover is over
+   */
+  CompletionStage<Optional<FeedOffset>> freeze(Subscription old, int instance, FeedOffset reported);
+
+  /**
+   * Divides the final offsets among the next instances. May be retried.
+   *
+   * @return where the next generation begins; empty if the handover is over
+   */
+  CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals);
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.node;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sign of life that all idle instances of a node share. The row of such an instance names the
+ * pulse, and counts as reported whenever the pulse beats. Thread-safe.
+ */
+public final class Pulse {
+  /** A row stays for this many heartbeat intervals. Its reports are outdated after three. */
+  private static final int KEPT_HEARTBEATS = 100;
+
+  private final SubscriptionStore store;
+  private final Clocks clocks;
+  private final Duration interval;
+
+  @GuardedBy("this")
+  private UUID id = SubscriptionStore.newOwner();
+
+  @GuardedBy("this")
+  private @Nullable Moment lastBeat;
+
+  Pulse(SubscriptionStore store, Clocks clocks, Duration interval) {
+    this.store = store;
+    this.clocks = clocks;
+    this.interval = interval;
+  }
+
+  /** The id for the row of an idle instance; empty if some node might not know pulses. */
+  public CompletionStage<Optional<UUID>> id() {
+    return store.hasPulses().thenApply(has -> has ? Optional.of(current()) : Optional.empty());
+  }
+
+  private synchronized UUID current() {
+    return id;
+  }
+
+  /**
+   * Beats, unless it has just done so. Each idle instance calls this in each heartbeat interval.
+   *
+   * @return false if the id has ended, so that the instance must report again
+   */
+  public boolean beat(UUID named) {
+    Moment now = clocks.now();
+    synchronized (this) {
+      if (!named.equals(id)) {
+        return false;
+      } else if (lastBeat != null && !clocks.remaining(interval.dividedBy(2), lastBeat).isZero()) {
+        return true;
+      }
+      lastBeat = now;
+    }
+    // After failures, the status shows the instances as unknown.
+    store.beat(named, now.wall(), interval.multipliedBy(KEPT_HEARTBEATS));
+    return true;
+  }
+
+  /** Ends an id, because an instance whose row may name it has gone. */
+  public synchronized void end(UUID named) {
+    if (named.equals(id)) {
+      id = SubscriptionStore.newOwner();
+      lastBeat = null;
+    }
+  }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.node;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.RecentEntries;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * The failures of events that are set aside and still get their attempts. They are counted in
+ * memory, because each new row would cost a tombstone. Another node continues with the number in
+ * the row. Thread-safe.
+ */
+public final class Retries {
+  private static final int MAX_EVENTS = 100_000;
+
+  private record Failure(int attempts, String error, Moment at) {}
+
+  private final SubscriptionNode node;
+
+  @GuardedBy("this")
+  private final Map<UUID, Failure> failures = new RecentEntries<>(MAX_EVENTS);
+
+  Retries(SubscriptionNode node) {
+    this.node = node;
+  }
+
+  private synchronized Failure last(ParkedEvent row) {
+    return failures.computeIfAbsent(
+        row.generation(), first -> new Failure(-row.attempts(), row.error(), node.clocks().now()));
+  }
+
+  public int attempts(ParkedEvent row) {
+    return last(row).attempts();
+  }
+
+  /** Whether the backoff after the last failure is over. */
+  public boolean isDue(ParkedEvent row) {
+    Failure last = last(row);
+    return node.clocks().remaining(node.settings().backoff(last.attempts()), last.at()).isZero();
+  }
+
+  /** Names the event in a status. */
+  public String describe(ParkedEvent row) {
+    Failure last = last(row);
+    return "event %s of stream '%s' has had %s of %s attempts, and is retried while other streams go on: %s"
+        .formatted(
+            row.version(),
+            row.streamId(),
+            last.attempts(),
+            node.settings().maxAttempts(),
+            last.error());
+  }
+
+  public synchronized void failed(ParkedEvent row, int attempts, String error) {
+    failures.put(row.generation(), new Failure(attempts, error, node.clocks().now()));
+  }
+
+  public synchronized void forget(ParkedEvent row) {
+    failures.remove(row.generation());
+  }
+}

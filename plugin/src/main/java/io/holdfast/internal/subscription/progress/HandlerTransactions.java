@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.progress;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FeedBatch;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
+import io.holdfast.internal.subscription.handler.HandlerException;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.Receipt;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Calls a {@link TransactionalFeedHandler}, so that a parked event takes effect once. Thread-safe.
+ *
+ * <p>The handler's database and the event's rows cannot change together. So the transaction adds a
+ * {@link Receipt} to the offset, and nobody replaces such an offset before the rows are removed.
+ * After a crash in between, the next caller finds the receipt, and removes them. Callers see the
+ * offsets without receipts.
+ */
+final class HandlerTransactions {
+  /** A replay gives up if an instance on another node is faster this often. */
+  private static final int MAX_RACES = 20;
+
+  private final LocalSubscription local;
+  private final TransactionalFeedHandler handler;
+  private final boolean allowsOverlap;
+
+  /** The offsets as they were last seen, with their receipts. */
+  private final Map<Integer, Optional<String>> seen = new ConcurrentHashMap<>();
+
+  /** The last change of each offset. A replay would never win a race against a busy instance. */
+  private final Map<Integer, CompletionStage<?>> changes = new ConcurrentHashMap<>();
+
+  HandlerTransactions(
+      LocalSubscription local, TransactionalFeedHandler handler, boolean allowsOverlap) {
+    this.local = local;
+    this.handler = handler;
+    this.allowsOverlap = allowsOverlap;
+  }
+
+  private Turn turn(int instance) {
+    return allowsOverlap ? Turn.NONE : new Turn(instance, true);
+  }
+
+  private CompletionStage<Optional<String>> stored(int instance) {
+    return local
+        .handling()
+        .calls()
+        .<Optional<String>>ask(turn(instance), () -> handler.offset(instance))
+        .thenApply(text -> see(instance, text));
+  }
+
+  private Optional<String> see(int instance, Optional<String> text) {
+    seen.put(instance, text);
+    return text;
+  }
+
+  private CompletionStage<Void> call(
+      int instance, List<FeedEvent> events, Optional<OffsetChange> change) {
+    return local
+        .handling()
+        .calls()
+        .<Object>call(turn(instance), () -> handler.handle(new FeedBatch(events, change)))
+        .thenRun(() -> change.ifPresent(made -> see(instance, Optional.of(made.after()))));
+  }
+
+  /** Changes nothing. */
+  CompletionStage<Optional<String>> offset(int instance) {
+    return stored(instance).thenApply(Receipt::without);
+  }
+
+  /** The offset, after the rows of its receipt are removed. */
+  CompletionStage<Optional<String>> open(int instance) {
+    return stored(instance)
+        .thenCompose(text -> clearReceipt(instance, text))
+        .thenApply(Receipt::without);
+  }
+
+  /** The offset is read again, because a rebuild may have parked the event anew. */
+  private CompletionStage<Optional<String>> clearReceipt(int instance, Optional<String> text) {
+    Receipt receipt = Receipt.in(text).orElse(null);
+    if (receipt == null) {
+      return completedFuture(text);
+    }
+    ParkedRows rows = local.parked(local.definition());
+    List<ParkedEvent> found = new ArrayList<>();
+    return rows.ofStream(receipt.stream(), receipt.version(), receipt.version())
+        .thenCompose(
+            events ->
+                Stages.oneByOne(
+                    events.stream()
+                        .filter(
+                            row -> receipt.part().isEmpty() || row.part().equals(receipt.part()))
+                        .toList(),
+                    row -> rows.rowsOf(row).thenAccept(found::addAll)))
+        .thenCompose(read -> found.isEmpty() ? completedFuture(text) : stored(instance))
+        .thenCompose(
+            now ->
+                now.equals(text)
+                    ? rows.removeRows(found).thenApply(removed -> text)
+                    : clearReceipt(instance, now));
+  }
+
+  private CompletionStage<Void> inTurn(int instance, Supplier<CompletionStage<Void>> change) {
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
+    CompletionStage<?> before = changes.put(instance, over);
+    return (before == null ? completedFuture(true) : before)
+        .thenCompose(done -> change.get())
+        .whenComplete((done, failure) -> over.complete(true));
+  }
+
+  /**
+   * Replaces an offset.
+   *
+   * @param receipt if the event has rows. They are removed after the commit
+   */
+  CompletionStage<Void> commit(
+      OffsetChange change, List<FeedEvent> events, Optional<Receipt> receipt) {
+    return replace(change, made -> call(change.instance(), events, Optional.of(made)), receipt);
+  }
+
+  /** Replaces an offset in the transaction of the callback for an erasure. */
+  CompletionStage<Void> erase(String subject, OffsetChange change) {
+    return replace(
+        change,
+        made ->
+            local
+                .handling()
+                .erase(turn(made.instance()), subject, Optional.of(made))
+                .thenRun(() -> see(made.instance(), Optional.of(made.after()))),
+        Optional.empty());
+  }
+
+  private CompletionStage<Void> replace(
+      OffsetChange change,
+      Function<OffsetChange, CompletionStage<Void>> transaction,
+      Optional<Receipt> receipt) {
+    int instance = change.instance();
+    String after =
+        receipt
+            .map(note -> note.addTo(Optional.of(change.after()), local.definition().instances()))
+            .orElse(change.after());
+    return inTurn(
+            instance,
+            () -> {
+              Optional<String> last = seen.getOrDefault(instance, Optional.empty());
+              return replace(
+                  change,
+                  transaction,
+                  Receipt.without(last).equals(change.before()) ? last : change.before(),
+                  after);
+            })
+        .thenCompose(done -> clearReceipt(instance, Optional.of(after)))
+        .thenAccept(cleared -> {});
+  }
+
+  /** A replay on another node changes the receipt, which is no reason to fail. */
+  private CompletionStage<Void> replace(
+      OffsetChange change,
+      Function<OffsetChange, CompletionStage<Void>> transaction,
+      Optional<String> before,
+      String after) {
+    int instance = change.instance();
+    CompletionStage<Void> committed =
+        clearReceipt(instance, before)
+            .exceptionallyCompose(failure -> failedFuture(outage(failure)))
+            .thenCompose(cleared -> transaction.apply(new OffsetChange(instance, before, after)));
+    if (!handler.allowsOffsetsInReplays()) {
+      // Only this instance writes receipts, and its caller reads the offset after a failure.
+      return committed;
+    }
+    return committed.exceptionallyCompose(
+        failure ->
+            stored(instance)
+                .exceptionally(unread -> before)
+                .thenCompose(
+                    now ->
+                        !now.equals(before)
+                                && !now.equals(Optional.of(after))
+                                && Receipt.without(now).equals(change.before())
+                            ? replace(change, transaction, now, after)
+                            : failedFuture(failure)));
+  }
+
+  private static OutageException outage(Throwable failure) {
+    return new OutageException(HandlerException.of(failure).toString(), failure);
+  }
+
+  /**
+   * Applies a parked event, unless a receipt shows that this is done.
+   *
+   * @param withOffset whether the handler may get an offset, and so stores a receipt
+   */
+  CompletionStage<Void> replay(ParkedEvent event, List<FeedEvent> parts, boolean withOffset) {
+    Subscription definition = local.definition();
+    int instance = InstanceSlices.instanceOf(event.streamId(), definition.instances());
+    return withOffset
+        ? inTurn(instance, () -> replay(definition, instance, event, parts, MAX_RACES))
+        : whileParked(instance, event, text -> call(instance, parts, Optional.empty()));
+  }
+
+  private CompletionStage<Void> replay(
+      Subscription definition, int instance, ParkedEvent event, List<FeedEvent> parts, int races) {
+    return whileParked(
+        instance,
+        event,
+        text -> {
+          if (races == 0 || OffsetText.parse(text).of(definition, instance).isEmpty()) {
+            throw new OutageException(
+                "the offset of instance %s keeps changing; pause the subscription, and replay again"
+                    .formatted(instance),
+                null);
+          }
+          String after =
+              new Receipt(event.streamId(), event.version(), event.part())
+                  .addTo(Receipt.without(text), definition.instances());
+          OffsetChange change = new OffsetChange(instance, text, after);
+          return local
+              .handling()
+              .requireUnerased(parts)
+              .thenCompose(unerased -> call(instance, parts, Optional.of(change)))
+              .exceptionallyCompose(
+                  failure ->
+                      stored(instance)
+                          .exceptionallyCompose(unread -> failedFuture(outage(unread)))
+                          .thenCompose(
+                              now ->
+                                  now.equals(text)
+                                      ? failedFuture(failure)
+                                      : replay(definition, instance, event, parts, races - 1)));
+        });
+  }
+
+  /** The rows are read after the offset, so they are gone if its receipt was replaced before. */
+  private CompletionStage<Void> whileParked(
+      int instance, ParkedEvent event, Function<Optional<String>, CompletionStage<Void>> apply) {
+    return stored(instance)
+        .thenCompose(text -> clearReceipt(instance, text))
+        .thenCompose(
+            text ->
+                local
+                    .parked(local.definition())
+                    .rowsOf(event)
+                    .thenApply(rows -> Optional.of(text).filter(any -> !rows.isEmpty())))
+        .exceptionallyCompose(failure -> failedFuture(outage(failure)))
+        .thenCompose(text -> text.map(apply).orElse(completedFuture(null)));
+  }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.progress;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.handler.LedgerStore;
+import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.node.Discards;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.SubscriptionFailures;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/** Answers the questions of a {@link LedgerStore} about its subscription. */
+record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
+  @Override
+  public CompletionStage<List<String>> beginnings(Optional<FeedOffset> from) {
+    return local
+        .read()
+        .thenCompose(
+            now -> {
+              requireSteady(now, now.instances());
+              return local
+                  .events()
+                  .findOffset(from.orElse(now.beginning()))
+                  .thenApply(
+                      begin ->
+                          OffsetText.divided(begin, now.instances()).stream()
+                              .map(OffsetText::text)
+                              .toList());
+            });
+  }
+
+  @Override
+  public CompletionStage<Void> rebuilding(int instances, Map<String, Set<Long>> parked) {
+    return local
+        .read()
+        .thenCompose(
+            now -> {
+              requireSteady(now, instances);
+              ParkedRows rows = local.parked(now);
+              return Stages.oneByOne(
+                  new TreeMap<>(parked).entrySet(),
+                  stream -> removeFrom(rows, stream.getKey(), Collections.min(stream.getValue())));
+            });
+  }
+
+  private CompletionStage<Void> removeFrom(ParkedRows rows, String streamId, long version) {
+    return rows.ofStream(streamId, version, Long.MAX_VALUE)
+        .thenCompose(found -> Stages.oneByOne(found, row -> remove(rows, row)));
+  }
+
+  @Override
+  public CompletionStage<OptionalLong> lastResume() {
+    return local
+        .read()
+        .thenApply(now -> now.paused() ? OptionalLong.empty() : OptionalLong.of(now.pauseStamp()));
+  }
+
+  @Override
+  public CompletionStage<Void> requireUnerased(List<FeedEvent> parts) {
+    return local.handling().requireUnerased(parts);
+  }
+
+  @Override
+  public boolean isClosed() {
+    return local.isClosed();
+  }
+
+  private static CompletionStage<Void> remove(ParkedRows rows, ParkedEvent event) {
+    return new Discards(rows)
+        .unmark(event.streamId(), event.version())
+        .thenCompose(done -> rows.rowsOf(event))
+        .thenCompose(rows::removeRows);
+  }
+
+  private void requireSteady(Subscription now, int instances) {
+    if (now.isRescaling() || now.instances() != instances) {
+      throw new RejectedException(
+          SubscriptionFailures.ALL_STREAMS,
+          "read model '%s' is changing its number of instances. Rebuild it when that is done"
+              .formatted(local.name()));
+    }
+  }
+}

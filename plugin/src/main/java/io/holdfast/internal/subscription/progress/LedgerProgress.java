@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.progress;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FeedBatch;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Entry;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
+import io.holdfast.internal.subscription.handler.HandlerCalls;
+import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
+import io.holdfast.internal.subscription.handler.HandlerException;
+import io.holdfast.internal.subscription.handler.HandlerException.Blame;
+import io.holdfast.internal.subscription.handler.LedgerStore;
+import io.holdfast.internal.subscription.handler.LedgerStore.Contents;
+import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.OffsetWitnesses;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.ProgressStore;
+import io.holdfast.internal.subscription.node.ProgressStore.Position;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * The progress in a {@link LedgerStore}.
+ *
+ * <p>A restore may undo a change of the number of instances, or a part of it. The stored offsets
+ * then belong to other slices. Such an instance begins again where the subscription began, which is
+ * safe because the ledger leaves out the events that it has.
+ */
+final class LedgerProgress implements ProgressStore {
+  /** A pool may wait much longer for a database that is down. */
+  private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(10);
+
+  private final LedgerStore ledger;
+  private final LocalSubscription local;
+  private final HandlerCalls calls;
+  private final TransactionalProgress offsets;
+  private final ParkedCopies copies;
+
+  /** One read serves all instances and callers on the node. */
+  private final SharedRead<Contents> reads;
+
+  private LedgerProgress(LedgerStore ledger, LocalSubscription local) {
+    this.ledger = ledger;
+    this.local = local;
+    this.calls = local.handling().calls();
+    this.offsets = new TransactionalProgress(local, ledger);
+    this.copies = new ParkedCopies(local, ledger);
+    this.reads = new SharedRead<>(() -> local.handling().calls().ask(Turn.NONE, ledger::read));
+  }
+
+  static LedgerProgress attachedTo(LedgerStore ledger, LocalSubscription local) {
+    ledger.attach(new LedgerHost(local));
+    return new LedgerProgress(ledger, local);
+  }
+
+  @Override
+  public void meet(OffsetWitnesses witnesses) {
+    ledger.meet(witnesses);
+  }
+
+  /** A request to resume counts only for tables that the ledger has seen before it. */
+  @Override
+  public CompletionStage<Void> beforeResume() {
+    CompletableFuture<Void> seen = new CompletableFuture<>();
+    reads.get().whenComplete((contents, failure) -> seen.complete(null));
+    local.clocks().onTimeout(seen, LOOK_TIMEOUT, () -> seen.complete(null));
+    return seen;
+  }
+
+  @Override
+  public boolean storesOffsets() {
+    return true;
+  }
+
+  @Override
+  public boolean listsParked() {
+    return true;
+  }
+
+  private static Optional<String> text(Contents contents, int instance) {
+    return Optional.ofNullable(contents.offsets().get(instance));
+  }
+
+  private static Optional<FeedOffset> offset(Contents contents, Subscription in, int instance) {
+    return OffsetText.parse(text(contents, instance)).of(in, instance);
+  }
+
+  private static Position position(Contents contents, Subscription in, int instance) {
+    Map<String, Set<Long>> own = new HashMap<>(contents.parked());
+    own.keySet().removeIf(stream -> InstanceSlices.instanceOf(stream, in.instances()) != instance);
+    return new Position(
+        offset(contents, in, instance).orElseGet(() -> in.beginningOf(instance)), own);
+  }
+
+  /** The contents, unless their offset is foreign because the number of instances is changing. */
+  private CompletionStage<Optional<Position>> own(
+      Contents contents, Subscription in, int instance) {
+    Optional<Position> position = Optional.of(position(contents, in, instance));
+    return offset(contents, in, instance).isPresent()
+        ? completedFuture(position)
+        : local.read().thenApply(now -> position.filter(any -> now.keepsInstancesOf(in)));
+  }
+
+  @Override
+  public CompletionStage<Optional<Position>> read(
+      Subscription definition, int instance, Optional<Progress> reported) {
+    return reads.get().thenCompose(contents -> own(contents, definition, instance));
+  }
+
+  @Override
+  public CompletionStage<Mark> erased(Subscription definition, int instance) {
+    return reads.get().thenApply(contents -> offsets.markIn(text(contents, instance), definition));
+  }
+
+  @Override
+  public Session session(Subscription definition, int instance) {
+    OffsetChain chain =
+        new OffsetChain(
+            instance, () -> reads.get().thenApply(contents -> text(contents, instance)));
+    return new Session() {
+      @Override
+      public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
+        return copies.reconcile(
+            definition,
+            instance,
+            () ->
+                chain
+                    .discreet(calls.<Contents>ask(Turn.NONE, () -> ledger.open(instance)))
+                    .thenCompose(
+                        contents -> {
+                          Optional<String> text = text(contents, instance);
+                          chain.beginAt(
+                              text, definition.instances(), offsets.markIn(text, definition));
+                          return own(contents, definition, instance);
+                        }));
+      }
+
+      @Override
+      public CompletionStage<Optional<Position>> current(FeedOffset reported) {
+        OffsetChain.Link before = chain.last();
+        return chain
+            .discreet(reads.get())
+            .thenApply(
+                contents ->
+                    before.leadsTo(text(contents, instance))
+                        ? Optional.of(position(contents, definition, instance))
+                        : Optional.empty());
+      }
+
+      @Override
+      public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
+        return chain.commit(
+            events,
+            offset,
+            change ->
+                calls.<Object>call(
+                    Turn.NONE, () -> ledger.handle(new FeedBatch(events, Optional.of(change)))));
+      }
+
+      @Override
+      public CompletionStage<Commit> erase(Entry erasure, FeedOffset offset) {
+        return chain.commit(
+            erasure.mark(),
+            definition.instances(),
+            offset,
+            change -> local.handling().erase(Turn.NONE, erasure.subject(), Optional.of(change)));
+      }
+
+      @Override
+      public Optional<Mark> erased() {
+        return Optional.of(chain.erased());
+      }
+
+      @Override
+      public CompletionStage<Commit> park(Delivery event) {
+        return chain.commit(
+            List.of(),
+            event.offset(),
+            change ->
+                calls.<Object>call(
+                    Turn.NONE, () -> ledger.park(change, event.streamId(), event.version())));
+      }
+    };
+  }
+
+  @Override
+  public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
+    return replay(event, parts, false);
+  }
+
+  @Override
+  public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
+    return replay(event, parts, true);
+  }
+
+  private CompletionStage<Commit> replay(
+      ParkedEvent event, List<FeedEvent> parts, boolean isRetry) {
+    int instances = local.definition().instances();
+    return calls
+        .<Object>call(
+            Turn.NONE,
+            () ->
+                isRetry
+                    ? ledger.retry(instances, event.streamId(), event.version(), parts)
+                    : ledger.replay(event.streamId(), event.version(), parts))
+        .handle((done, failure) -> Optional.ofNullable(failure))
+        .thenCompose(
+            failure ->
+                failure.isEmpty()
+                    ? copies
+                        .unmark(event.streamId(), event.version())
+                        .thenApply(done -> new Commit.Committed())
+                    : replayAfter(
+                        HandlerException.at(parts, failure.get()), event, parts, isRetry));
+  }
+
+  /** The event before may be discarded, which the ledger does not know yet. */
+  private CompletionStage<Commit> replayAfter(
+      HandlerException failure, ParkedEvent event, List<FeedEvent> parts, boolean isRetry) {
+    return failure
+        .earlierParked()
+        .map(first -> copies.dropIfDiscarded(first.stream(), first.version()))
+        .orElse(completedFuture(false))
+        .thenCompose(
+            isDropped ->
+                isDropped
+                    ? replay(event, parts, isRetry)
+                    : completedFuture(Commit.refusedBy(failure, Blame.OUTAGE)));
+  }
+
+  @Override
+  public Optional<String> obstacle(int from, int to) {
+    return offsets.obstacle(from, to);
+  }
+
+  @Override
+  public CompletionStage<Optional<FeedOffset>> freeze(
+      Subscription old, int instance, FeedOffset reported) {
+    return offsets.freeze(old, instance, () -> new OffsetText(OffsetText.NONE, Optional.empty()));
+  }
+
+  @Override
+  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
+    return reads.get().thenCompose(contents -> assignIfStillDue(contents, old, finals));
+  }
+
+  private CompletionStage<Optional<FeedOffset>> assignIfStillDue(
+      LedgerStore.Contents contents, Subscription old, List<FeedOffset> finals) {
+    return local
+        .read()
+        .thenCompose(
+            now -> {
+              if (!now.isHandoverOf(old)) {
+                return completedFuture(Optional.empty());
+              }
+              return calls
+                  .<Object>call(
+                      Turn.NONE,
+                      () ->
+                          ledger.replaceOffsets(contents.offsets(), firsts(contents, old, finals)))
+                  .thenApply(done -> Optional.of(old.beginning()));
+            });
+  }
+
+  /** The divided offsets are right only if the ledger still has the final ones, or has these. */
+  private static Map<Integer, String> firsts(
+      Contents contents, Subscription old, List<FeedOffset> finals) {
+    List<OffsetText> divided =
+        OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
+    Map<Integer, String> firsts = new TreeMap<>();
+    divided.forEach(first -> firsts.put(firsts.size(), first.text()));
+    boolean isIntact =
+        contents.offsets().entrySet().containsAll(firsts.entrySet())
+            || IntStream.range(0, old.instances())
+                .allMatch(
+                    instance -> {
+                      OffsetText found = OffsetText.parse(text(contents, instance));
+                      return found.instances() == OffsetText.NONE
+                          && found
+                              .offset()
+                              .orElseGet(() -> old.beginningOf(instance))
+                              .equals(finals.get(instance));
+                    });
+    if (!isIntact) {
+      firsts.replaceAll(
+          (instance, first) -> new OffsetText(divided.size(), Optional.empty()).text());
+    }
+    return firsts;
+  }
+}

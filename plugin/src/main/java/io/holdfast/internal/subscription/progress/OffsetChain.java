@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.progress;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
+import io.holdfast.internal.subscription.handler.HandlerException;
+import io.holdfast.internal.subscription.handler.HandlerException.Blame;
+import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.node.ProgressStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transactions of one run of an instance. Each replaces the offset that the one before has
+ * stored.
+ *
+ * <p>A transaction that has failed may have been committed all the same, and somebody else may have
+ * committed one meanwhile. So the stored offset is read after each failure. Unless it is the old
+ * one, the instance must open the store again: even the new one may come from a former owner that
+ * has parked the event. If it cannot be read, the database is probably away, and the stage fails.
+ */
+final class OffsetChain {
+  /** An offset that this instance has read or tried to store, and the one that it tried next. */
+  static final class Link {
+    private final Optional<String> text;
+    private volatile @Nullable Link next;
+
+    private Link(Optional<String> text) {
+      this.text = text;
+    }
+
+    /** Whether the offset is this one, or one that the instance has tried since. */
+    boolean leadsTo(Optional<String> offset) {
+      Link link = this;
+      while (link != null && !link.text.equals(offset)) {
+        link = link.next;
+      }
+      return link != null;
+    }
+  }
+
+  private final int instance;
+  private final Supplier<CompletionStage<Optional<String>>> read;
+  private volatile Link stored = new Link(Optional.empty());
+
+  /** The number of instances that the strings begin with. */
+  private volatile int number = OffsetText.ANY;
+
+  private volatile Mark erased = Mark.NONE;
+
+  /** The last events, until a commit succeeds. Any failure of the database may quote them. */
+  private volatile List<FeedEvent> uncommitted = List.of();
+
+  OffsetChain(int instance, Supplier<CompletionStage<Optional<String>>> read) {
+    this.instance = instance;
+    this.read = read;
+  }
+
+  void beginAt(Optional<String> text, int instances, Mark mark) {
+    stored = new Link(text);
+    number = instances;
+    erased = mark;
+  }
+
+  Mark erased() {
+    return erased;
+  }
+
+  /** Take it before a read, because transactions may commit during the read. */
+  Link last() {
+    return stored;
+  }
+
+  /** The same result, with a failure that quotes no subject's payload. */
+  <T> CompletionStage<T> discreet(CompletionStage<T> call) {
+    return Stages.translated(call, failure -> HandlerException.at(uncommitted, failure));
+  }
+
+  /** Stores another mark of erasures. */
+  CompletionStage<ProgressStore.Commit> commit(
+      Mark mark,
+      int instances,
+      FeedOffset offset,
+      Function<OffsetChange, CompletionStage<?>> transaction) {
+    Mark before = erased;
+    erased = mark;
+    number = instances; // Only a string with a number has room for the mark.
+    return commit(List.of(), offset, transaction)
+        .whenComplete(
+            (commit, failure) ->
+                erased = commit instanceof ProgressStore.Commit.Committed ? mark : before);
+  }
+
+  CompletionStage<ProgressStore.Commit> commit(
+      List<FeedEvent> events,
+      FeedOffset offset,
+      Function<OffsetChange, CompletionStage<?>> transaction) {
+    OffsetChange change =
+        new OffsetChange(
+            instance, stored.text, new OffsetText(number, Optional.of(offset), erased).text());
+    Link tried = new Link(Optional.of(change.after()));
+    stored.next = tried;
+    if (!events.isEmpty()) {
+      uncommitted = events;
+    }
+    return discreet(transaction.apply(change))
+        .thenApply(done -> committed(tried))
+        .exceptionallyCompose(failure -> decide(change, HandlerException.of(failure)));
+  }
+
+  private ProgressStore.Commit committed(Link tried) {
+    stored = tried;
+    uncommitted = List.of();
+    return new ProgressStore.Commit.Committed();
+  }
+
+  private CompletionStage<ProgressStore.Commit> decide(
+      OffsetChange change, HandlerException failure) {
+    return discreet(read.get())
+        .handle(
+            (now, unknown) -> {
+              if (unknown != null) {
+                throw failure.followedBy(HandlerException.of(unknown));
+              }
+              return now.equals(change.before()) && failure.earlierParked().isEmpty()
+                  ? ProgressStore.Commit.refusedBy(failure, Blame.OUTAGE)
+                  : new ProgressStore.Commit.Displaced();
+            });
+  }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.progress;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
+import io.holdfast.internal.subscription.handler.LedgerStore;
+import io.holdfast.internal.subscription.node.Discards;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.ProgressStore.Position;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * The rows of the events that a {@link LedgerStore} lists as parked. The ledger is the truth: an
+ * event that it lists gets a row, unless an operator has discarded the event, and any other row is
+ * removed. So a row may be lost at any time.
+ */
+record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
+  private ParkedRows rows() {
+    return local.parked(local.definition());
+  }
+
+  /**
+   * Makes the rows of an instance equal to the ledger's list. The rows are read first: if a replay
+   * or a rebuild has removed one, the ledger has lost its event by the time it is opened.
+   *
+   * @return the offset that {@code open} has found
+   */
+  CompletionStage<Optional<FeedOffset>> reconcile(
+      Subscription definition, int instance, Supplier<CompletionStage<Optional<Position>>> open) {
+    return local
+        .parked(definition)
+        .ofInstance(instance)
+        .thenCompose(
+            listed ->
+                open.get()
+                    .thenCompose(
+                        position ->
+                            position.isEmpty()
+                                ? completedFuture(Optional.empty())
+                                : reconcile(listed.orElse(List.of()), position.get())));
+  }
+
+  private CompletionStage<Optional<FeedOffset>> reconcile(
+      List<ParkedEvent> listed, Position position) {
+    List<ParkedEvent> surplus =
+        listed.stream()
+            .filter(row -> !position.lists(row.streamId(), row.version(), row.version()))
+            .toList();
+    return Stages.oneByOne(surplus, row -> rows().rowsOf(row).thenCompose(rows()::removeRows))
+        .thenCompose(
+            removed ->
+                Stages.oneByOne(
+                    position.lacking(listed).entrySet(),
+                    stream ->
+                        Stages.oneByOne(
+                            stream.getValue(),
+                            version -> restore(stream.getKey(), version, position.offset()))))
+        .thenApply(restored -> Optional.of(position.offset()));
+  }
+
+  /** The new row has no attempts, so the instance replays it by itself. */
+  private CompletionStage<Void> restore(String stream, long version, FeedOffset passed) {
+    return rows()
+        .ofStream(stream, version, version)
+        .thenCompose(
+            found -> found.isEmpty() ? dropIfMarked(stream, version) : completedFuture(true))
+        .thenCompose(
+            needsNoRow ->
+                needsNoRow
+                    ? completedFuture(null)
+                    : rows()
+                        .park(
+                            local.newRow(
+                                stream,
+                                version,
+                                passed,
+                                0,
+                                "waits for a replay, because the database lacks it")));
+  }
+
+  /** Removes an event from the ledger if an operator has discarded it. */
+  CompletionStage<Boolean> dropIfDiscarded(String stream, long version) {
+    return rows()
+        .ofStream(stream, version, version)
+        .thenCompose(
+            found -> found.isEmpty() ? dropIfMarked(stream, version) : completedFuture(false));
+  }
+
+  private CompletionStage<Boolean> dropIfMarked(String stream, long version) {
+    return new Discards(rows())
+        .isMarked(stream, version)
+        .thenCompose(
+            isMarked ->
+                isMarked
+                    ? local
+                        .handling()
+                        .calls()
+                        .<Object>call(Turn.NONE, () -> ledger.replay(stream, version, List.of()))
+                        .thenApply(done -> true)
+                    : completedFuture(false));
+  }
+
+  CompletionStage<Void> unmark(String stream, long version) {
+    return new Discards(rows()).unmark(stream, version);
+  }
+}

@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.progress;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Entry;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
+import io.holdfast.internal.subscription.handler.HandlerException;
+import io.holdfast.internal.subscription.handler.HandlerException.Blame;
+import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.Receipt;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.ProgressStore;
+import io.holdfast.internal.subscription.node.ProgressStore.Position;
+import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * The progress of an application's own {@link TransactionalFeedHandler}.
+ *
+ * @param waitingReads by instance. All queries that wait for a transaction share a read, or their
+ *     reads would delay the next transaction
+ */
+record TransactionalProgress(
+    LocalSubscription local,
+    TransactionalFeedHandler handler,
+    boolean allowsOverlap,
+    HandlerTransactions transactions,
+    Map<Integer, SharedRead<Optional<String>>> waitingReads)
+    implements ProgressStore {
+  /** The most instances whose offsets a handler must store in one string. */
+  private static final int MAX_MERGED = 32;
+
+  TransactionalProgress(LocalSubscription local, TransactionalFeedHandler handler) {
+    this(local, handler, handler.allowsOverlappingCalls());
+  }
+
+  private TransactionalProgress(
+      LocalSubscription local, TransactionalFeedHandler handler, boolean allowsOverlap) {
+    this(
+        local,
+        handler,
+        allowsOverlap,
+        new HandlerTransactions(local, handler, allowsOverlap),
+        new ConcurrentHashMap<>());
+  }
+
+  @Override
+  public boolean storesOffsets() {
+    return true;
+  }
+
+  @Override
+  public boolean mayPassParkedLate() {
+    return true;
+  }
+
+  private CompletionStage<Optional<String>> text(int instance) {
+    return transactions.offset(instance);
+  }
+
+  private CompletionStage<Optional<String>> sharedText(int instance) {
+    return allowsOverlap
+        ? text(instance)
+        : waitingReads.computeIfAbsent(instance, one -> new SharedRead<>(() -> text(one))).get();
+  }
+
+  /** A mark does not hold for other slices, or for the events of a node without a callback. */
+  Mark markIn(Optional<String> text, Subscription definition) {
+    OffsetText found = OffsetText.parse(text);
+    return local.handling().erasures().isPresent() && found.instances() == definition.instances()
+        ? found.erased()
+        : Mark.NONE;
+  }
+
+  @Override
+  public CompletionStage<Optional<Position>> read(
+      Subscription definition, int instance, Optional<Progress> reported) {
+    return sharedText(instance)
+        .thenApply(text -> OffsetText.parse(text).of(definition, instance).map(Position::new));
+  }
+
+  @Override
+  public CompletionStage<Mark> erased(Subscription definition, int instance) {
+    return sharedText(instance).thenApply(text -> markIn(text, definition));
+  }
+
+  @Override
+  public Session session(Subscription definition, int instance) {
+    OffsetChain chain = new OffsetChain(instance, () -> text(instance));
+    SharedRead<Optional<String>> reads = new SharedRead<>(() -> chain.discreet(text(instance)));
+    return new Session() {
+      @Override
+      public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
+        return chain
+            .discreet(transactions.open(instance))
+            .thenCompose(
+                text -> {
+                  OffsetText found = OffsetText.parse(text);
+                  chain.beginAt(text, found.instances(), markIn(text, definition));
+                  Optional<FeedOffset> offset = found.of(definition, instance);
+                  return offset.isPresent() ? completedFuture(offset) : foreign(definition);
+                });
+      }
+
+      @Override
+      public CompletionStage<Optional<Position>> current(FeedOffset reported) {
+        OffsetChain.Link before = chain.last();
+        return reads
+            .get()
+            .thenApply(
+                text -> Optional.of(new Position(reported)).filter(any -> before.leadsTo(text)));
+      }
+
+      @Override
+      public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
+        return handle(events, offset, Optional.empty());
+      }
+
+      @Override
+      public CompletionStage<Commit> handle(
+          List<FeedEvent> events, FeedOffset offset, Optional<Receipt> receipt) {
+        return chain.commit(events, offset, change -> transactions.commit(change, events, receipt));
+      }
+
+      @Override
+      public CompletionStage<Commit> erase(Entry erasure, FeedOffset offset) {
+        return chain.commit(
+            erasure.mark(),
+            definition.instances(),
+            offset,
+            change -> transactions.erase(erasure.subject(), change));
+      }
+
+      @Override
+      public Optional<Mark> erased() {
+        return Optional.of(chain.erased());
+      }
+
+      @Override
+      public CompletionStage<Commit> park(Delivery event) {
+        return handle(List.of(), event.offset());
+      }
+    };
+  }
+
+  /** An offset of another number of instances is in order only if that number is changing. */
+  private CompletionStage<Optional<FeedOffset>> foreign(Subscription known) {
+    return local
+        .read()
+        .thenApply(
+            now -> {
+              if (now.keepsInstancesOf(known)) {
+                throw foreignOffset();
+              }
+              return Optional.empty();
+            });
+  }
+
+  private static IllegalStateException foreignOffset() {
+    return new IllegalStateException(
+        "the handler's offset belongs to another number of instances. Restore a backup from after the last rescale, or delete the handler's data and offsets");
+  }
+
+  @Override
+  public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
+    return replay(event, parts, handler.allowsOffsetsInReplays());
+  }
+
+  @Override
+  public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
+    return replay(event, parts, true);
+  }
+
+  private CompletionStage<Commit> replay(
+      ParkedEvent event, List<FeedEvent> parts, boolean withOffset) {
+    return parts.isEmpty()
+        ? completedFuture(new Commit.Committed())
+        : transactions
+            .replay(event, parts, withOffset)
+            .handle(
+                (done, failure) ->
+                    failure == null
+                        ? new Commit.Committed()
+                        : Commit.refusedBy(HandlerException.at(parts, failure), Blame.OUTAGE));
+  }
+
+  @Override
+  public Optional<String> obstacle(int from, int to) {
+    if (from != to && !handler.allowsRescaling()) {
+      return Optional.of(
+          "its handler does not allow another number of instances. Build a new read model under another name");
+    }
+    return from / to <= MAX_MERGED
+        ? Optional.empty()
+        : Optional.of(
+            "from %s to %s instances, the offsets would be too long for its handler. Divide the number by at most %s at a time"
+                .formatted(from, to, MAX_MERGED));
+  }
+
+  @Override
+  public CompletionStage<Optional<FeedOffset>> freeze(
+      Subscription old, int instance, FeedOffset reported) {
+    return freeze(
+        old,
+        instance,
+        () -> {
+          throw foreignOffset();
+        });
+  }
+
+  /**
+   * @param foreign replaces an offset that is meant for another number of instances
+   */
+  CompletionStage<Optional<FeedOffset>> freeze(
+      Subscription old, int instance, Supplier<OffsetText> foreign) {
+    return replace(
+            old,
+            instance,
+            found ->
+                found.instances() == OffsetText.NONE || found.of(old, instance).isPresent()
+                    ? new OffsetText(OffsetText.NONE, found.offset())
+                    : foreign.get())
+        .thenApply(
+            stored -> stored.map(text -> text.offset().orElseGet(() -> old.beginningOf(instance))));
+  }
+
+  /** A handler whose offsets are deleted rebuilds its data, so the beginning stays. */
+  @Override
+  public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
+    List<OffsetText> firsts =
+        OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
+    CompletionStage<Boolean> isOn = completedFuture(true);
+    for (int i = 0; i < firsts.size(); i++) {
+      int instance = i;
+      isOn =
+          isOn.thenCompose(
+              soFar ->
+                  soFar
+                      ? replace(old, instance, any -> firsts.get(instance))
+                          .thenApply(Optional::isPresent)
+                      : completedFuture(false));
+    }
+    return isOn.thenApply(all -> all ? Optional.of(old.beginning()) : Optional.empty());
+  }
+
+  /** Replaces only a string that was read during the handover, and so never a later offset. */
+  private CompletionStage<Optional<OffsetText>> replace(
+      Subscription old, int instance, UnaryOperator<OffsetText> change) {
+    return text(instance)
+        .thenCompose(
+            before ->
+                local
+                    .read()
+                    .thenCompose(
+                        now ->
+                            now.isHandoverOf(old)
+                                ? replace(instance, before, change.apply(OffsetText.parse(before)))
+                                : completedFuture(Optional.empty())));
+  }
+
+  private CompletionStage<Optional<OffsetText>> replace(
+      int instance, Optional<String> before, OffsetText after) {
+    return before.equals(Optional.of(after.text()))
+        ? completedFuture(Optional.of(after))
+        : transactions
+            .commit(new OffsetChange(instance, before, after.text()), List.of(), Optional.empty())
+            .thenApply(done -> Optional.of(after));
+  }
+}

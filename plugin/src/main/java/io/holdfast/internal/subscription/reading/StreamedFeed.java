@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.reading;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.query.MapConcat;
+import io.holdfast.internal.subscription.handler.EventHandling;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Graph;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SourceShape;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import scala.util.Failure;
+import scala.util.Success;
+import scala.util.Try;
+
+/** Reads the feed of an event store with Pekko streams. */
+public record StreamedFeed(ActorSystem<?> system, EventStore store) implements FeedReader {
+  /** The most bytes that wait for a busy handler. A larger event comes alone. */
+  private static final long MAX_BATCH_BYTES = 8 << 20;
+
+  /** A delivery has as many whole batches as fit into this number, and at least one. */
+  private static final int EVENTS_OF_A_DELIVERY = 4_000;
+
+  /** The most bytes that are sifted together, and the least that an event counts. */
+  private static final long MAX_GROUP_BYTES = 512 << 10;
+
+  private static final long MIN_EVENT_BYTES = 256;
+
+  @Override
+  public Runnable follow(
+      FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
+    Attributes waits = Attributes.none().and(follower);
+    // A confirmation or a message for each event would cost more than many handlers do.
+    Source<List<List<Delivery>>, NotUsed> sifted =
+        failingInTurn(
+            grouped(
+                    events(offset -> store.subscribeAll(filter, offset).addAttributes(waits), from),
+                    MAX_GROUP_BYTES,
+                    event -> Math.max(MIN_EVENT_BYTES, storedBytes(event)))
+                .mapAsync(1, sieve::sift)
+                .takeWhile(Optional::isPresent)
+                .map(Optional::orElseThrow)
+                .filterNot(List::isEmpty));
+    return (maxEvents == EventHandling.ONE_BY_ONE ? sifted : inBatches(sifted, maxEvents))
+            .map(events -> events.stream().<Delivery>mapMulti(List::forEach).toList())
+            .mapAsync(1, deliveries -> follower.deliver(deliveries).thenApply(done -> true))
+            .viaMat(KillSwitches.single(), Keep.right())
+            .to(
+                Sink.onComplete(
+                    end ->
+                        follower.ended(
+                            end.isFailure() ? Optional.of(end.failed().get()) : Optional.empty())))
+            .run(system)
+        ::shutdown;
+  }
+
+  /**
+   * Collects the events that arrive while the instance is busy. Several batches travel together, so
+   * that the instance need not ask the stream between them.
+   */
+  private static Source<List<List<Delivery>>, NotUsed> inBatches(
+      Source<List<List<Delivery>>, NotUsed> groups, int batchSize) {
+    int maxEvents = batchSize * Math.max(1, EVENTS_OF_A_DELIVERY / batchSize);
+    long share = Math.max(1, MAX_BATCH_BYTES / maxEvents);
+    return grouped(
+        groups.via(new MapConcat<List<List<Delivery>>, List<Delivery>>(all -> all)),
+        share * maxEvents,
+        // An event that has less counts as much, so that there are no more than maxEvents.
+        event -> Math.max(share, storedBytes(event)));
+  }
+
+  private static long storedBytes(List<Delivery> event) {
+    return event.get(0) instanceof Delivery.Given given ? given.event().storedBytes() : 0;
+  }
+
+  @Override
+  public CompletionStage<Void> scan(
+      FeedFilter filter,
+      FeedOffset from,
+      Function<List<Delivery>, CompletionStage<Boolean>> reader) {
+    return Stages.on(
+            system.executionContext(),
+            failingInTurn(events(offset -> store.readAll(filter, offset), from))
+                .mapAsync(1, reader::apply)
+                .takeWhile(goesOn -> goesOn)
+                .runWith(Sink.ignore(), system))
+        .thenAccept(done -> {});
+  }
+
+  private static Source<List<Delivery>, NotUsed> events(
+      Function<FeedOffset, Source<FeedEvent, NotUsed>> read, FeedOffset from) {
+    List<Delivery> parts = new ArrayList<>();
+    return given(read, from)
+        .recoverWithRetries(
+            -1,
+            new PFBuilder<Throwable, Graph<SourceShape<Delivery>, NotUsed>>()
+                .match(
+                    UnreadableEventException.class,
+                    failure -> failure.offset().isPresent(),
+                    failure -> {
+                      FeedOffset after = failure.offset().orElseThrow();
+                      return Source.<Delivery>single(new Delivery.Unreadable(failure, after))
+                          .concatLazy(Source.lazySource(() -> given(read, after)));
+                    })
+                .build())
+        .via(
+            new MapConcat<Delivery, List<Delivery>>(
+                part -> {
+                  parts.add(part);
+                  if (!part.last()) {
+                    return List.of();
+                  }
+                  List<Delivery> whole = List.copyOf(parts);
+                  parts.clear();
+                  return List.of(whole);
+                }));
+  }
+
+  private static Source<Delivery, NotUsed> given(
+      Function<FeedOffset, Source<FeedEvent, NotUsed>> read, FeedOffset from) {
+    return read.apply(from).map(Delivery.Given::new);
+  }
+
+  /** Fails only when the next element is requested. Pekko lets a failure overtake elements. */
+  private static <T> Source<T, NotUsed> failingInTurn(Source<T, NotUsed> source) {
+    return tried(source).map(Try::get);
+  }
+
+  /** Collects the elements that arrive until the next group is requested. A failure comes last. */
+  static <T> Source<List<T>, NotUsed> grouped(
+      Source<T, NotUsed> source, long maxWeight, ToLongFunction<T> weight) {
+    return tried(source)
+        .<List<Try<T>>>batchWeighted(
+            maxWeight,
+            read -> read.isSuccess() ? weight.applyAsLong(read.get()) : maxWeight,
+            read -> new ArrayList<>(List.of(read)),
+            (all, read) -> {
+              all.add(read);
+              return all;
+            })
+        .map(group -> group.stream().map(Try::get).toList());
+  }
+
+  private static <T> Source<Try<T>, NotUsed> tried(Source<T, NotUsed> source) {
+    return source
+        .<Try<T>>map(Success::new)
+        .recover(new PFBuilder<Throwable, Try<T>>().matchAny(Failure::new).build());
+  }
+}

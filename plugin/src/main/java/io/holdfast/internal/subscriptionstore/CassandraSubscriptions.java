@@ -1,0 +1,372 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscriptionstore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
+import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
+import io.holdfast.internal.cassandra.subscriptions.ParkedEventsTable.ParkedRow;
+import io.holdfast.internal.cassandra.subscriptions.SubscriptionInstancesTable;
+import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
+import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
+import io.holdfast.internal.feed.Feed;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.jspecify.annotations.Nullable;
+
+/** The durable subscriptions in a store's keyspace. Thread-safe. */
+public final class CassandraSubscriptions implements SubscriptionStore {
+  private final CassandraStorage storage;
+  private final Feed feed;
+  private final WayBack wayBack;
+
+  /**
+   * @param store the path of the store's sections in the system's configuration
+   */
+  public CassandraSubscriptions(ClassicActorSystemProvider system, String store) {
+    this.storage = CassandraStorage.of(system, store);
+    this.feed = Feed.get(system, store);
+    this.wayBack = new WayBack(storage);
+  }
+
+  private <T> CompletionStage<T> definitions(
+      Function<SubscriptionsTable, CompletionStage<T>> operation) {
+    return storage.with(tables -> operation.apply(tables.subscriptions()));
+  }
+
+  private <T> CompletionStage<T> instances(
+      Function<SubscriptionInstancesTable, CompletionStage<T>> operation) {
+    return storage.with(tables -> operation.apply(tables.subscriptionInstances()));
+  }
+
+  @Override
+  public CompletionStage<Subscription> register(String name, int instances, FeedOffset from) {
+    return feed.storeId()
+        .thenCompose(fed -> definitions(table -> table.read(name)))
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? completedFuture(found.get())
+                    : feed.find(from)
+                        .thenCompose(wayBack::allowBeginning)
+                        .thenCompose(
+                            begin ->
+                                definitions(
+                                    table -> table.register(name, instances, begin.toString()))))
+        .thenApply(row -> Retirement.requireInService(Optional.of(subscription(row))));
+  }
+
+  @Override
+  public CompletionStage<Subscription> read(String name) {
+    return find(name).thenApply(Retirement::requireInService);
+  }
+
+  @Override
+  public CompletionStage<Optional<Subscription>> find(String name) {
+    return definitions(table -> table.read(name))
+        .thenApply(found -> found.map(CassandraSubscriptions::subscription));
+  }
+
+  @Override
+  public CompletionStage<Boolean> insert(String name, Subscription definition) {
+    SubscriptionRow row =
+        new SubscriptionRow(
+            definition.instances(),
+            definition.generation(),
+            definition.beginning().toString(),
+            definition.paused(),
+            definition.firstInstances(),
+            definition.nextInstances(),
+            definition.build(),
+            null,
+            0);
+    return definitions(table -> table.insert(name, row));
+  }
+
+  @Override
+  public CompletionStage<Void> remove(String name, String build) {
+    return definitions(table -> table.delete(name, build));
+  }
+
+  @Override
+  public CompletionStage<Map<Integer, UUID>> owners(String name) {
+    return instances(table -> table.owners(name));
+  }
+
+  @Override
+  public CompletionStage<Void> removeInstance(String name, int instance, UUID owner) {
+    return instances(table -> table.delete(name, instance, owner));
+  }
+
+  @Override
+  public CompletionStage<Boolean> replaceInstance(
+      String name, int instance, @Nullable UUID owner, Progress progress) {
+    return store(name, instance, owner, SubscriptionStore.newOwner(), progress, progress.offset());
+  }
+
+  @Override
+  public CompletionStage<Map<String, Subscription>> readEach(List<String> names) {
+    return definitions(table -> table.read(names))
+        .thenApply(
+            rows ->
+                rows.entrySet().stream()
+                    .collect(
+                        Collectors.toMap(Map.Entry::getKey, row -> subscription(row.getValue()))));
+  }
+
+  @Override
+  public CompletionStage<Boolean> setBuild(
+      String name, @Nullable String before, @Nullable String next) {
+    return definitions(table -> table.setBuild(name, before, next));
+  }
+
+  @Override
+  public CompletionStage<Void> interrupt(String name) {
+    return definitions(table -> table.interrupt(name)).thenAccept(done -> requireRow(name, done));
+  }
+
+  @Override
+  public CompletionStage<Void> reset(String name, FeedOffset to) {
+    return feed.find(to)
+        .thenCompose(wayBack::allowBeginning)
+        .thenCompose(begin -> definitions(table -> table.reset(name, begin.toString())))
+        .thenCompose(done -> done ? completedFuture(null) : resetAgain(name, to));
+  }
+
+  private CompletionStage<Void> resetAgain(String name, FeedOffset to) {
+    return definitions(table -> table.read(name))
+        .thenCompose(
+            found -> {
+              requireRow(name, found.isPresent());
+              Subscription now = subscription(found.orElseThrow());
+              if (now.isRescaling()) {
+                throw now.stillRescaling();
+              }
+              return reset(name, to);
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next) {
+    CompletionStage<Void> allowed = next == 0 ? completedFuture(null) : wayBack.allowRescaling();
+    return allowed.thenCompose(
+        done ->
+            definitions(
+                table ->
+                    table.setNextInstances(
+                        name, before.generation(), before.nextInstances(), next)));
+  }
+
+  @Override
+  public CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning) {
+    return definitions(
+        table ->
+            table.rescale(
+                name,
+                before.generation(),
+                before.partitions(),
+                before.nextInstances(),
+                beginning.toString()));
+  }
+
+  @Override
+  public CompletionStage<Boolean> lease(
+      String name, @Nullable UUID before, @Nullable UUID next, Duration time) {
+    return instances(table -> table.lease(name, before, next, time));
+  }
+
+  @Override
+  public CompletionStage<Void> setPaused(String name, boolean paused) {
+    return definitions(table -> table.setPaused(name, paused))
+        .thenAccept(done -> requireRow(name, done));
+  }
+
+  private static void requireRow(String name, boolean isThere) {
+    if (!isThere) {
+      throw new StorageException(
+          "the row of subscription '%s' was deleted from the table subscriptions; start it again"
+              .formatted(name),
+          Effect.NONE);
+    }
+  }
+
+  @Override
+  public CompletionStage<Optional<Progress>> progress(String name, int instance) {
+    return instances(table -> table.read(name, instance))
+        .thenApply(found -> found.flatMap(CassandraSubscriptions::reported))
+        .thenCompose(
+            found -> {
+              UUID pulse = found.map(Progress::pulse).orElse(null);
+              return pulse == null
+                  ? completedFuture(found)
+                  : instances(table -> table.lastBeat(pulse))
+                      .thenApply(beat -> found.map(report -> report.withBeat(beat)));
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasPulses() {
+    return storage.with(tables -> tables.allows(SchemaVersion::hasPulses));
+  }
+
+  @Override
+  public CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept) {
+    return instances(table -> table.beat(pulse, at, kept));
+  }
+
+  @Override
+  public CompletionStage<Optional<Progress>> take(String name, int instance, UUID owner) {
+    return instances(table -> table.take(name, instance, owner))
+        .thenApply(CassandraSubscriptions::reported);
+  }
+
+  @Override
+  public CompletionStage<Boolean> isOwner(String name, int instance, UUID owner) {
+    return instances(table -> table.read(name, instance))
+        .thenApply(found -> found.filter(row -> row.owner().equals(owner)).isPresent());
+  }
+
+  @Override
+  public CompletionStage<Boolean> checkpoint(
+      String name, int instance, UUID owner, Progress progress) {
+    return wayBack
+        .ofProgress(
+            progress.offset(),
+            progress.state().equals(Progress.HANDED_OVER),
+            () -> storedOffset(name, instance, progress.generation()))
+        .thenCompose(offset -> store(name, instance, owner, owner, progress, offset));
+  }
+
+  private CompletionStage<FeedOffset> storedOffset(String name, int instance, UUID generation) {
+    return progress(name, instance)
+        .thenCombine(
+            read(name),
+            (found, definition) ->
+                found
+                    .filter(stored -> stored.generation().equals(generation))
+                    .map(Progress::offset)
+                    .orElse(definition.beginning()));
+  }
+
+  private CompletionStage<Boolean> store(
+      String name,
+      int instance,
+      @Nullable UUID before,
+      UUID owner,
+      Progress progress,
+      FeedOffset offset) {
+    return instances(
+        table ->
+            table.checkpoint(
+                name,
+                instance,
+                before,
+                owner,
+                new InstanceRow.Progress(
+                    progress.generation(),
+                    offset.toString(),
+                    progress.state(),
+                    progress.attempts(),
+                    progress.error(),
+                    progress.at(),
+                    progress.pulse())));
+  }
+
+  @Override
+  public CompletionStage<Void> park(String name, ParkedEvent event) {
+    return wayBack
+        .ofParked(event.offset())
+        .thenCompose(
+            common ->
+                storage.with(
+                    tables -> tables.parkedEvents().insert(name, row(event), common.toString())));
+  }
+
+  @Override
+  public CompletionStage<List<ParkedEvent>> parked(String name, int instance) {
+    return storage
+        .with(tables -> tables.parkedEvents().read(name, instance))
+        .thenApply(rows -> rows.stream().map(CassandraSubscriptions::parkedEvent).toList());
+  }
+
+  @Override
+  public CompletionStage<List<ParkedEvent>> parked(
+      String name, int instance, String streamId, long fromVersion, long toVersion) {
+    return storage
+        .with(
+            tables -> tables.parkedEvents().read(name, instance, streamId, fromVersion, toVersion))
+        .thenApply(rows -> rows.stream().map(CassandraSubscriptions::parkedEvent).toList());
+  }
+
+  @Override
+  public CompletionStage<Void> removeParked(String name, ParkedEvent event) {
+    return storage.with(tables -> tables.parkedEvents().delete(name, row(event)));
+  }
+
+  static Subscription subscription(SubscriptionRow row) {
+    return new Subscription(
+        row.instances(),
+        row.generation(),
+        FeedOffset.parse(row.beginsAt()),
+        row.paused(),
+        row.firstInstances(),
+        row.nextInstances(),
+        row.build(),
+        row.interruption(),
+        row.pauseStamp());
+  }
+
+  static Optional<Progress> reported(InstanceRow row) {
+    return Optional.ofNullable(row.progress())
+        .map(
+            stored ->
+                new Progress(
+                    stored.generation(),
+                    FeedOffset.parse(stored.offset()),
+                    stored.state(),
+                    stored.attempts(),
+                    stored.error(),
+                    stored.at(),
+                    stored.pulse()));
+  }
+
+  private static ParkedEvent parkedEvent(ParkedRow row) {
+    return new ParkedEvent(
+        row.instance(),
+        row.streamId(),
+        row.version(),
+        FeedOffset.parse(row.offset()),
+        row.attempts(),
+        row.error(),
+        row.parkedAt(),
+        row.generation());
+  }
+
+  private static ParkedRow row(ParkedEvent event) {
+    return new ParkedRow(
+        event.instance(),
+        event.streamId(),
+        event.version(),
+        event.generation(),
+        FeedPosition.of(event.offset()).withoutAwaited().toString(),
+        event.attempts(),
+        event.error(),
+        event.parkedAt());
+  }
+}

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscriptionstore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
+import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
+import io.holdfast.internal.feed.common.FeedSettings;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.settings.Section;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import io.holdfast.internal.writerlog.LogDeletion;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes rows of the logs that are older than {@code feed.retention} and that all durable
+ * subscriptions have passed. Every node does this, one request after the other. Rows that one node
+ * has deleted are gone for the others. Thread-safe.
+ *
+ * <p>Each run moves the beginnings of logs on, and deletes the rows that the run before has given
+ * up. In between, the offset of a subscription that had just begun with such a row is stored, so
+ * that the row is kept for it.
+ *
+ * <p>The present time is the earliest one that a running node has reported. So a single clock that
+ * is ahead deletes nothing too early.
+ */
+public final class LogRetention {
+  private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
+
+  /**
+   * The offset from which an instance of a subscription continues.
+   *
+   * @param reportedAt when the instance last reported its progress; empty if it never did
+   */
+  private record Place(
+      String subscription, int instance, LogPositions positions, Optional<Instant> reportedAt) {}
+
+  private final CassandraStorage storage;
+  private final LogDeletion deletion;
+  private final Clocks clocks = Clocks.system();
+  private final Duration interval;
+
+  /** Empty if nothing is to be deleted. */
+  private final Optional<Duration> retention;
+
+  /** Where each log began after the last run. */
+  private final Map<UUID, Long> begins = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
+  private boolean running;
+
+  /** When the last run ended. */
+  @GuardedBy("this")
+  private Moment lastRun;
+
+  /**
+   * @param sections the store's sections
+   */
+  public LogRetention(CassandraStorage storage, Section sections) {
+    FeedSettings settings = FeedSettings.of(sections);
+    this.storage = storage;
+    this.deletion = new LogDeletion(storage);
+    this.lastRun = clocks.now();
+    this.interval = settings.retentionInterval();
+    this.retention = settings.retention().filter(time -> sections.flag("journal.feed"));
+  }
+
+  /** Must be called every few seconds. Deletes in the background what is due. */
+  public void maintain() {
+    retention.filter(time -> begins()).ifPresent(this::run);
+  }
+
+  /** The pause is measured by the clock that nobody can set: see {@link LogDeletion#delete}. */
+  private synchronized boolean begins() {
+    if (running || !clocks.remaining(interval, lastRun).isZero()) {
+      return false;
+    }
+    running = true;
+    return true;
+  }
+
+  private synchronized void ended() {
+    running = false;
+    lastRun = clocks.now();
+  }
+
+  private void run(Duration time) {
+    storage
+        .with(
+            tables ->
+                tables.version().deletesLogs() ? deleteOlderThan(time) : completedFuture(null))
+        .whenComplete(
+            (deleted, failure) -> {
+              if (failure != null) {
+                LOG.info(
+                    "Could not delete old rows of the writer logs; it is tried again: {}",
+                    Stages.unwrap(failure).toString());
+              }
+              ended();
+            });
+  }
+
+  private CompletionStage<Void> deleteOlderThan(Duration time) {
+    return readWriters(RegisteredWriter.FIRST_NUMBER, new ArrayList<>())
+        .thenCompose(
+            writers -> {
+              Optional<Instant> now =
+                  writers.stream()
+                      .filter(writer -> writer.end().isEmpty())
+                      .map(RegisteredWriter::lastHeartbeat)
+                      .min(Comparator.naturalOrder());
+              return now.isEmpty()
+                  ? completedFuture(null)
+                  : readPlaces()
+                      .thenCompose(places -> delete(writers, places, now.get().minus(time)));
+            });
+  }
+
+  private CompletionStage<List<RegisteredWriter>> readWriters(
+      long from, List<RegisteredWriter> before) {
+    return storage
+        .readWriters(from)
+        .thenCompose(
+            writers -> {
+              before.addAll(writers);
+              return writers.isEmpty()
+                  ? completedFuture(before)
+                  : readWriters(from + writers.size(), before);
+            });
+  }
+
+  private CompletionStage<List<Place>> readPlaces() {
+    List<Place> places = new ArrayList<>();
+    return storage
+        .with(tables -> tables.subscriptions().readAll())
+        .thenCompose(
+            rows ->
+                Stages.oneByOne(
+                    rows.entrySet(), row -> addPlaces(row.getKey(), row.getValue(), places)))
+        .thenApply(read -> places);
+  }
+
+  private CompletionStage<Void> addPlaces(String name, SubscriptionRow stored, List<Place> places) {
+    Subscription subscription = CassandraSubscriptions.subscription(stored);
+    if (Retirement.in(subscription.build()).filter(Retirement::needsNoEvents).isPresent()) {
+      return completedFuture(null);
+    }
+    return Stages.oneByOne(
+        IntStream.range(0, subscription.instances()).boxed().toList(),
+        instance ->
+            storage
+                .with(tables -> tables.subscriptionInstances().read(name, instance))
+                .thenAccept(row -> places.addAll(places(name, instance, subscription, row))));
+  }
+
+  private static List<Place> places(
+      String name, int instance, Subscription subscription, Optional<InstanceRow> row) {
+    Optional<Progress> progress = row.flatMap(CassandraSubscriptions::reported);
+    return InstanceSlices.offsets(subscription.offsetOf(instance, progress)).stream()
+        // A handler that stores its own offset may name a place that is not resolved yet.
+        .map(offset -> offset.logPositions().or(FeedPosition.BEGINNING::logPositions))
+        .map(
+            positions ->
+                new Place(
+                    name,
+                    instance,
+                    positions.orElseThrow().beforeAwaited(),
+                    progress.map(Progress::at)))
+        .toList();
+  }
+
+  private CompletionStage<Void> delete(
+      List<RegisteredWriter> writers, List<Place> places, Instant before) {
+    places.forEach(place -> warnIfAbandoned(place, before));
+    // A writer whose entry was deleted is on the list again, with another number.
+    Map<UUID, Long> needed = new TreeMap<>();
+    for (RegisteredWriter writer : writers) {
+      long first =
+          places.stream()
+              .mapToLong(place -> place.positions().firstNeeded(writer.number()))
+              .min()
+              .orElse(Long.MAX_VALUE);
+      needed.merge(writer.id(), first, Math::min);
+    }
+    CompletionStage<Void> all = completedFuture(null);
+    for (RegisteredWriter writer : writers) {
+      Long first = needed.remove(writer.id());
+      if (first != null && !writer.isTrimmed()) {
+        all = all.thenCompose(deleted -> delete(writer, first, before));
+      }
+    }
+    return all;
+  }
+
+  private static void warnIfAbandoned(Place place, Instant before) {
+    if (place.reportedAt().filter(time -> time.isBefore(before)).isPresent()) {
+      LOG.warn(
+          "Instance {} of subscription '{}' has not run since {}. The writer logs are kept for it from there on,"
+              + " however long. If nobody needs it any more, run `holdfast subscriptions delete`",
+          place.instance(),
+          place.subscription(),
+          place.reportedAt().get());
+    }
+  }
+
+  /** Deletes the rows before the place where the log began in the last run, and moves that on. */
+  private CompletionStage<Void> delete(RegisteredWriter writer, long needed, Instant before) {
+    UUID id = writer.id();
+    Long last = begins.get(id);
+    return (last == null ? completedFuture(null) : deletion.delete(id, last, needed))
+        .thenCompose(deleted -> deletion.moveBegin(id, needed, before))
+        .thenCompose(
+            begin -> {
+              begins.put(id, begin.position());
+              boolean isDeleted = last != null && last == begin.position() && needed > last;
+              if (isDeleted && begin.isLast() && writer.end().isPresent()) {
+                begins.remove(id);
+                return storage
+                    .with(tables -> tables.writers().recordTrimmed(writer))
+                    .thenAccept(isListed -> {});
+              }
+              return completedFuture(null);
+            });
+  }
+}

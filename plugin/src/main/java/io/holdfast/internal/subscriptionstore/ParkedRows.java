@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscriptionstore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedFilter.SliceRange;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.retries.TooManyTombstonesException;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * The parked events of one subscription, as rows of its store. Thread-safe.
+ *
+ * <p>A row stays in the partition of the instance that had its stream at the first start. An event
+ * may have several rows: it is listed once, and removed with all of them.
+ *
+ * <p>A row with negative attempts is only set aside: its event has failed that often, and is still
+ * retried. Users see neither it nor the rows behind it as parked.
+ *
+ * @param definition any definition that the subscription has had. Events are listed with its
+ *     numbers of instances
+ * @param confirmName follows each read and each new row, and fails after a {@link Retirement}. A
+ *     renaming removes the rows that hold streams back, and misses rows that come late
+ */
+public record ParkedRows(
+    SubscriptionStore store,
+    String name,
+    Subscription definition,
+    Supplier<CompletionStage<?>> confirmName) {
+  /** For callers that pass no event to a handler. */
+  public ParkedRows(SubscriptionStore store, String name, Subscription definition) {
+    this(store, name, definition, () -> completedFuture(null));
+  }
+
+  /** The identity of a parked event. */
+  private record Key(String streamId, long version, OptionalInt part) {
+    static Key of(ParkedEvent event) {
+      return new Key(event.streamId(), event.version(), event.part());
+    }
+  }
+
+  /** Reads the present definition for the rows. */
+  public static CompletionStage<ParkedRows> of(SubscriptionStore store, String name) {
+    return store.read(name).thenApply(definition -> new ParkedRows(store, name, definition));
+  }
+
+  /** All parked events, ordered by instance, stream and version. */
+  public CompletionStage<List<ParkedEvent>> all() {
+    return read(0, definition.partitions() - 1).thenApply(ParkedRows::withoutRetried);
+  }
+
+  public static boolean isRetried(ParkedEvent row) {
+    return row.attempts() < 0;
+  }
+
+  /** Leaves out the streams whose first row is retried. */
+  private static List<ParkedEvent> withoutRetried(List<ParkedEvent> listed) {
+    Map<String, Boolean> retried = new HashMap<>();
+    listed.forEach(row -> retried.putIfAbsent(row.streamId(), isRetried(row)));
+    return listed.stream()
+        .filter(row -> !isRetried(row) && !retried.getOrDefault(row.streamId(), false))
+        .toList();
+  }
+
+  /**
+   * The parked and retried events of an instance; empty if too many were removed recently to read
+   * the others.
+   */
+  public CompletionStage<Optional<List<ParkedEvent>>> ofInstance(int instance) {
+    SliceRange slices = InstanceSlices.slicesOf(instance, definition.instances());
+    int size = FeedFilter.NUMBER_OF_SLICES / definition.partitions();
+    return read(slices.min() / size, slices.max() / size)
+        .thenApply(
+            events ->
+                Optional.of(events.stream().filter(event -> event.instance() == instance).toList()))
+        .exceptionallyCompose(
+            failure ->
+                Stages.unwrap(failure) instanceof TooManyTombstonesException
+                    ? completedFuture(Optional.empty())
+                    : failedFuture(failure));
+  }
+
+  /** The number of an instance's events among {@link #all}. */
+  public CompletionStage<OptionalLong> count(int instance) {
+    return ofInstance(instance)
+        .thenApply(
+            events ->
+                events.isEmpty()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(withoutRetried(events.get()).size()));
+  }
+
+  private CompletionStage<List<ParkedEvent>> read(int firstPartition, int lastPartition) {
+    List<CompletableFuture<List<ParkedEvent>>> reads =
+        IntStream.rangeClosed(firstPartition, lastPartition)
+            .mapToObj(partition -> store.parked(name, partition).toCompletableFuture())
+            .toList();
+    return Stages.all(reads)
+        .thenCompose(this::confirmed)
+        .thenApply(done -> listed(reads.stream().flatMap(read -> read.join().stream()).toList()));
+  }
+
+  /** The parked events of one stream in a range of versions, both inclusive. */
+  public CompletionStage<List<ParkedEvent>> ofStream(
+      String streamId, long fromVersion, long toVersion) {
+    return rows(streamId, fromVersion, toVersion).thenApply(this::listed);
+  }
+
+  private CompletionStage<List<ParkedEvent>> rows(
+      String streamId, long fromVersion, long toVersion) {
+    int partition = InstanceSlices.instanceOf(streamId, definition.partitions());
+    return store
+        .parked(name, partition, streamId, fromVersion, toVersion)
+        .thenCompose(this::confirmed);
+  }
+
+  private <T> CompletionStage<T> confirmed(T result) {
+    return confirmName.get().thenApply(inService -> result);
+  }
+
+  private List<ParkedEvent> listed(List<ParkedEvent> rows) {
+    Map<Key, ParkedEvent> latest = new LinkedHashMap<>();
+    for (ParkedEvent row : rows) {
+      latest.merge(
+          Key.of(row), row, (one, other) -> one.parkedAt().isAfter(other.parkedAt()) ? one : other);
+    }
+    return latest.values().stream()
+        .map(row -> among(definition.instances(), row))
+        .sorted(
+            Comparator.comparing(ParkedEvent::instance)
+                .thenComparing(ParkedEvent::streamId)
+                .thenComparing(ParkedEvent::version)
+                .thenComparing(event -> event.part().orElse(-1)))
+        .toList();
+  }
+
+  private static ParkedEvent among(int instances, ParkedEvent event) {
+    return new ParkedEvent(
+        InstanceSlices.instanceOf(event.streamId(), instances),
+        event.streamId(),
+        event.version(),
+        event.offset(),
+        event.attempts(),
+        event.error(),
+        event.parkedAt(),
+        event.generation());
+  }
+
+  /** Adds a row. May be retried. */
+  public CompletionStage<Void> park(ParkedEvent event) {
+    return store.park(name, among(definition.partitions(), event)).thenCompose(this::confirmed);
+  }
+
+  /** The rows that an event has now; none if it is not parked. */
+  public CompletionStage<List<ParkedEvent>> rowsOf(ParkedEvent event) {
+    return rows(event.streamId(), event.version(), event.version())
+        .thenApply(rows -> rows.stream().filter(row -> Key.of(row).equals(Key.of(event))).toList());
+  }
+
+  /** Removes rows of {@link #rowsOf}. Rows that were added since then stay. */
+  public CompletionStage<Void> removeRows(List<ParkedEvent> rows) {
+    return Stages.all(rows, row -> store.removeParked(name, row));
+  }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscriptionstore;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A mark that takes a subscription's name out of service. It stands in place of the stored build,
+ * so that no node counts any more. Nodes of earlier releases cannot parse it, and never replace it.
+ *
+ * @param token identifies the deletion or the renaming
+ * @param copy identifies the row under the new name, of which a late caller may insert another
+ * @param other the other name of a renaming
+ * @param build the one that the mark has replaced
+ */
+public record Retirement(Stage stage, UUID token, UUID copy, String other, @Nullable String build) {
+  private static final String PREFIX = "! ";
+
+  public static Retirement first(Stage stage, UUID token, String other, @Nullable String build) {
+    return new Retirement(stage, token, token, other, build);
+  }
+
+  public enum Stage {
+    DELETING,
+    /** The rows are being copied to the other name. */
+    LEAVING,
+    /** The rows are being copied from the other name. */
+    ARRIVING,
+    /** The mark stays, or a node with the old name would handle all events again. */
+    RENAMED
+  }
+
+  /** The subscription is deleted or renamed. */
+  public static final class RetiredException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    RetiredException(String reason) {
+      super(reason);
+    }
+  }
+
+  public static Optional<Retirement> in(@Nullable String build) {
+    if (build == null || !build.startsWith(PREFIX)) {
+      return Optional.empty();
+    }
+    String[] words = build.split(" ", 6);
+    return Optional.of(
+        new Retirement(
+            Stage.valueOf(words[1]),
+            UUID.fromString(words[2]),
+            UUID.fromString(words[3]),
+            URLDecoder.decode(words[4], UTF_8),
+            words[5].isEmpty() ? null : words[5]));
+  }
+
+  /**
+   * The definition of a subscription that is in service.
+   *
+   * @throws RetiredException if there is none, or if it is marked
+   */
+  public static Subscription requireInService(Optional<Subscription> found) {
+    Subscription stored =
+        found.orElseThrow(() -> new RetiredException("it was deleted; start it again"));
+    Optional<Retirement> mark = in(stored.build());
+    if (mark.isPresent()) {
+      throw new RetiredException(mark.get().explanation());
+    }
+    return stored;
+  }
+
+  /** Whether nobody will read the feed from the offsets of this name. */
+  public boolean needsNoEvents() {
+    return stage == Stage.DELETING || stage == Stage.RENAMED;
+  }
+
+  public String text() {
+    return "%s%s %s %s %s %s"
+        .formatted(
+            PREFIX,
+            stage,
+            token,
+            copy,
+            URLEncoder.encode(other, UTF_8),
+            build == null ? "" : build);
+  }
+
+  public String explanation() {
+    String finish = ". If that was interrupted, repeat the call or command";
+    return switch (stage) {
+      case DELETING -> "it is being deleted" + finish;
+      case LEAVING -> "it is being renamed to '%s'%s".formatted(other, finish);
+      case ARRIVING -> "it is being renamed from '%s'%s".formatted(other, finish);
+      case RENAMED ->
+          "it was renamed to '%s'. Use that name, or delete this one to free it".formatted(other);
+    };
+  }
+}

@@ -1,0 +1,315 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscriptionstore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored state of durable subscriptions to the feed: their definitions, the progress of their
+ * instances, and their parked events. For Holdfast's own packages. Thread-safe; no method blocks.
+ *
+ * <p>Stages fail if storage fails. {@link #mayHaveTakenEffect} tells whether a failed change may
+ * still have been stored.
+ */
+public interface SubscriptionStore {
+  /**
+   * The definition of a subscription.
+   *
+   * @param instances the number of slice ranges that share its work
+   * @param generation a new id after each reset, and with each new number of instances
+   * @param beginning where the generation begins
+   * @param paused whether its instances are to pause
+   * @param firstInstances the number at the first start; 0 if the number has never changed
+   * @param nextInstances the number that the instances are to change to; 0 if there is none
+   * @param build the build whose nodes may pass events; null if none was stored
+   * @param interruption changes with each request to give up calls of the handler
+   * @param pauseStamp changes with each request to pause or to resume, also with a repeated one
+   */
+  record Subscription(
+      int instances,
+      UUID generation,
+      FeedOffset beginning,
+      boolean paused,
+      int firstInstances,
+      int nextInstances,
+      @Nullable String build,
+      @Nullable UUID interruption,
+      long pauseStamp) {
+    public Subscription(
+        int instances,
+        UUID generation,
+        FeedOffset beginning,
+        boolean paused,
+        int firstInstances,
+        int nextInstances) {
+      this(instances, generation, beginning, paused, firstInstances, nextInstances, null, null, 0);
+    }
+
+    public Subscription withBuild(@Nullable String text) {
+      return new Subscription(
+          instances,
+          generation,
+          beginning,
+          paused,
+          firstInstances,
+          nextInstances,
+          text,
+          interruption,
+          pauseStamp);
+    }
+
+    public boolean isRescaling() {
+      return nextInstances != 0;
+    }
+
+    /**
+     * Whether the change of the number of instances that another definition asks for is still on.
+     */
+    public boolean isHandoverOf(Subscription old) {
+      return generation.equals(old.generation) && isRescaling();
+    }
+
+    /** Whether this definition has the number of instances of an earlier one, and keeps it. */
+    public boolean keepsInstancesOf(Subscription earlier) {
+      return instances == earlier.instances && !isRescaling();
+    }
+
+    /** The number of partitions for parked events. It never changes, so that they need not move. */
+    public int partitions() {
+      return firstInstances == 0 ? instances : firstInstances;
+    }
+
+    /** Where an instance begins in this generation. */
+    public FeedOffset beginningOf(int instance) {
+      return InstanceSlices.within(beginning, InstanceSlices.slicesOf(instance, instances));
+    }
+
+    /**
+     * Where an instance continues: at its stored offset if that belongs to this generation,
+     * otherwise at the beginning of the generation.
+     */
+    public FeedOffset offsetOf(int instance, Optional<Progress> stored) {
+      return stored
+          .filter(progress -> progress.generation().equals(generation))
+          .map(Progress::offset)
+          .orElseGet(() -> beginningOf(instance));
+    }
+
+    /** The reason why neither a reset nor a further change of the number is possible now. */
+    public IllegalArgumentException stillRescaling() {
+      return new IllegalArgumentException(
+          "its number of instances is changing from %s to %s. Try again when that is done; it needs a node that runs the subscription"
+              .formatted(instances, nextInstances));
+    }
+  }
+
+  /**
+   * The progress of an instance.
+   *
+   * @param generation the subscription's generation that the offset belongs to; the offset has no
+   *     meaning in any other generation
+   * @param offset the offset after the last handled event
+   * @param state the state of the instance, as one word
+   * @param attempts how often its present work has failed
+   * @param error the last failure
+   * @param at the time of this report, or of its pulse's last beat, by the clock of the instance's
+   *     node
+   * @param pulse the node's sign of life, if the instance is idle and reports no more by itself
+   */
+  record Progress(
+      UUID generation,
+      FeedOffset offset,
+      String state,
+      int attempts,
+      @Nullable String error,
+      Instant at,
+      @Nullable UUID pulse) {
+    /** The state of an instance that has left its slices to those of the next generation. */
+    public static final String HANDED_OVER = "HANDED_OVER";
+
+    /**
+     * In place of the attempts of a running instance: it waits for events, and its filter has let
+     * none through since its previous report. Releases read attempts only while an instance
+     * retries.
+     */
+    public static final int IDLE = -1;
+
+    public Progress(
+        UUID generation,
+        FeedOffset offset,
+        String state,
+        int attempts,
+        @Nullable String error,
+        Instant at) {
+      this(generation, offset, state, attempts, error, at, null);
+    }
+
+    /** The same report, renewed by the last beat of its pulse. */
+    public Progress withBeat(Optional<Instant> beat) {
+      return new Progress(
+          generation, offset, state, attempts, error, beat.filter(at::isBefore).orElse(at), pulse);
+    }
+  }
+
+  /** An id for a new owner of an instance. */
+  static UUID newOwner() {
+    return CassandraStorage.newWriterId();
+  }
+
+  /** Whether a failed change may have been stored, or may be stored later. */
+  static boolean mayHaveTakenEffect(Throwable failure) {
+    return !(Stages.unwrap(failure) instanceof StorageException known)
+        || known.effect() == Effect.UNKNOWN;
+  }
+
+  /**
+   * Stores a subscription, unless there is one of that name. Returns the stored one. Fails with an
+   * {@link IllegalArgumentException} if the store has no feed or the offset belongs to another
+   * feed.
+   *
+   * @param from where it begins; resolved now, so that no later event is missed
+   */
+  CompletionStage<Subscription> register(String name, int instances, FeedOffset from);
+
+  /** The definition of a subscription. Fails with a {@link Retirement.RetiredException}. */
+  CompletionStage<Subscription> read(String name);
+
+  /** The stored row, also if it has a {@link Retirement}. */
+  CompletionStage<Optional<Subscription>> find(String name);
+
+  /** Stores a row as it is. Returns false if there is one of that name. */
+  CompletionStage<Boolean> insert(String name, Subscription definition);
+
+  /** Deletes the row, if it has this build. */
+  CompletionStage<Void> remove(String name, String build);
+
+  /**
+   * The owners of all rows of instances, also from earlier numbers of instances, and of the lease.
+   */
+  CompletionStage<Map<Integer, UUID>> owners(String name);
+
+  /** Deletes the row of an instance, if it has this owner. */
+  CompletionStage<Void> removeInstance(String name, int instance, UUID owner);
+
+  /** Stores the row of an instance with a new owner, if it has this one; null is nobody. */
+  CompletionStage<Boolean> replaceInstance(
+      String name, int instance, @Nullable UUID owner, Progress progress);
+
+  /** The rows of some subscriptions, with one request. */
+  CompletionStage<Map<String, Subscription>> readEach(List<String> names);
+
+  /** Replaces the build. Returns false if another one than {@code before} is stored. */
+  CompletionStage<Boolean> setBuild(String name, @Nullable String before, @Nullable String next);
+
+  /** Asks all nodes to give up the calls of the handler that hang. */
+  CompletionStage<Void> interrupt(String name);
+
+  /**
+   * Restarts a subscription from an offset, which is resolved now. Fails with {@link
+   * Subscription#stillRescaling}.
+   */
+  CompletionStage<Void> reset(String name, FeedOffset to);
+
+  /** Pauses a subscription or resumes it. */
+  CompletionStage<Void> setPaused(String name, boolean paused);
+
+  /**
+   * Asks the instances to change their number, unless they have that number or are changing to it.
+   * Fails with {@link Subscription#stillRescaling}.
+   */
+  default CompletionStage<Void> requestInstances(String name, int instances) {
+    return read(name)
+        .thenCompose(
+            now -> {
+              if (instances == (now.isRescaling() ? now.nextInstances() : now.instances())) {
+                return completedFuture(null);
+              } else if (now.isRescaling()) {
+                throw now.stillRescaling();
+              }
+              return setNextInstances(name, now, instances)
+                  .thenCompose(
+                      done -> done ? completedFuture(null) : requestInstances(name, instances));
+            });
+  }
+
+  /**
+   * Replaces the next number of instances; 0 withdraws it.
+   *
+   * @return false if the generation or the next number differs from {@code before}
+   */
+  CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next);
+
+  /**
+   * Begins a generation with the next number of instances, unless that of {@code before} has ended.
+   */
+  CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning);
+
+  /**
+   * Replaces the holder of the lease for replays; null is nobody.
+   *
+   * @param time whole seconds, after which nobody holds it
+   * @return whether {@code next} holds it now
+   */
+  CompletionStage<Boolean> lease(
+      String name, @Nullable UUID before, @Nullable UUID next, Duration time);
+
+  /** The progress of an instance; empty if it has no checkpoint. */
+  CompletionStage<Optional<Progress>> progress(String name, int instance);
+
+  /** Whether every node that can run on the store reads the pulses of reports. */
+  CompletionStage<Boolean> hasPulses();
+
+  /**
+   * Renews all reports that name a pulse.
+   *
+   * @param kept how long the beat must stay stored
+   */
+  CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept);
+
+  /**
+   * Makes {@code owner} the owner of the instance. From now on, checkpoints of other owners are
+   * refused. Returns the last checkpoint. May be retried after a failure.
+   */
+  CompletionStage<Optional<Progress>> take(String name, int instance, UUID owner);
+
+  /** Whether nobody has taken the instance from an owner. */
+  CompletionStage<Boolean> isOwner(String name, int instance, UUID owner);
+
+  /**
+   * Stores the progress of an instance. May be retried after a failure.
+   *
+   * @return false if the instance has another owner; then nothing is stored
+   */
+  CompletionStage<Boolean> checkpoint(String name, int instance, UUID owner, Progress progress);
+
+  /**
+   * Stores a row of {@link ParkedRows}, unless it was removed. Its instance is its partition. May
+   * be retried.
+   */
+  CompletionStage<Void> park(String name, ParkedEvent event);
+
+  /** All rows of a partition, ordered by stream and version. */
+  CompletionStage<List<ParkedEvent>> parked(String name, int partition);
+
+  /** The rows of one stream in a range of versions, both inclusive. */
+  CompletionStage<List<ParkedEvent>> parked(
+      String name, int partition, String streamId, long fromVersion, long toVersion);
+
+  /** Removes a row. May be retried. */
+  CompletionStage<Void> removeParked(String name, ParkedEvent event);
+}

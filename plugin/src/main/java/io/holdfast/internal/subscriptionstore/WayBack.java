@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscriptionstore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.schema.SchemaVersion;
+import io.holdfast.internal.feed.offset.FeedPosition;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the rows of subscriptions usable for each build that the schema version lets start. An
+ * operation that such a build could not follow fails with effect {@code NONE}. Thread-safe.
+ */
+final class WayBack {
+  private final CassandraStorage storage;
+
+  WayBack(CassandraStorage storage) {
+    this.storage = storage;
+  }
+
+  CompletionStage<Void> allowRescaling() {
+    return require(SchemaVersion::rescales, "rescaling");
+  }
+
+  /** Completes with the offset if a subscription may begin there. */
+  CompletionStage<FeedOffset> allowBeginning(FeedOffset offset) {
+    FeedPosition position = FeedPosition.of(offset);
+    if (position.merged().isPresent()) {
+      return require(SchemaVersion::rescales, "a merged offset").thenApply(done -> offset);
+    }
+    return position.isWithinEvent()
+        ? require(SchemaVersion::storesParts, "an offset within an event").thenApply(done -> offset)
+        : completedFuture(offset);
+  }
+
+  /**
+   * The offset to store as progress. It may be an earlier one, so that events are delivered again.
+   *
+   * @param isFinal whether other instances continue there, so that it must name its awaited entries
+   * @param stored reads the offset that counts so far
+   */
+  CompletionStage<FeedOffset> ofProgress(
+      FeedOffset offset, boolean isFinal, Supplier<CompletionStage<FeedOffset>> stored) {
+    if (!isFinal && !FeedPosition.of(offset).withoutAwaited().equals(offset)) {
+      return stored.get();
+    }
+    return mayStore(offset)
+        .thenCompose(
+            may ->
+                may
+                    ? completedFuture(offset)
+                    : FeedPosition.of(offset)
+                        .beforeEvent()
+                        .map(CompletableFuture::<FeedOffset>completedStage)
+                        .orElseGet(stored));
+  }
+
+  /** The offset of a parked event that all nodes can parse. */
+  CompletionStage<FeedOffset> ofParked(FeedOffset after) {
+    FeedOffset offset = FeedPosition.of(after).withoutAwaited();
+    return mayStore(offset).thenApply(may -> may ? offset : FeedPosition.of(offset).afterEvent());
+  }
+
+  private CompletionStage<Boolean> mayStore(FeedOffset offset) {
+    return FeedPosition.of(offset).isWithinEvent()
+        ? allows(SchemaVersion::storesParts)
+        : completedFuture(true);
+  }
+
+  private CompletionStage<Boolean> allows(Predicate<SchemaVersion> feature) {
+    return storage.with(tables -> tables.allows(feature));
+  }
+
+  private CompletionStage<Void> require(Predicate<SchemaVersion> feature, String name) {
+    return storage.with(
+        tables ->
+            tables
+                .allows(feature)
+                .thenCompose(
+                    isAllowed ->
+                        isAllowed
+                            ? completedFuture(null)
+                            : failedFuture(tooEarly(name, tables.version()))));
+  }
+
+  private static StorageException tooEarly(String feature, SchemaVersion version) {
+    return new StorageException(
+        ("%s needs schema version 8, and the keyspace has schema version %s, whose earlier builds"
+                + " could not run the subscription any more. When all nodes have this build, run"
+                + " `holdfast schema migrate`")
+            .formatted(feature, version.number()),
+        Effect.NONE);
+  }
+}
