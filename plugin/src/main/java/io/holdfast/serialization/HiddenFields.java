@@ -19,7 +19,6 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import io.holdfast.internal.serialization.ObjectFields;
-import io.holdfast.internal.serialization.StrictWrites;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -30,21 +29,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds values that a payload would lose because Jackson does not write their fields. The JSON does
- * not show this, and neither does the class: such a field may be derived from others. So a payload
- * with such fields is read back each time, and the fields are compared.
- *
- * <p>A loss that a program can see is rejected: Jackson reads the field, or its public accessor
- * returns another value. Other losses are logged, unless the write is strict. Thread-safe.
+ * not show this, and neither does the class: such a field may be derived from others. So the fields
+ * are compared with those of a copy. Thread-safe.
  */
 final class HiddenFields extends BeanSerializerModifier {
   private static final long serialVersionUID = 1L;
-  private static final Logger LOG = LoggerFactory.getLogger(JsonEventSerializer.class);
 
   /**
    * @param wanted the fields that the class does not declare as ignored
@@ -57,18 +49,15 @@ final class HiddenFields extends BeanSerializerModifier {
   /** The classes that the mapper writes as beans. */
   private final Map<Class<?>, Bean> beans = new ConcurrentHashMap<>();
 
-  private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
-  private final boolean isStrict;
   private volatile boolean hasFoundAny;
 
-  private HiddenFields(ObjectMapper mapper, boolean isStrict) {
+  private HiddenFields(ObjectMapper mapper) {
     this.mapper = mapper;
-    this.isStrict = isStrict;
   }
 
   /** Watches which classes a mapper writes from now on. Its JSON stays the same. */
-  static HiddenFields of(ObjectMapper mapper, boolean isStrict) {
-    HiddenFields fields = new HiddenFields(mapper, isStrict);
+  static HiddenFields of(ObjectMapper mapper) {
+    HiddenFields fields = new HiddenFields(mapper);
     mapper.setSerializerFactory(mapper.getSerializerFactory().withSerializerModifier(fields));
     return fields;
   }
@@ -146,50 +135,22 @@ final class HiddenFields extends BeanSerializerModifier {
     return names;
   }
 
-  /**
-   * Checks a payload that the mapper has just written.
-   *
-   * @param readBack reads its JSON
-   * @throws SerializationException if a field would come back with another value
-   */
-  void check(String type, Object payload, Supplier<Object> readBack) {
-    boolean rejectsAll = isStrict || StrictWrites.areRequested();
-    Predicate<HiddenField> isRejected = field -> rejectsAll || field.isVisible();
-    List<Object> owners = hasFoundAny ? owners(payload) : List.of();
-    if (owners.isEmpty()) {
-      return;
+  /** The objects with hidden fields in a payload. */
+  List<Object> owners(Object payload) {
+    if (!hasFoundAny) {
+      return List.of();
     }
-    List<Object> copies = owners(readBack.get());
-    for (int i = 0; i < owners.size(); i++) {
-      Object owner = owners.get(i);
-      Optional<Field> lost = lostField(owner, copies, i, isRejected);
-      if (lost.isPresent()) {
-        throw SerializationException.withSummary(
-            "payload of event type '%s' (%s) would lose the field '%s' of %s, which Jackson does not write; add a getter or @JsonProperty, or make the field transient if it need not be stored"
-                .formatted(
-                    type,
-                    payload.getClass().getName(),
-                    lost.get().getName(),
-                    lost.get().getDeclaringClass().getName()));
-      }
-      Class<?> ownerClass = owner.getClass();
-      if (!reported.contains(ownerClass)
-          && lostField(owner, copies, i, isRejected.negate()).isPresent()
-          && reported.add(ownerClass)) {
-        LOG.warn(
-            "Events of type '{}' lose a value, because Jackson does not write the fields {} of {}; add a getter or @JsonProperty, or make a field transient if it need not be stored. JsonEventSerializer.Builder.strict() rejects such events",
-            type,
-            bean(ownerClass).hidden().stream().map(one -> one.field().getName()).toList(),
-            ownerClass.getName());
-      }
-    }
+    return ObjectFields.reachable(payload, type -> bean(type).wanted()).stream()
+        .filter(object -> !in(object).isEmpty())
+        .toList();
   }
 
-  /** The objects with hidden fields in a payload. */
-  private List<Object> owners(Object payload) {
-    return ObjectFields.reachable(payload, type -> bean(type).wanted()).stream()
-        .filter(object -> !bean(object.getClass()).hidden().isEmpty())
-        .toList();
+  List<HiddenField> in(Object owner) {
+    return bean(owner.getClass()).hidden();
+  }
+
+  boolean hasAccessor(Object owner) {
+    return in(owner).stream().anyMatch(field -> field.accessor() != null);
   }
 
   private Bean bean(Class<?> type) {
@@ -200,7 +161,7 @@ final class HiddenFields extends BeanSerializerModifier {
   /**
    * @param likely the index of the owner's copy, unless a set has changed its order
    */
-  private Optional<Field> lostField(
+  Optional<Field> lostField(
       Object owner, List<Object> copies, int likely, Predicate<HiddenField> counts) {
     Optional<Field> lost = Optional.empty();
     for (int i = 0; i < copies.size(); i++) {
@@ -227,7 +188,7 @@ final class HiddenFields extends BeanSerializerModifier {
   }
 
   private Optional<Field> differingField(Object owner, Object copy, Predicate<HiddenField> counts) {
-    return bean(owner.getClass()).hidden().stream()
+    return in(owner).stream()
         .filter(counts)
         .filter(field -> field.isLost(owner, copy, this::compared))
         .map(HiddenField::field)

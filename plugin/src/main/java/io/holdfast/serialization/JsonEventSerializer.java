@@ -67,11 +67,7 @@ public final class JsonEventSerializer implements EventSerializer {
   private final Map<Class<?>, String> names;
   private final Map<String, Integer> schemaVersions;
   private final Upcasters upcasters;
-  private final ReadBack readBack;
   private final LossCheck lossCheck;
-
-  /** Null with Jackson 3. */
-  private final @Nullable HiddenFields hiddenFields;
 
   /** Why objects of a class are not written, by the name of their type. */
   private final Map<String, String> refusals;
@@ -80,8 +76,7 @@ public final class JsonEventSerializer implements EventSerializer {
       Builder builder,
       Jackson2Binding trees,
       JsonBinding objects,
-      ReadBack readBack,
-      @Nullable HiddenFields hiddenFields,
+      LossCheck lossCheck,
       Map<String, String> refusals) {
     this.trees = trees;
     this.objects = objects;
@@ -89,9 +84,7 @@ public final class JsonEventSerializer implements EventSerializer {
     this.names = Map.copyOf(builder.names);
     this.schemaVersions = Map.copyOf(builder.schemaVersions);
     this.upcasters = builder.upcasters;
-    this.readBack = readBack;
-    this.lossCheck = new LossCheck(builder.level, builder.lossy, hiddenFields != null);
-    this.hiddenFields = hiddenFields;
+    this.lossCheck = lossCheck;
     this.refusals = Map.copyOf(refusals);
   }
 
@@ -172,7 +165,7 @@ public final class JsonEventSerializer implements EventSerializer {
     }
     boolean isBound = name != null || classes.containsKey(type);
     byte[] bytes = write(type, payload, isBound);
-    StoredJson.Shape shape = check(type, payload, bytes, isBound);
+    long shape = check(type, payload, bytes, isBound).hash();
     SerializedPayload written =
         SerializedPayload.json(schemaVersion, ByteString.fromArrayUnsafe(bytes));
     if (name == null) {
@@ -180,30 +173,17 @@ public final class JsonEventSerializer implements EventSerializer {
         // Checks that another class, or a tree, can be read as the registered class.
         deserialize(type, written);
       }
-    } else if (!isUpcast) {
-      checkCopy(type, payload, written, shape);
-    } else if (readBack.isNeeded(type, shape)) {
-      deserialize(type, written);
-      readBack.succeeded(type, shape);
+    } else if (isUpcast) {
+      // An upcaster changes the payload on purpose, so it only has to be readable.
+      lossCheck.oncePerShape(type, shape, () -> deserialize(type, written));
+    } else {
+      Supplier<Object> read = () -> deserialize(type, written).get(0).payload();
+      lossCheck.check(
+          new LossCheck.Written(type, payload, written.bytes(), shape, read),
+          objects.treeType(),
+          copy -> write(type, copy, true));
     }
     return written;
-  }
-
-  private void checkCopy(
-      String type, Object payload, SerializedPayload written, StoredJson.Shape shape) {
-    Supplier<Object> read = () -> deserialize(type, written).get(0).payload();
-    Object copy = read.get();
-    if (readBack.isNeeded(type, shape)) {
-      ReadBack.checkSame(
-          type, payload, written.bytes(), ByteString.fromArrayUnsafe(write(type, copy, true)));
-      readBack.succeeded(type, shape);
-    }
-    if (hiddenFields != null) {
-      hiddenFields.check(type, payload, read);
-    }
-    if (!objects.treeType().isInstance(payload)) { // Trees with the same JSON may not be equal.
-      lossCheck.check(type, payload, copy, read);
-    }
   }
 
   private byte[] write(String type, Object payload, boolean isBound) {
@@ -512,7 +492,7 @@ public final class JsonEventSerializer implements EventSerializer {
       ForeignAnnotations foreign =
           new ForeignAnnotations(Jackson.TWO, level == LossCheck.Level.LOSSLESS);
       ObjectMapper complete = complete(foreign);
-      HiddenFields hiddenFields = HiddenFields.of(complete, level != LossCheck.Level.LENIENT);
+      HiddenFields hiddenFields = HiddenFields.of(complete);
       Set<String> open = new HashSet<>();
       Map<String, String> refusals = new HashMap<>();
       classes.forEach(
@@ -528,7 +508,7 @@ public final class JsonEventSerializer implements EventSerializer {
       refusals.values().forEach(refusal -> LOG.warn("{}", refusal));
       Jackson2Binding binding = new Jackson2Binding(complete);
       return new JsonEventSerializer(
-          this, binding, binding, new ReadBack(open), hiddenFields, refusals);
+          this, binding, binding, new LossCheck(level, lossy, open, hiddenFields), refusals);
     }
 
     /** Creates a serializer whose objects another version of Jackson converts. */
@@ -537,7 +517,7 @@ public final class JsonEventSerializer implements EventSerializer {
       schemaVersions.forEach(this::checkEarlierVersions);
       classes.values().forEach(check);
       return new JsonEventSerializer(
-          this, trees, objects, new ReadBack(classes.keySet()), null, Map.of());
+          this, trees, objects, new LossCheck(level, lossy, classes.keySet(), null), Map.of());
     }
 
     /** The application's modules come late, so that their serializers win. */

@@ -1,24 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.serialization;
 
+import static io.holdfast.internal.serialization.StoredJson.ordered;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.internal.serialization.SameValues;
 import io.holdfast.internal.serialization.ScalaValues;
+import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.internal.serialization.StrictWrites;
 import io.holdfast.internal.serialization.json.Constructors;
 import io.holdfast.internal.serialization.json.Language;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a payload whether it equals a copy that was read back. If it does not, but two copies equal
- * each other, the JSON has lost something. If they do not, {@code equals} cannot tell, as for a
- * record with an array. Thread-safe.
+ * Finds values that a payload loses in JSON, and decides whether to reject it. Thread-safe.
+ *
+ * <p>Jackson can drop or change a value without an error, and a stored event cannot be repaired. So
+ * this class reads a copy from the JSON, and compares it with the payload. For example, {@code
+ * record Paid(Object cents)} with {@code 5L} comes back with the {@code Integer} 5. The copy is not
+ * equal, so the payload loses something.
+ *
+ * <p>A typical record costs one copy and one {@code equals}. But {@code equals} may be missing, or
+ * compare only an id. So the check also looks at the JSON of the copy, which shows values that are
+ * written but not read, and at {@link HiddenFields}, whose values are not written at all.
+ *
+ * <p>Invariant: no comparison rejects a payload without a difference that it has seen. Values that
+ * cannot be compared pass.
  */
 final class LossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(JsonEventSerializer.class);
+
+  /** The number of shapes to remember. Payloads with other shapes are written twice each time. */
+  private static final int MAX_SHAPES = 10_000;
+
+  private static final int MAX_SHOWN = 100;
 
   /** Which losses reject an event. Each loss rejects a snapshot. */
   enum Level {
@@ -33,50 +59,160 @@ final class LossCheck {
     UNKNOWN
   }
 
+  /** A payload that has just been written. Each call of {@code read} gives a new copy. */
+  record Written(String type, Object payload, ByteString json, long shape, Supplier<Object> read) {
+    String wouldLose(String what) {
+      return "payload of event type '%s' (%s) would lose %s"
+          .formatted(type, payload.getClass().getName(), what);
+    }
+  }
+
+  private record TypedShape(String type, long shape) {}
+
   private final Level level;
   private final Set<Class<?>> allowed;
-  private final boolean areFieldsChecked;
-  private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
+  private final Set<String> openTypes;
+  private final @Nullable HiddenFields hiddenFields;
+  private final Set<TypedShape> passed = ConcurrentHashMap.newKeySet();
+  private final Set<Class<?>> reportedPayloads = ConcurrentHashMap.newKeySet();
+  private final Set<Class<?>> reportedOwners = ConcurrentHashMap.newKeySet();
 
   /**
    * @param allowed the classes that lose something on purpose
-   * @param areFieldsChecked whether {@link HiddenFields} sees the payloads, too
+   * @param openTypes the event types for which a passed shape says nothing about other values
+   * @param hiddenFields null with Jackson 3
    */
-  LossCheck(Level level, Set<Class<?>> allowed, boolean areFieldsChecked) {
+  LossCheck(
+      Level level,
+      Set<Class<?>> allowed,
+      Set<String> openTypes,
+      @Nullable HiddenFields hiddenFields) {
     this.level = level;
     this.allowed = Set.copyOf(allowed);
-    this.areFieldsChecked = areFieldsChecked;
+    this.openTypes = Set.copyOf(openTypes);
+    this.hiddenFields = hiddenFields;
   }
 
-  /**
-   * Checks a payload that has just been written.
-   *
-   * @param another reads a further copy
-   * @throws SerializationException if the payload loses something, and must not
-   */
-  void check(String type, Object payload, Object copy, Supplier<Object> another) {
+  /** Throws a {@link SerializationException} if the payload loses something, and must not. */
+  void check(Written written, Class<?> treeType, Function<Object, byte[]> write) {
+    Object copy = written.read().get();
+    boolean isCopyWritten =
+        oncePerShape(
+            written.type(), written.shape(), () -> compareJson(written, write.apply(copy)));
+    if (hiddenFields != null) {
+      compareHiddenFields(hiddenFields, written, copy, isCopyWritten);
+    }
+    if (!treeType.isInstance(written.payload())) { // Trees with the same JSON may not be equal.
+      compareObjects(written, copy);
+    }
+  }
+
+  /** Runs a slow check unless this {@link StoredJson.Shape} has passed. Returns whether it ran. */
+  boolean oncePerShape(String type, long shape, Runnable check) {
+    TypedShape key = new TypedShape(type, shape);
+    if (passed.contains(key)) {
+      return false;
+    }
+    check.run();
+    if (!openTypes.contains(type) && passed.size() < MAX_SHAPES) {
+      passed.add(key);
+    }
+    return true;
+  }
+
+  /** Ignores the order of elements, because a set may come back in another order. */
+  private static void compareJson(Written written, byte[] ofCopy) {
+    ByteString again = ByteString.fromArrayUnsafe(ofCopy);
+    if (again.equals(written.json())) {
+      return;
+    }
+    JsonNode before = StoredJson.tree(written.json());
+    JsonNode after = StoredJson.tree(again);
+    if (!ordered(before).equals(ordered(after))) {
+      throw SerializationException.withSummary(
+          written.wouldLose("something"),
+          difference("", before, after)
+              + "; make its class one that Jackson reads as it writes it, by its annotations or a record",
+          null);
+    }
+  }
+
+  private static String difference(String path, JsonNode written, JsonNode again) {
+    if (written.isObject() && again.isObject() && written.size() == again.size()) {
+      for (Map.Entry<String, JsonNode> field : written.properties()) {
+        JsonNode other = again.get(field.getKey());
+        if (other == null) {
+          break;
+        } else if (!ordered(field.getValue()).equals(ordered(other))) {
+          return difference(path + "/" + field.getKey(), field.getValue(), other);
+        }
+      }
+    }
+    return "%s would come back as %s%s"
+        .formatted(shown(written), shown(again), path.isEmpty() ? "" : " at '" + path + "'");
+  }
+
+  private static String shown(JsonNode node) {
+    String text = node.toString();
+    return text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
+  }
+
+  private void compareHiddenFields(
+      HiddenFields fields, Written written, Object copy, boolean isCopyWritten) {
+    List<Object> owners = fields.owners(written.payload());
+    if (owners.isEmpty()) {
+      return;
+    }
+    // A getter or an accessor may fill a cache in the copy, which would mislead the next
+    // comparison.
+    boolean needsOwnCopy = isCopyWritten || owners.stream().anyMatch(fields::hasAccessor);
+    List<Object> copies = fields.owners(needsOwnCopy ? written.read().get() : copy);
+    Predicate<HiddenField> isRejected = field -> field.isVisible() || isAtLeast(Level.STRICT);
+    for (int i = 0; i < owners.size(); i++) {
+      Object owner = owners.get(i);
+      Field lost = fields.lostField(owner, copies, i, isRejected).orElse(null);
+      if (lost != null) {
+        throw SerializationException.withSummary(
+            written.wouldLose(
+                "the field '%s' of %s, which Jackson does not write; add a getter or @JsonProperty, or make the field transient if it need not be stored"
+                    .formatted(lost.getName(), lost.getDeclaringClass().getName())));
+      }
+      if (!reportedOwners.contains(owner.getClass())
+          && fields.lostField(owner, copies, i, isRejected.negate()).isPresent()
+          && reportedOwners.add(owner.getClass())) {
+        LOG.warn(
+            "Events of type '{}' lose a value, because Jackson does not write the fields {} of {}; add a getter or @JsonProperty, or make a field transient if it need not be stored. JsonEventSerializer.Builder.strict() rejects such events",
+            written.type(),
+            fields.in(owner).stream().map(one -> one.field().getName()).toList(),
+            owner.getClass().getName());
+      }
+    }
+  }
+
+  private void compareObjects(Written written, Object copy) {
+    Object payload = written.payload();
     if (!allowed.isEmpty() && allowed.stream().anyMatch(one -> one.isInstance(payload))) {
       return;
     }
-    boolean isSnapshot = StrictWrites.areRequested();
-    Answer answer = ask(payload, copy, another);
+    Answer answer = askEquals(payload, copy, written.read());
     if (answer == Answer.DIFFERENT) {
-      report(type, payload, isSnapshot || level == Level.LOSSLESS);
-    } else if (needsFields(answer, isSnapshot)
+      report(written, isAtLeast(Level.LOSSLESS));
+    } else if (needsFields(answer)
         && !Language.SCALA.has(payload.getClass()) // Equal collections have other fields.
         && SameValues.differ(payload, copy, Constructors::storedFields)) {
-      report(type, payload, isSnapshot || level != Level.LENIENT);
+      report(written, isAtLeast(Level.STRICT));
     }
   }
 
   /** The {@code equals} of a state may compare only its id. */
-  private boolean needsFields(Answer answer, boolean isSnapshot) {
-    return areFieldsChecked
+  private boolean needsFields(Answer answer) {
+    return hiddenFields != null
         ? answer == Answer.UNKNOWN && level == Level.LOSSLESS
-        : answer == Answer.UNKNOWN || isSnapshot;
+        : answer == Answer.UNKNOWN || StrictWrites.areRequested();
   }
 
-  private static Answer ask(Object payload, Object copy, Supplier<Object> another) {
+  /** A second copy tests {@code equals} itself: with an array, even two copies are not equal. */
+  private static Answer askEquals(Object payload, Object copy, Supplier<Object> another) {
     try {
       if (ScalaValues.differInPrimitives(payload, copy)) {
         return Answer.DIFFERENT;
@@ -89,18 +225,22 @@ final class LossCheck {
     }
   }
 
+  private boolean isAtLeast(Level needed) {
+    return level.compareTo(needed) >= 0 || StrictWrites.areRequested();
+  }
+
   /** Quotes no value, because the payload may belong to a subject. */
-  private void report(String type, Object payload, boolean rejects) {
-    if (!rejects && !reported.add(payload.getClass())) {
+  private void report(Written written, boolean rejects) {
+    if (!rejects && !reportedPayloads.add(written.payload().getClass())) {
       return;
     }
     String remedy =
-        Language.SCALA.has(payload.getClass())
+        Language.SCALA.has(written.payload().getClass())
             ? "Scala hides primitive type arguments from Jackson: annotate a Map[Int, _] with @JsonDeserialize(keyAs = classOf[java.lang.Integer]), and an Option[Long] or a Seq[Long] with @JsonDeserialize(contentAs = classOf[java.lang.Long])"
             : "Look for a value without a getter, for a @JsonIgnore that hides another property of its name, and for a component of type Object, Number or JsonNode";
     String message =
-        "payload of event type '%s' (%s) would lose something: a copy that is read from its JSON differs from it. %s. If the loss is intended, name the class in the serializer's allowLoss(…)"
-            .formatted(type, payload.getClass().getName(), remedy);
+        "%s: a copy that is read from its JSON differs from it. %s. If the loss is intended, name the class in the serializer's allowLoss(…)"
+            .formatted(written.wouldLose("something"), remedy);
     if (rejects) {
       throw SerializationException.withSummary(message);
     }

@@ -102,4 +102,37 @@ class LossCheckTest {
     assertThat(StrictWrites.during(() -> serializer.serialize("T", paid(new Invoice()))))
         .isEqualTo(stored("{\"id\":\"17\"}"));
   }
+
+  static final class Labelled {
+    public Object value = 5L;
+    private @Nullable String label;
+
+    public String label() {
+      label = "computed";
+      return label;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Labelled that
+          && value.equals(that.value)
+          && Objects.equals(label, that.label);
+    }
+
+    @Override
+    public int hashCode() {
+      return value.hashCode();
+    }
+  }
+
+  @Test
+  void findsALossAlthoughAnAccessorChangesTheCopy() {
+    EventSerializer serializer = Serializers.JACKSON_2.strict(Labelled.class);
+    Labelled state = new Labelled();
+    assertThat(state.label()).isEqualTo("computed");
+    for (int i = 0; i < 2; i++) { // The second time, the shape is known.
+      assertThatThrownBy(() -> StrictWrites.during(() -> serializer.serialize("T", state)))
+          .hasMessageContaining("would lose something");
+    }
+  }
 }
