@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.ExclusiveUse;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.log.WriterRow;
@@ -73,6 +74,26 @@ public final class StoppedNodes implements AutoCloseable {
       throw e;
     }
     return stopped;
+  }
+
+  /**
+   * Asks the operator, and then makes a change while the store is locked. If a node runs, this
+   * throws. It checks that before the question, and again after it.
+   *
+   * @param confirm throws unless the operator agrees
+   */
+  public static void confirmAndRun(
+      AllReplicas replicas,
+      String command,
+      Runnable confirm,
+      Runnable changes,
+      Consumer<String> tell) {
+    require(ExclusiveUse.of(replicas), "");
+    confirm.run();
+    // The keyspace may have been migrated before the answer came, so it is inspected again.
+    try (StoppedNodes stopped = lock(ExclusiveUse.of(replicas), command, "", tell)) {
+      stopped.run(changes);
+    }
   }
 
   /** Lets the command's own nodes in. */

@@ -6,7 +6,6 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.HoldfastCommand;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.keyspace.AllReplicas;
-import io.holdfast.cli.keyspace.ExclusiveUse;
 import io.holdfast.cli.keyspace.RestorePreparation;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -28,17 +27,16 @@ public final class PrepareRestoreCommand extends HoldfastCommand {
   public Integer call() {
     try (AllReplicas replicas = AllReplicas.connect(connection().config(), connection().store())) {
       RestorePreparation preparation = new RestorePreparation(replicas);
-      StoppedNodes.require(ExclusiveUse.of(replicas), "");
-      confirmation.require(
+      String effect =
           ("All events, snapshots, states, subscriptions and settings of keyspace '%s' are deleted."
                   + " All nodes of Holdfast must have ended.")
-              .formatted(replicas.keyspace()),
+              .formatted(replicas.keyspace());
+      StoppedNodes.confirmAndRun(
+          replicas,
+          "prepare-restore",
+          () -> confirmation.require(effect, this::tell),
+          () -> preparation.run(this::tell),
           this::tell);
-      // The keyspace may have been migrated before the answer came.
-      ExclusiveUse store = ExclusiveUse.of(replicas);
-      try (StoppedNodes stopped = StoppedNodes.lock(store, "prepare-restore", "", this::tell)) {
-        stopped.run(() -> preparation.run(this::tell));
-      }
       print(
           new Prepared(replicas.keyspace(), RestorePreparation.tables()),
           out ->

@@ -7,7 +7,6 @@ import io.holdfast.cli.common.HoldfastCommand;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.DatacenterSwitch;
-import io.holdfast.cli.keyspace.ExclusiveUse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,21 +36,20 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
       if (connection().namesContactPoints() && connection().datacenter().isEmpty()) {
         change.checkContactPoints();
       }
-      StoppedNodes.require(ExclusiveUse.of(replicas), "");
-      confirmation.require(
+      String effect =
           ("Keyspace '%s' is switched from '%s' to '%s'. %s`nodetool repair -full` must have run on"
                   + " every Cassandra node since the last node of Holdfast ended.")
               .formatted(
                   replicas.keyspace(),
                   change.from(),
                   change.to(),
-                  lost ? "Events that only the former has are lost. " : ""),
+                  lost ? "Events that only the former has are lost. " : "");
+      StoppedNodes.confirmAndRun(
+          replicas,
+          "switch-datacenter",
+          () -> confirmation.require(effect, this::tell),
+          change::run,
           this::tell);
-      // The keyspace may have been migrated before the answer came.
-      ExclusiveUse store = ExclusiveUse.of(replicas);
-      try (StoppedNodes stopped = StoppedNodes.lock(store, "switch-datacenter", "", this::tell)) {
-        stopped.run(change::run);
-      }
       print(
           new Switched(replicas.keyspace(), change.from(), change.to()),
           out ->
