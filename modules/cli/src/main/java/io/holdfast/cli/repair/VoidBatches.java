@@ -19,9 +19,22 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Marks batches that have no rows as not acknowledged in the writer logs, so that readers of the
- * feed pass over them. A backup of a running store may have the logs from a later moment than the
- * events. Only for a time in which no node runs: a reader may have taken these batches.
+ * Marks lost batches as not acknowledged in the writer logs, so that readers of the feed skip them.
+ *
+ * <p>A backup of a running store may have the logs from a later moment than the events. After a
+ * restore, a log then lists batches whose events do not exist.
+ *
+ * <p>A writer has a mark for a batch that it logged but did not acknowledge: {@link LogRow#voided}.
+ * This repair adds the same mark. Readers look for it in the row that <em>settles</em> the batch's
+ * row, which is the first one whose {@link LogRow#settledTo} is above that row's position. A row of
+ * adopted batches settles itself. If no row settles the batch's row, no mark is needed, because
+ * readers then ask the stream.
+ *
+ * <p>For example, entry 2 of row 7 is lost. Row 8 has {@code settledTo} 7, and row 9 has {@code
+ * settledTo} 9. So row 9 gets the mark {@code 7 → {2}}, and rows 7 and 8 stay as they are.
+ *
+ * <p>Invariant: a row only gains marks, so an interrupted repair can run again. No node may run
+ * meanwhile, because a reader may already have taken these batches.
  *
  * @param lost at least one
  */
@@ -34,66 +47,61 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
 
   @Override
   public Optional<String> apply(WritingNode node) {
+    Map<UUID, SortedMap<Long, Set<Integer>>> marksByWriter = marksByWriter();
     // Two changes of one repair may rewrite the same row.
     synchronized (VoidBatches.class) {
-      mark(node);
+      marksByWriter.forEach((writer, marks) -> write(node, writer, marks));
+      marksByWriter.forEach((writer, marks) -> verify(node, writer, marks));
     }
     return Optional.empty();
   }
 
-  private void mark(WritingNode node) {
+  /** For each log, the indexes of the lost entries by the position of their row. */
+  private Map<UUID, SortedMap<Long, Set<Integer>>> marksByWriter() {
     Map<UUID, SortedMap<Long, Set<Integer>>> logs = new HashMap<>();
     for (LoggedBatch batch : lost) {
       logs.computeIfAbsent(batch.writer(), writer -> new TreeMap<>())
           .computeIfAbsent(batch.position(), position -> new TreeSet<>())
           .add(batch.index());
     }
-    logs.forEach(
-        (writer, voided) ->
-            forEachChange(
-                node,
-                writer,
-                voided,
-                row ->
-                    node.change(
-                        () ->
-                            node.storage()
-                                .with(tables -> tables.commitLog().replace(writer, row)))));
-    logs.forEach(
-        (writer, voided) ->
-            forEachChange(
-                node,
-                writer,
-                voided,
-                row -> {
-                  throw new HiddenChangeException(
-                      "row %s of the log of writer %s still lacks a mark"
-                          .formatted(row.position(), writer));
-                }));
+    return logs;
   }
 
-  /**
-   * Passes on the rows that must change. Each entry belongs in the row that settles its row. A row
-   * of adopted batches settles itself. If there is no such row, readers ask the streams.
-   *
-   * @param voided the indexes of the entries, by the position of their row
-   */
-  private static void forEachChange(
-      WritingNode node,
-      UUID writer,
-      SortedMap<Long, Set<Integer>> voided,
-      Consumer<LogRow> action) {
-    SortedMap<Long, Set<Integer>> left = new TreeMap<>(voided);
+  private static void write(WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> marks) {
+    Consumer<LogRow> replace =
+        row ->
+            node.change(
+                () -> node.storage().with(tables -> tables.commitLog().replace(writer, row)));
+    forEachRowToWrite(node, writer, marks, replace);
+  }
+
+  private static void verify(WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> marks) {
+    forEachRowToWrite(
+        node,
+        writer,
+        marks,
+        row -> {
+          throw new HiddenChangeException(
+              "row %s of the log of writer %s still lacks a mark"
+                  .formatted(row.position(), writer));
+        });
+  }
+
+  /** Reads the log in pages, and passes on each row that lacks marks, with these marks added. */
+  private static void forEachRowToWrite(
+      WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> marks, Consumer<LogRow> action) {
+    SortedMap<Long, Set<Integer>> left = new TreeMap<>(marks);
     CassandraStorage storage = node.storage();
     long next = LogRow.FIRST_POSITION;
     while (!left.isEmpty()) {
+      // A mark never belongs in a row before that of its batch.
       long from = Math.max(next, left.firstKey());
       List<LogRow> rows = node.change(() -> storage.readLog(writer, from));
       if (rows.isEmpty()) {
         return;
       }
       for (LogRow row : rows) {
-        LogRow replaced = withVoided(row, takeSettled(row, left));
+        LogRow replaced = withMarks(row, takeMarksFor(row, left));
         if (!replaced.voided().equals(row.voided())) {
           action.accept(replaced);
         }
@@ -102,7 +110,8 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
     }
   }
 
-  private static Map<Long, Set<Integer>> takeSettled(
+  /** Removes the marks that belong in this row from {@code left}, and returns them. */
+  private static Map<Long, Set<Integer>> takeMarksFor(
       LogRow row, SortedMap<Long, Set<Integer>> left) {
     SortedMap<Long, Set<Integer>> earlier = left.headMap(row.settledTo());
     Map<Long, Set<Integer>> settled = new TreeMap<>(earlier);
@@ -114,18 +123,14 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
     return settled;
   }
 
-  private static LogRow withVoided(LogRow row, Map<Long, Set<Integer>> more) {
+  private static LogRow withMarks(LogRow row, Map<Long, Set<Integer>> more) {
     Map<Long, Set<Integer>> voided = new TreeMap<>(row.voided());
     more.forEach(
-        (position, entries) ->
-            voided.merge(
-                position,
-                entries,
-                (before, added) -> {
-                  Set<Integer> all = new TreeSet<>(before);
-                  all.addAll(added);
-                  return all;
-                }));
+        (position, entries) -> {
+          Set<Integer> all = new TreeSet<>(entries);
+          all.addAll(voided.getOrDefault(position, Set.of()));
+          voided.put(position, all);
+        });
     return new LogRow(
         row.position(),
         row.entries(),
