@@ -4,13 +4,12 @@ package io.holdfast.sample.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendOutcome;
-import io.holdfast.eventstore.DamagedDataException;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.sample.cloudevents.Reimport;
-import io.holdfast.sample.common.Stages;
+import io.holdfast.sample.cloudevents.StreamImporter;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,14 +22,13 @@ import java.util.concurrent.CompletionStage;
  * query: it never writes.
  */
 final class ImportWindow {
-  private static final int MAX_ATTEMPTS = 8;
-  private static final long FIRST_PAUSE_MILLIS = 100;
-
   private final EventStore store;
   private final String streamId;
   private final CloudEventImport.Options options;
   private final ImportCount count;
   private final AppendPlot plot;
+  private final StreamImporter importer =
+      new StreamImporter(this::send, Long.MAX_VALUE, (failure, attempt) -> {});
 
   ImportWindow(
       EventStore store,
@@ -56,7 +54,7 @@ final class ImportWindow {
     CompletionStage<Boolean> done =
         options.dryRun() || options.strict()
             ? compare(events, version)
-            : attempt(events, version, 1)
+            : together(events, version)
                 .thenCompose(
                     outcome ->
                         isAboutEvents(outcome)
@@ -116,7 +114,7 @@ final class ImportWindow {
       return completed(true);
     }
     return options.strict()
-        ? attempt(events, version, 1).thenApply(outcome -> isStored(events, version, outcome))
+        ? together(events, version).thenApply(outcome -> isStored(events, version, outcome))
         : inParts(events, version);
   }
 
@@ -124,15 +122,16 @@ final class ImportWindow {
   private CompletionStage<Boolean> inParts(List<LogEvent> events, long version) {
     if (events.isEmpty()) {
       return completed(true);
+    } else if (events.size() == 1) {
+      return importer
+          .appendOrRecognize(events.get(0).event(), version)
+          .thenApply(outcome -> isStored(events, version, outcome));
     }
-    return attempt(events, version, 1)
+    return together(events, version)
         .thenCompose(
             outcome -> {
               if (!isAboutEvents(outcome)) {
                 return completed(isStored(events, version, outcome));
-              } else if (events.size() == 1) {
-                return orFormerly(events.get(0), version, outcome)
-                    .thenApply(last -> isStored(events, version, last));
               }
               int half = events.size() / 2;
               return inParts(events.subList(0, half), version)
@@ -142,20 +141,6 @@ final class ImportWindow {
                               ? inParts(events.subList(half, events.size()), version + half)
                               : completed(false));
             });
-  }
-
-  /** Asks whether an earlier release has stored the event in another form. */
-  private CompletionStage<AppendOutcome> orFormerly(
-      LogEvent event, long version, AppendOutcome outcome) {
-    return Reimport.formerly(event.event())
-        .filter(former -> isTaken(version, outcome))
-        .map(former -> attempt(List.of(new LogEvent(event.place(), former)), version, 1))
-        .orElseGet(() -> CompletableFuture.completedFuture(outcome));
-  }
-
-  private static boolean isTaken(long version, AppendOutcome outcome) {
-    return outcome instanceof AppendOutcome.Conflict conflict
-        && conflict.exception().actualVersion() > version;
   }
 
   /** A stored event with other attributes is a failure, but leaves the next versions free. */
@@ -185,7 +170,7 @@ final class ImportWindow {
     }
     return fail(
         events,
-        isTaken(version, outcome)
+        StreamImporter.isTaken(version, outcome)
             ? "stream '%s' has another event at version %s".formatted(streamId, version + 1)
             : String.valueOf(
                 Failures.problem(((AppendOutcome.Refused) outcome).exception()).getMessage()));
@@ -198,21 +183,12 @@ final class ImportWindow {
     return false;
   }
 
-  private CompletionStage<AppendOutcome> attempt(List<LogEvent> events, long version, int number) {
-    List<NewEvent<JsonNode>> newEvents = events.stream().map(LogEvent::event).toList();
-    AppendBatchInput input = AppendBatchInput.of(streamId, newEvents).withExpectedVersion(version);
-    return plot.measure(store.tryAppend(input))
-        .thenCompose(
-            outcome -> {
-              boolean mayBeRepeated =
-                  outcome instanceof AppendOutcome.Overloaded
-                      || (outcome instanceof AppendOutcome.Unavailable unavailable
-                          && !(unavailable.exception() instanceof DamagedDataException))
-                      || outcome instanceof AppendOutcome.Unknown;
-              return mayBeRepeated && number < MAX_ATTEMPTS
-                  ? Stages.pause(FIRST_PAUSE_MILLIS << number)
-                      .thenCompose(now -> attempt(events, version, number + 1))
-                  : CompletableFuture.completedFuture(outcome);
-            });
+  private CompletionStage<AppendOutcome> together(List<LogEvent> events, long version) {
+    return importer.append(events.stream().map(LogEvent::event).toList(), version);
+  }
+
+  private CompletionStage<AppendOutcome> send(List<NewEvent<JsonNode>> events, long version) {
+    return plot.measure(
+        store.tryAppend(AppendBatchInput.of(streamId, events).withExpectedVersion(version)));
   }
 }
