@@ -3,7 +3,7 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +45,7 @@ public record EventQuery(List<Item> items) {
     private static Set<String> checked(String what, Set<String> names) {
       requireNonNull(names, what);
       for (String name : names) {
-        if (Utf8.checked(what, requireNonNull(name, what + ": one of them")).isEmpty()) {
+        if (Utf8Strings.checked(what, requireNonNull(name, what + ": one of them")).isEmpty()) {
           throw new IllegalArgumentException("%s %s: one of them is empty".formatted(what, names));
         }
       }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.serialization;
 
-import static io.holdfast.internal.serialization.EncryptedPayloads.AES_GCM;
-import static io.holdfast.internal.serialization.EncryptedPayloads.AES_SIV;
-import static io.holdfast.internal.serialization.EncryptedPayloads.isEncrypted;
+import static io.holdfast.internal.serialization.EncryptedForms.AES_GCM;
+import static io.holdfast.internal.serialization.EncryptedForms.AES_SIV;
+import static io.holdfast.internal.serialization.EncryptedForms.isEncrypted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 

@@ -3,7 +3,7 @@ package io.holdfast.serialization;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,7 @@ public record EventData(
    */
   public int sizeInBytes() {
     return ROW_OVERHEAD
-        + (int) Utf8.sizeOf(tags)
+        + (int) Utf8Strings.sizeOf(tags)
         + payload.bytes().size()
         + utf8Length(metadata)
         + utf8Length(id)
@@ -57,6 +57,6 @@ public record EventData(
   }
 
   private static int utf8Length(@Nullable String text) {
-    return text == null ? 0 : Utf8.length(text);
+    return text == null ? 0 : Utf8Strings.length(text);
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.serialization;
 
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -26,7 +26,7 @@ record MediaType(String name, Map<String, String> parameters) {
   }
 
   MediaType with(String parameter, String value) {
-    if (!Utf8.isEncodable(value)) {
+    if (!Utf8Strings.isEncodable(value)) {
       throw SerializationException.withSummary(
           "'%s' has half of a surrogate pair, which cannot be stored; it is to be the parameter '%s' of media type '%s'"
               .formatted(value, parameter, name));

@@ -4,7 +4,7 @@ package io.holdfast.serialization;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.internal.serialization.StoredJson;
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
@@ -57,7 +57,7 @@ public record SerializedPayload(String contentType, ByteString bytes) {
     } catch (SerializationException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
-    return Utf8.isText(bytes)
+    return Utf8Strings.isText(bytes)
         ? Optional.empty()
         : Optional.of(
             "the payload has content type '%s' and is not in UTF-8; write it in UTF-8, or with another content type"

@@ -12,11 +12,11 @@ public final class Utf8 {
 
   /** The length of a string in UTF-8, in bytes. */
   public static int length(String text) {
-    return io.holdfast.internal.serialization.Utf8.length(text);
+    return io.holdfast.internal.serialization.Utf8Strings.length(text);
   }
 
   /** Whether a string has no half of a surrogate pair. */
   public static boolean isEncodable(String text) {
-    return io.holdfast.internal.serialization.Utf8.isEncodable(text);
+    return io.holdfast.internal.serialization.Utf8Strings.isEncodable(text);
   }
 }

@@ -20,8 +20,8 @@ final class AnswerLimits {
   private final Map<Integer, Duration> raised = new ConcurrentHashMap<>();
 
   Optional<Failure> attempt(
-      int instance, Limits usual, Function<Limits, Optional<Failure>> transaction) {
-    Limits limits = usual.withAnswerOfAtLeast(raised.getOrDefault(instance, Duration.ZERO));
+      int instance, WaitLimits usual, Function<WaitLimits, Optional<Failure>> transaction) {
+    WaitLimits limits = usual.withAnswerOfAtLeast(raised.getOrDefault(instance, Duration.ZERO));
     long began = System.nanoTime();
     Optional<Failure> failure = transaction.apply(limits);
     if (failure.isPresent()

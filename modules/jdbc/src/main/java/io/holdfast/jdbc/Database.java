@@ -44,7 +44,7 @@ final class Database {
   private final TransactionRunner runner;
   private final Transaction.Binding binding;
   private final OffsetMemory memory;
-  private final Turns turns = new Turns();
+  private final ConflictQueue turns = new ConflictQueue();
   private final AnswerLimits answers = new AnswerLimits();
   private final DatabaseFacts facts = new DatabaseFacts();
 
@@ -153,7 +153,7 @@ final class Database {
    */
   private synchronized Future<?> upgrade() {
     if (upgrade.isDone()) {
-      Limits limits = Limits.ofRebuild(definition.handlerTimeout());
+      WaitLimits limits = WaitLimits.ofRebuild(definition.handlerTimeout());
       upgrade =
           CompletableFuture.supplyAsync(
               () -> attempt(PlainTransactions::run, limits, t -> LedgerSchema.upgrade(t.ledger())),
@@ -230,7 +230,7 @@ final class Database {
   }
 
   private void besideOthers(OffsetChange change, int instances, Work work) throws Exception {
-    Limits limits = Limits.ofBatch(definition.handlerTimeout());
+    WaitLimits limits = WaitLimits.ofBatch(definition.handlerTimeout());
     if (instances == 1) {
       run(change.instance(), limits, advancing(change, work));
     } else if (turns.areTaken() || conflicts(limits, change, work)) {
@@ -245,7 +245,7 @@ final class Database {
   }
 
   /** Runs a batch beside those of other instances, and tells whether they were in its way. */
-  private boolean conflicts(Limits limits, OffsetChange change, Work work) throws Exception {
+  private boolean conflicts(WaitLimits limits, OffsetChange change, Work work) throws Exception {
     Work impatient =
         transaction -> {
           transaction.ledger().dialect().noticeDeadlocksEarly();
@@ -282,7 +282,7 @@ final class Database {
 
   /** Runs a transaction for an event that is set aside. The work must lock an offset. */
   void retry(Work work) throws Exception {
-    Limits limits = Limits.ofRetry(definition.handlerTimeout());
+    WaitLimits limits = WaitLimits.ofRetry(definition.handlerTimeout());
     LostRaceException.retrying(
         () ->
             judgingTimeouts(
@@ -311,7 +311,7 @@ final class Database {
     } catch (Exception e) {
       throw new UnavailableException(ALL_STREAMS, unchanged(e), e);
     }
-    Limits limits = Limits.ofRebuild(definition.handlerTimeout());
+    WaitLimits limits = WaitLimits.ofRebuild(definition.handlerTimeout());
     Failure failure = attemptFor(AnswerLimits.ALL_INSTANCES, limits, work).orElse(null);
     if (failure == null) {
       memory.remember();
@@ -337,7 +337,7 @@ final class Database {
         .formatted(definition.name(), failure);
   }
 
-  private void run(int instance, Limits limits, Work work) throws Exception {
+  private void run(int instance, WaitLimits limits, Work work) throws Exception {
     Optional<Failure> failure = attemptFor(instance, limits, work);
     if (failure.isPresent()) {
       throw verdictOrRace(failure.get(), limits);
@@ -345,11 +345,11 @@ final class Database {
   }
 
   /** A transaction that may run the application's code. */
-  private Optional<Failure> attemptFor(int instance, Limits usual, Work work) {
+  private Optional<Failure> attemptFor(int instance, WaitLimits usual, Work work) {
     return answers.attempt(instance, usual, limits -> attempt(runner, limits, work));
   }
 
-  private Optional<Failure> attempt(TransactionRunner through, Limits limits, Work work) {
+  private Optional<Failure> attempt(TransactionRunner through, WaitLimits limits, Work work) {
     Transaction transaction = new Transaction(definition, binding, facts, limits, work);
     Optional<Failure> failure = transaction.runWith(through);
     if (failure.isPresent() && failure.get().culprit() == Culprit.APPLICATION) {
@@ -364,12 +364,12 @@ final class Database {
     return failure;
   }
 
-  private Exception verdictOrRace(Failure failure, Limits limits) {
+  private Exception verdictOrRace(Failure failure, WaitLimits limits) {
     Exception verdict = verdict(failure, limits);
     return SqlFailures.isLostRace(failure.cause()) ? new LostRaceException(verdict) : verdict;
   }
 
-  private Exception verdict(Failure failure, Limits limits) {
+  private Exception verdict(Failure failure, WaitLimits limits) {
     Exception cause = failure.cause();
     if (cause instanceof OutageException
         || cause instanceof EarlierEventParkedException
@@ -427,7 +427,7 @@ final class Database {
     return OffsetMemory.missing();
   }
 
-  private String holders(Limits limits) {
+  private String holders(WaitLimits limits) {
     List<String> found = new ArrayList<>();
     Optional<Failure> unknown =
         attempt(
@@ -439,11 +439,11 @@ final class Database {
         : String.join(" and ", found);
   }
 
-  private Limits bookkeeping() {
-    return Limits.ofBookkeeping(definition.handlerTimeout());
+  private WaitLimits bookkeeping() {
+    return WaitLimits.ofBookkeeping(definition.handlerTimeout());
   }
 
-  private Limits exclusive() {
-    return Limits.ofExclusive(definition.handlerTimeout());
+  private WaitLimits exclusive() {
+    return WaitLimits.ofExclusive(definition.handlerTimeout());
   }
 }

@@ -49,7 +49,7 @@ class Dialect {
   }
 
   /** The isolation level of the session, if JDBC must lower it to "read committed" for a while. */
-  Optional<Integer> levelToReplace(Limits limits) throws SQLException {
+  Optional<Integer> levelToReplace(WaitLimits limits) throws SQLException {
     return limits.readsCommitted()
         ? Optional.of(connection().getTransactionIsolation())
             .filter(level -> level != Connection.TRANSACTION_READ_COMMITTED)
@@ -64,7 +64,7 @@ class Dialect {
   }
 
   /** Bounds the waits. It is the first statement of a transaction of the named read model. */
-  void begin(String name, Limits limits) throws SQLException {}
+  void begin(String name, WaitLimits limits) throws SQLException {}
 
   /** Undoes the settings of {@link #begin} that outlast the transaction. */
   void end() throws SQLException {}
@@ -128,7 +128,7 @@ class Dialect {
    * Describes the sessions that have long held offsets of a read model, and ends those of silent
    * nodes.
    */
-  List<String> confrontHolders(String name, Limits limits) throws SQLException {
+  List<String> confrontHolders(String name, WaitLimits limits) throws SQLException {
     return List.of();
   }
 

@@ -37,10 +37,10 @@ final class H2Dialect extends Dialect {
   }
 
   @Override
-  void begin(String name, Limits limits) throws SQLException {
+  void begin(String name, WaitLimits limits) throws SQLException {
     session = run(connection(), "SELECT SESSION_ID()").get(0);
     formerTimeout = run(connection(), "SELECT LOCK_TIMEOUT()").get(0);
-    limitLockWaits(Limits.millis(limits.lock()));
+    limitLockWaits(WaitLimits.millis(limits.lock()));
     findSchema(SCHEMA, "\"");
   }
 

@@ -98,7 +98,7 @@ abstract class InnoDbDialect extends Dialect {
    * query, and no error shows that. Gap locks would also make instances wait for each other.
    */
   @Override
-  final Optional<Integer> levelToReplace(Limits limits) throws SQLException {
+  final Optional<Integer> levelToReplace(WaitLimits limits) throws SQLException {
     int level = connection().getTransactionIsolation();
     facts.isSerializable = level == Connection.TRANSACTION_SERIALIZABLE;
     return level == Connection.TRANSACTION_REPEATABLE_READ
@@ -108,7 +108,7 @@ abstract class InnoDbDialect extends Dialect {
   }
 
   @Override
-  final void begin(String name, Limits limits) throws SQLException {
+  final void begin(String name, WaitLimits limits) throws SQLException {
     pipeline.query(
         SESSION + silenceVariable,
         List.of(),
@@ -119,8 +119,8 @@ abstract class InnoDbDialect extends Dialect {
                     row.getString(2),
                     String.valueOf(row.getString(3)),
                     setting(row.getLong(4), row.getLong(5), row.getLong(6))));
-    int lock = Limits.seconds(limits.lock());
-    execute(setting(lock, lock, Limits.seconds(limits.silence())));
+    int lock = WaitLimits.seconds(limits.lock());
+    execute(setting(lock, lock, WaitLimits.seconds(limits.silence())));
     findSchema(SCHEMA, "`");
   }
 

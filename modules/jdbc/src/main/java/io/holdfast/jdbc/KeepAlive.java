@@ -24,7 +24,7 @@ final class KeepAlive {
   @GuardedBy("this")
   private boolean isOver;
 
-  KeepAlive(Connection connection, String statement, Limits limits) {
+  KeepAlive(Connection connection, String statement, WaitLimits limits) {
     this.connection = connection;
     this.statement = statement;
     this.interval = limits.silence().dividedBy(3);

@@ -91,7 +91,7 @@ record Ledger(Dialect dialect, String name) {
     return new Contents(offsets, parked);
   }
 
-  List<String> confrontHolders(Limits limits) throws SQLException {
+  List<String> confrontHolders(WaitLimits limits) throws SQLException {
     return dialect.confrontHolders(name, limits);
   }
 

@@ -124,8 +124,8 @@ final class LedgerTransactions implements LedgerStore {
   private void giveWayToRetry(int instance) throws InterruptedException {
     CountDownLatch retry = retries.remove(instance);
     if (retry != null) {
-      Duration limit = Limits.ofBatch(definition.handlerTimeout()).lock();
-      var unused = retry.await(Limits.millis(limit), TimeUnit.MILLISECONDS);
+      Duration limit = WaitLimits.ofBatch(definition.handlerTimeout()).lock();
+      var unused = retry.await(WaitLimits.millis(limit), TimeUnit.MILLISECONDS);
     }
   }
 

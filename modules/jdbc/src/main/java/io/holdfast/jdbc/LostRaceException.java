@@ -17,7 +17,7 @@ final class LostRaceException extends Exception {
   }
 
   /** Runs a transaction until it loses no race, or has lost several. */
-  static void retrying(Turns.Batch transaction) throws Exception {
+  static void retrying(ConflictQueue.Batch transaction) throws Exception {
     for (int attempt = 1; ; attempt++) {
       try {
         transaction.run();

@@ -104,12 +104,12 @@ final class PostgresDialect extends Dialect {
 
   /** The driver would change the session, which PgBouncer gives to others. */
   @Override
-  Optional<Integer> levelToReplace(Limits limits) {
+  Optional<Integer> levelToReplace(WaitLimits limits) {
     return Optional.empty();
   }
 
   @Override
-  void begin(String name, Limits limits) throws SQLException {
+  void begin(String name, WaitLimits limits) throws SQLException {
     avoidsReads = facts.isSerializable && !limits.readsCommitted();
     if (limits.readsCommitted()) {
       pipeline.updateLater("SET TRANSACTION ISOLATION LEVEL READ COMMITTED", List.of(), rows -> {});
@@ -117,7 +117,7 @@ final class PostgresDialect extends Dialect {
     findSchema(SCHEMA, "\"");
     pipeline.queryLater(
         BEGIN,
-        List.of(Limits.millis(limits.lock()) + "ms", name.hashCode()),
+        List.of(WaitLimits.millis(limits.lock()) + "ms", name.hashCode()),
         row -> {
           identity = row.getString(1);
           facts.isSerializable = row.getBoolean(4);
@@ -192,13 +192,13 @@ final class PostgresDialect extends Dialect {
   }
 
   @Override
-  List<String> confrontHolders(String name, Limits limits) throws SQLException {
+  List<String> confrontHolders(String name, WaitLimits limits) throws SQLException {
     return column(
         HOLDERS,
         name.hashCode(),
-        Limits.millis(limits.silence()),
+        WaitLimits.millis(limits.silence()),
         name,
-        Limits.millis(limits.lock()));
+        WaitLimits.millis(limits.lock()));
   }
 
   /** The server does not notice a closed connection while it runs a statement. */

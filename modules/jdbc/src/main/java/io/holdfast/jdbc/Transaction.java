@@ -59,7 +59,7 @@ final class Transaction implements TransactionRunner.Participant {
   private final Definition definition;
   private final Binding binding;
   private final DatabaseFacts facts;
-  private final Limits limits;
+  private final WaitLimits limits;
   private final Work work;
 
   /** Gives the connection its former settings. */
@@ -76,7 +76,7 @@ final class Transaction implements TransactionRunner.Participant {
   private @Nullable Exception firstFailure;
 
   Transaction(
-      Definition definition, Binding binding, DatabaseFacts facts, Limits limits, Work work) {
+      Definition definition, Binding binding, DatabaseFacts facts, WaitLimits limits, Work work) {
     this.definition = definition;
     this.binding = binding;
     this.facts = facts;
@@ -196,7 +196,7 @@ final class Transaction implements TransactionRunner.Participant {
   private void limitAnswers(Connection given) {
     try {
       if (given.getNetworkTimeout() == 0) {
-        given.setNetworkTimeout(Runnable::run, Limits.millis(limits.answer()));
+        given.setNetworkTimeout(Runnable::run, WaitLimits.millis(limits.answer()));
         undo.push(used -> used.setNetworkTimeout(Runnable::run, 0));
       }
     } catch (SQLException ignored) {

@@ -174,7 +174,7 @@ final class DeadlineRunner {
       } else {
         inFlight++;
         var unused =
-            Failures.caught(() -> fire.apply(entry.deadline()))
+            StageFailures.caught(() -> fire.apply(entry.deadline()))
                 .whenComplete(
                     (result, failure) -> {
                       outcomes.add(new Outcome(slot, entry, failure));
@@ -224,7 +224,7 @@ final class DeadlineRunner {
               retry.processId(),
               outcome.slot().streamId,
               retry.failures(),
-              Failures.unwrap(outcome.failure()));
+              StageFailures.unwrap(outcome.failure()));
         }
         retries.add(retry);
       }

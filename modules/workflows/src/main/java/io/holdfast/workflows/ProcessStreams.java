@@ -128,7 +128,7 @@ final class ProcessStreams {
                 read.get(1).payloadAs(ProcessCommandQueued.class),
                 message.payload(),
                 following(message));
-    return message.subject() == null ? delivered : Failures.withheld(delivered);
+    return message.subject() == null ? delivered : StageFailures.withheld(delivered);
   }
 
   private CompletionStage<?> fire(
@@ -146,10 +146,10 @@ final class ProcessStreams {
 
   /** A closed stream refuses everything for ever, so a retry would be of no use. */
   private static CompletionStage<?> unlessClosed(CompletionStage<?> call) {
-    return Failures.caught(() -> call)
+    return StageFailures.caught(() -> call)
         .exceptionallyCompose(
             failure ->
-                Failures.unwrap(failure) instanceof StreamClosedException closed
+                StageFailures.unwrap(failure) instanceof StreamClosedException closed
                     ? completedFuture(closed)
                     : failedFuture(failure));
   }
@@ -169,7 +169,7 @@ final class ProcessStreams {
                 return completedFuture(reason);
               }
               Input refusal = new Input.Refusal<>(queued.target(), command, reason.get());
-              return Failures.caught(
+              return StageFailures.caught(
                   () -> take(new Take(processId, queued.id(), refusal, clock.instant()), metadata));
             });
   }
@@ -184,7 +184,7 @@ final class ProcessStreams {
                     : Optional.<CommandRefusedException>empty())
         .exceptionallyCompose(
             failure ->
-                Failures.unwrap(failure) instanceof StreamClosedException closed
+                StageFailures.unwrap(failure) instanceof StreamClosedException closed
                         && !closed.streamId().equals(processStream)
                     ? completedFuture(
                         Optional.of(

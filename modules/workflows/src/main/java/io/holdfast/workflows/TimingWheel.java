@@ -137,7 +137,7 @@ final class TimingWheel {
         .thenRun(() -> grown.accept(slot))
         .exceptionallyCompose(
             failure ->
-                Failures.unwrap(failure) instanceof RejectedException && events.size() > 1
+                StageFailures.unwrap(failure) instanceof RejectedException && events.size() > 1
                     ? appendHalves(slot, events)
                     : failedFuture(failure));
   }

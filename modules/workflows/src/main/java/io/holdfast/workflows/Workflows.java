@@ -175,7 +175,7 @@ public final class Workflows {
   }
 
   private CompletionStage<Object> counted(Supplier<CompletionStage<?>> call) {
-    return Failures.caught(call).whenComplete((result, failure) -> calls.incrementAndGet());
+    return StageFailures.caught(call).whenComplete((result, failure) -> calls.incrementAndGet());
   }
 
   /** The subscription would count an outage as a failure of the event, and park it. */
@@ -191,8 +191,8 @@ public final class Workflows {
             (value, failure) -> {
               if (failure == null) {
                 result.complete(value);
-              } else if (isStopped || !Failures.isOutage(failure)) {
-                result.completeExceptionally(Failures.forSubscription(failure));
+              } else if (isStopped || !StageFailures.isOutage(failure)) {
+                result.completeExceptionally(StageFailures.forSubscription(failure));
               } else {
                 CompletableFuture.delayedExecutor(
                         OUTAGE_BACKOFF.toMillis(), TimeUnit.MILLISECONDS, system.executionContext())
@@ -261,7 +261,7 @@ public final class Workflows {
     round.whenCompleteAsync(
         (done, failure) -> {
           if (failure != null) {
-            idle.completeExceptionally(Failures.unwrap(failure));
+            idle.completeExceptionally(StageFailures.unwrap(failure));
           } else if (calls.get() == before) {
             idle.complete(null);
           } else if (!idle.isDone()) {

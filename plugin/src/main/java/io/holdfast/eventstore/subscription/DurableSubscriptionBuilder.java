@@ -10,7 +10,7 @@ import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.EventConsumer;
@@ -48,7 +48,7 @@ public final class DurableSubscriptionBuilder {
               .formatted(
                   name.substring(0, Math.min(name.length(), 50)), name.length(), MAX_NAME_LENGTH));
     }
-    this.name = Utf8.checked("subscription name", name);
+    this.name = Utf8Strings.checked("subscription name", name);
   }
 
   /**

@@ -8,7 +8,7 @@ import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.internal.serialization.StoredKey;
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.internal.settings.BatchSettings;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializationException;
@@ -116,7 +116,7 @@ public record StreamLimits(
     }
     long bytes = 0;
     for (EventQuery.Item item : condition.query().items()) {
-      bytes += ITEM_OVERHEAD + Utf8.sizeOf(item.types()) + Utf8.sizeOf(item.tags());
+      bytes += ITEM_OVERHEAD + Utf8Strings.sizeOf(item.types()) + Utf8Strings.sizeOf(item.tags());
     }
     return bytes > MAX_QUERY_BYTES
         ? Optional.of(
@@ -216,7 +216,7 @@ public record StreamLimits(
     }
     Set<String> different = new HashSet<>();
     events.forEach(event -> different.addAll(event.tags()));
-    long bytes = Utf8.sizeOf(different);
+    long bytes = Utf8Strings.sizeOf(different);
     return bytes <= MAX_TAG_BYTES
         ? Optional.empty()
         : Optional.of(
@@ -232,7 +232,7 @@ public record StreamLimits(
   static long nameBytes(List<EventData> events) {
     long bytes = 0;
     for (EventData event : events) {
-      bytes += Utf8.sizeOf(List.of(event.type())) + Utf8.sizeOf(event.tags());
+      bytes += Utf8Strings.sizeOf(List.of(event.type())) + Utf8Strings.sizeOf(event.tags());
     }
     return bytes;
   }
@@ -330,6 +330,8 @@ public record StreamLimits(
   }
 
   private static Optional<String> checkText(String what, String text) {
-    return Utf8.isEncodable(text) ? Optional.empty() : Optional.of(Utf8.notUnicode(what, text));
+    return Utf8Strings.isEncodable(text)
+        ? Optional.empty()
+        : Optional.of(Utf8Strings.notUnicode(what, text));
   }
 }

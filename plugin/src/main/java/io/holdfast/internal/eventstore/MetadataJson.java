@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.internal.serialization.NegativeZeros;
 import io.holdfast.internal.serialization.StoredJson;
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.serialization.SerializationException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -51,7 +51,7 @@ public final class MetadataJson {
     try {
       String json = JSON.writeValueAsString(object);
       // The named fields are strings, of which only half a surrogate pair cannot be stored.
-      if (!metadata.entries().isEmpty() || !Utf8.isEncodable(json)) {
+      if (!metadata.entries().isEmpty() || !Utf8Strings.isEncodable(json)) {
         StoredJson.check(json);
       }
       return json;

@@ -14,7 +14,7 @@ import io.holdfast.internal.entity.Reason;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.internal.query.StreamReader;
-import io.holdfast.internal.serialization.EncryptedPayloads;
+import io.holdfast.internal.serialization.EncryptedForms;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import io.holdfast.internal.serialization.GzipPayloads;
 import io.holdfast.internal.serialization.SameValues;
@@ -201,7 +201,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
     }
 
     private static boolean isWrapped(SerializedPayload payload) {
-      return EncryptedPayloads.isEncrypted(payload)
+      return EncryptedForms.isEncrypted(payload)
           || payload.mediaType().equals(GzipPayloads.MEDIA_TYPE);
     }
 

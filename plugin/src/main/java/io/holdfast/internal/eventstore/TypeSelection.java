@@ -8,7 +8,7 @@ import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
-import io.holdfast.internal.serialization.EncryptedPayloads;
+import io.holdfast.internal.serialization.EncryptedForms;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.TypeChange;
@@ -116,7 +116,7 @@ public final class TypeSelection {
 
   /** Whether an upcaster takes the event, as far as its type and content type tell. */
   boolean mayChange(EventData event) {
-    int version = EncryptedPayloads.jsonVersion(event.payload());
+    int version = EncryptedForms.jsonVersion(event.payload());
     for (TypeChange change : changes) {
       if (change.type().equals(event.type())
           && (version == 0 || version == change.schemaVersion())) {

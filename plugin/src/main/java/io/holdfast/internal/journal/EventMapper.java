@@ -10,7 +10,7 @@ import io.holdfast.internal.cassandra.events.EventRow.Content;
 import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
 import io.holdfast.internal.serialization.ObjectSerialization;
 import io.holdfast.internal.serialization.SerializedObject;
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.serialization.RecordedEvent;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -83,7 +83,7 @@ public final class EventMapper {
       if (event.manifest() == null) {
         throw new IllegalArgumentException("the event adapter's manifest is null");
       }
-      Utf8.checked("the event adapter's manifest", event.manifest());
+      Utf8Strings.checked("the event adapter's manifest", event.manifest());
     } catch (RuntimeException e) {
       return failedFuture(e);
     }
@@ -99,7 +99,7 @@ public final class EventMapper {
       if (tag == null) {
         throw new IllegalArgumentException("a tag of the event is null");
       }
-      checked.add(Utf8.checked("the tag", tag));
+      checked.add(Utf8Strings.checked("the tag", tag));
     }
     return checked;
   }

@@ -8,7 +8,7 @@ import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.serialization.SerializedObject;
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.internal.settings.BatchSettings;
 import io.holdfast.journal.BatchRejectedException;
 import io.holdfast.serialization.SerializationException;
@@ -175,10 +175,10 @@ public final class WritePlan {
     long loggedBytes = idBytes;
     for (EventRow row : rows) {
       bytes += sizeInBytes(row);
-      loggedBytes += sizeInBytes(row.type()) + Utf8.sizeOf(row.tags());
+      loggedBytes += sizeInBytes(row.type()) + Utf8Strings.sizeOf(row.tags());
     }
     if (loggedBytes > BatchSettings.MAX_LOGGED_BYTES) {
-      loggedBytes = idBytes + Utf8.sizeOf(types(rows)) + Utf8.sizeOf(tags(rows));
+      loggedBytes = idBytes + Utf8Strings.sizeOf(types(rows)) + Utf8Strings.sizeOf(tags(rows));
     }
     if (loggedBytes > BatchSettings.MAX_LOGGED_BYTES) {
       throw new BatchRejectedException(
@@ -267,7 +267,7 @@ public final class WritePlan {
         ? size + stream.data().sizeInBytes()
         : size
             + ROW_OVERHEAD
-            + Utf8.sizeOf(row.tags())
+            + Utf8Strings.sizeOf(row.tags())
             + sizeInBytes(((ActorEvent) row.content()).event());
   }
 
@@ -276,6 +276,6 @@ public final class WritePlan {
   }
 
   private static long sizeInBytes(String text) {
-    return text.isEmpty() ? 0 : Utf8.sizeOf(List.of(text));
+    return text.isEmpty() ? 0 : Utf8Strings.sizeOf(List.of(text));
   }
 }

@@ -91,7 +91,8 @@ public final class ObjectSerialization {
   private static SerializedObject serialized(Serializer serializer, Object object, byte[] bytes) {
     return new SerializedObject(
         serializer.identifier(),
-        Utf8.checked("the serializer's manifest", Serializers.manifestFor(serializer, object)),
+        Utf8Strings.checked(
+            "the serializer's manifest", Serializers.manifestFor(serializer, object)),
         ByteString.fromArrayUnsafe(bytes));
   }
 

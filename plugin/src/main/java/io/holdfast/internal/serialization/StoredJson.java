@@ -133,9 +133,9 @@ public final class StoredJson {
   }
 
   private static void checkText(JsonParser parser, String what, CharSequence text) {
-    if (!Utf8.isEncodable(text)) {
+    if (!Utf8Strings.isEncodable(text)) {
       throw new SerializationException(
-          Utf8.notUnicode("the %s%s".formatted(what, place(parser)), text.toString()));
+          Utf8Strings.notUnicode("the %s%s".formatted(what, place(parser)), text.toString()));
     }
   }
 

@@ -131,7 +131,7 @@ final class StreamRoutes extends Responder {
               }
               return asLines
                   ? lines(stream, wanted.limit(limit))
-                  : StreamPages.read(system, store, stream, wanted, limit);
+                  : StreamResponse.read(system, store, stream, wanted, limit);
             })
         .thenApply(response -> response.addHeader(RawHeader.create("Vary", "Accept")));
   }

@@ -7,8 +7,8 @@ import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.copy.EventDigest;
 import io.holdfast.cli.importing.Choices.Mode;
 import io.holdfast.cli.importing.Copy.Holder;
-import io.holdfast.cli.importing.Finding.Kind;
 import io.holdfast.cli.importing.IdResult.Side;
+import io.holdfast.cli.importing.ImportFinding.Kind;
 import io.holdfast.cli.importing.SourceRows.UnreadableException;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -37,7 +37,7 @@ final class IdImport {
   private final Copy copy;
   private final String id;
   private final long from;
-  private final Findings findings;
+  private final ImportFindings findings;
   private final SourceEvents events;
   private final @Nullable StreamWrites writes;
   private final EventDigest wanted = new EventDigest();
@@ -64,7 +64,7 @@ final class IdImport {
     this.copy = copy;
     this.id = original.listed().id();
     this.from = copy.holder() == Holder.OTHER ? Math.max(from, copy.deletedTo() + 1) : from;
-    this.findings = new Findings(id);
+    this.findings = new ImportFindings(id);
     this.events =
         new SourceEvents(tables, original, from, compared, copy.highest(), choices, findings);
     this.writes =

@@ -20,7 +20,7 @@ record IdResult(
     Side target,
     long eventsWritten,
     long snapshotsWritten,
-    List<Finding> findings) {
+    List<ImportFinding> findings) {
   /**
    * The events and snapshots that were read on one side.
    *
@@ -42,7 +42,7 @@ record IdResult(
         listed.id(), true, false, from, Side.NOTHING, Side.NOTHING, 0, 0, List.of());
   }
 
-  IdResult with(Finding note) {
+  IdResult with(ImportFinding note) {
     return new IdResult(
         persistenceId,
         equal,
@@ -55,12 +55,12 @@ record IdResult(
         Stream.concat(Stream.of(note), findings.stream()).toList());
   }
 
-  static IdResult failed(String id, Finding.Kind kind, String detail) {
-    return of(new Finding(id, kind, true, null, detail));
+  static IdResult failed(String id, ImportFinding.Kind kind, String detail) {
+    return of(new ImportFinding(id, kind, true, null, detail));
   }
 
   /** The result for an id of which nothing was compared. */
-  static IdResult of(Finding finding) {
+  static IdResult of(ImportFinding finding) {
 
     return new IdResult(
         finding.persistenceId(),

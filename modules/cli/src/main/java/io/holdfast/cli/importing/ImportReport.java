@@ -37,7 +37,7 @@ record ImportReport(
     @Nullable Long expectedStopSeconds,
     @Nullable Long millisPerChangedId,
     List<SettingAdvice> settings,
-    List<Finding> findings,
+    List<ImportFinding> findings,
     long findingsLeftOut) {
   void print(PrintWriter out) {
     settings.forEach(setting -> out.println(setting.line()));

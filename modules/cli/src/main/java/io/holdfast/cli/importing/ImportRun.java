@@ -7,8 +7,8 @@ import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.importing.Choices.Mode;
 import io.holdfast.cli.importing.Copy.Holder;
-import io.holdfast.cli.importing.Finding.Kind;
 import io.holdfast.cli.importing.IdListing.Fact;
+import io.holdfast.cli.importing.ImportFinding.Kind;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.cassandra.table.TokenRange;
@@ -214,8 +214,8 @@ final class ImportRun {
     }
     StreamWrites writes = new StreamWrites(requireNonNull(target), id, copy, copy.highest());
     writes.delete();
-    Finding note =
-        new Finding(
+    ImportFinding note =
+        new ImportFinding(
             id,
             Kind.REMOVED,
             false,

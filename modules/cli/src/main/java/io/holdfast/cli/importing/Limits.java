@@ -4,7 +4,7 @@ package io.holdfast.cli.importing;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.serialization.SerializedObject;
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.internal.settings.BatchSettings;
 import io.holdfast.internal.settings.Section;
 import java.util.List;
@@ -40,7 +40,8 @@ record Limits(Section store, int eventBytes, int snapshotBytes, int chunkBytes) 
   }
 
   private static long loggedBytes(EventRow event) {
-    return Utf8.sizeOf(List.of(event.persistenceId(), event.type())) + Utf8.sizeOf(event.tags());
+    return Utf8Strings.sizeOf(List.of(event.persistenceId(), event.type()))
+        + Utf8Strings.sizeOf(event.tags());
   }
 
   Optional<String> problem(EventRow event) {

@@ -22,8 +22,8 @@ final class Results implements AutoCloseable {
   private final Mode mode;
   private final String source;
   private final @Nullable BufferedWriter file;
-  private final List<Finding> problems = new ArrayList<>();
-  private final List<Finding> notes = new ArrayList<>();
+  private final List<ImportFinding> problems = new ArrayList<>();
+  private final List<ImportFinding> notes = new ArrayList<>();
   private long findingsLeftOut;
   private long ids;
   private long idsUnchanged;
@@ -61,16 +61,16 @@ final class Results implements AutoCloseable {
 
   synchronized void add(IdResult result) {
     ids++;
-    idsWithProblems += result.findings().stream().anyMatch(Finding::problem) ? 1 : 0;
+    idsWithProblems += result.findings().stream().anyMatch(ImportFinding::problem) ? 1 : 0;
     idsContinued += result.continued() ? 1 : 0;
     events += result.source().events();
     snapshots += result.source().snapshots();
     eventsWritten += result.eventsWritten();
     snapshotsWritten += result.snapshotsWritten();
-    for (Finding finding : result.findings()) {
-      anyFailed |= finding.kind() == Finding.Kind.FAILED;
-      List<Finding> kept = finding.problem() ? problems : notes;
-      if (kept.size() < Findings.MAX) {
+    for (ImportFinding finding : result.findings()) {
+      anyFailed |= finding.kind() == ImportFinding.Kind.FAILED;
+      List<ImportFinding> kept = finding.problem() ? problems : notes;
+      if (kept.size() < ImportFindings.MAX) {
         kept.add(finding);
       } else {
         findingsLeftOut++;
@@ -109,7 +109,9 @@ final class Results implements AutoCloseable {
         millisPerChangedId,
         settings,
         Stream.concat(notes.stream(), problems.stream())
-            .sorted(Comparator.comparing(Finding::problem).thenComparing(Finding::persistenceId))
+            .sorted(
+                Comparator.comparing(ImportFinding::problem)
+                    .thenComparing(ImportFinding::persistenceId))
             .toList(),
         findingsLeftOut);
   }

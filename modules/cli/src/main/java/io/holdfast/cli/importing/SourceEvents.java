@@ -4,7 +4,7 @@ package io.holdfast.cli.importing;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.cli.importing.Choices.Duplicates;
 import io.holdfast.cli.importing.Choices.Gaps;
-import io.holdfast.cli.importing.Finding.Kind;
+import io.holdfast.cli.importing.ImportFinding.Kind;
 import io.holdfast.cli.importing.SourceRows.UnreadableException;
 import io.holdfast.cli.importing.SourceSession.Rows;
 import io.holdfast.internal.StorageException;
@@ -26,7 +26,7 @@ final class SourceEvents {
   private final SourceTables tables;
   private final Original original;
   private final Choices choices;
-  private final Findings findings;
+  private final ImportFindings findings;
   private final String id;
   private final long from;
   private final long comparedTo;
@@ -63,7 +63,7 @@ final class SourceEvents {
       RowSum compared,
       long imported,
       Choices choices,
-      Findings findings) {
+      ImportFindings findings) {
     this.tables = tables;
     this.original = original;
     this.choices = choices;

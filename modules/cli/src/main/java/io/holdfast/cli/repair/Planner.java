@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
-import io.holdfast.cli.common.Owner;
 import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.common.ShownOwner;
 import io.holdfast.cli.common.WriterState;
 import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.cli.verify.Finding;
@@ -56,7 +56,7 @@ final class Planner {
   private final boolean stopped;
   private final boolean restored;
   private final Consent consent;
-  private final Owner.Writers writers;
+  private final ShownOwner.Writers writers;
 
   /** The kinds of damage, by stream, writer and so on. */
   private final Map<String, Set<FindingKind>> damage = new HashMap<>();
@@ -86,7 +86,7 @@ final class Planner {
     this.stopped = stopped;
     this.restored = restored;
     this.consent = consent;
-    this.writers = Owner.Writers.read(reads);
+    this.writers = ShownOwner.Writers.read(reads);
     boolean damagedLogs = false;
     for (Finding finding : report.findings()) {
       // The ids of durable states are independent of those of streams. Copies are only a cache.
@@ -206,7 +206,7 @@ final class Planner {
     } else if (found.isEmpty()) {
       leave(findings, "not mended, since the stream has changed");
     } else {
-      Owner owner = writers.owner(found.get().owner(), found.get().epoch());
+      ShownOwner owner = writers.owner(found.get().owner(), found.get().epoch());
       if (isRunning(owner.writer())) {
         leave(findings, "left to its owner, %s, which is running".formatted(owner.name()));
       } else {

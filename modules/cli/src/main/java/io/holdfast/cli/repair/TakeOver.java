@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
-import io.holdfast.cli.common.Owner;
+import io.holdfast.cli.common.ShownOwner;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.verify.Finding;
 import io.holdfast.internal.fence.StreamOwnership;
@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param found the stream's row when the change was planned
  * @param owner the owner in that row
  */
-record TakeOver(List<Finding> findings, StreamOwnership found, Owner owner) implements Mend {
+record TakeOver(List<Finding> findings, StreamOwnership found, ShownOwner owner) implements Mend {
   @Override
   public String change() {
     return "take the stream over from " + owner.name();

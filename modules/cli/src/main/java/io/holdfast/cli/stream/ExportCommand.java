@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     description =
         "Prints the events of a stream as CloudEvents, one JSON object in each line, as the sample"
             + " application exports and imports them.")
-final class ExportCommand extends StreamCommand {
+final class ExportCommand extends OneStreamCommand {
   private static final Duration LONGEST = Duration.ofDays(365);
 
   @Option(

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
-import io.holdfast.cli.common.Owner;
+import io.holdfast.cli.common.ShownOwner;
 import io.holdfast.cli.common.Table;
 import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.internal.fence.SettledStream;
@@ -21,14 +21,14 @@ import picocli.CommandLine.Command;
     description =
         "Shows which writers have owned the stream, and which of its events each of them has"
             + " written. Owners whose events are all deleted are forgotten.")
-final class HistoryCommand extends StreamCommand {
+final class HistoryCommand extends OneStreamCommand {
   /**
    * The time for which a writer owned the stream.
    *
    * @param firstVersion the first event that it has written in this time; null if there is none
    * @param lastVersion the last event that it has written in this time
    */
-  record Tenure(Owner owner, @Nullable Long firstVersion, @Nullable Long lastVersion) {}
+  record Tenure(ShownOwner owner, @Nullable Long firstVersion, @Nullable Long lastVersion) {}
 
   @Override
   int run(LocalNode node, StreamOwnership present) {
@@ -47,7 +47,7 @@ final class HistoryCommand extends StreamCommand {
   }
 
   private List<Tenure> read(LocalNode node, StreamOwnership present) {
-    Owner.Writers writers = Owner.Writers.read(node.reads());
+    ShownOwner.Writers writers = ShownOwner.Writers.read(node.reads());
     SettledStream settled = node.settled(id());
     List<Tenure> tenures = new ArrayList<>();
     long epoch = 0;

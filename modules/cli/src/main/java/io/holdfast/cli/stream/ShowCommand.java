@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "show",
     description = "Shows the version, the limits, the owner and the last event of a stream.")
-final class ShowCommand extends StreamCommand {
+final class ShowCommand extends OneStreamCommand {
   @Override
   int run(LocalNode node, StreamOwnership owner) {
     StreamSummary summary = StreamSummary.read(node, id(), owner);

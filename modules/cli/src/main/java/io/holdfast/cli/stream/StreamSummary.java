@@ -3,8 +3,8 @@ package io.holdfast.cli.stream;
 
 import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.LocalNode;
-import io.holdfast.cli.common.Owner;
 import io.holdfast.cli.common.Plural;
+import io.holdfast.cli.common.ShownOwner;
 import io.holdfast.cli.common.Table;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
@@ -43,7 +43,7 @@ record StreamSummary(
     @Nullable Long maxCount,
     @Nullable Long maxAgeSeconds,
     long partitions,
-    Owner owner,
+    ShownOwner owner,
     @Nullable LastEvent lastEvent) {
   /**
    * The last event.
@@ -86,7 +86,7 @@ record StreamSummary(
         metadata.maxCount().isPresent() ? (Long) metadata.maxCount().getAsLong() : null,
         metadata.maxAge().map(Duration::toSeconds).orElse(null),
         info.exists() ? partitions.highestOf(version) - partitions.highestOf(first) + 1 : 0,
-        Owner.Writers.read(node.reads()).owner(owner.owner(), owner.epoch()),
+        ShownOwner.Writers.read(node.reads()).owner(owner.owner(), owner.epoch()),
         info.exists()
             ? Answers.get(node.events().find(streamId, version)).map(LastEvent::of).orElse(null)
             : null);
@@ -101,7 +101,7 @@ record StreamSummary(
         .row("Closed", closed ? "yes" : "no")
         .row("Keeps", kept())
         .row("Partitions", partitions)
-        .row("Owner", owner.name())
+        .row("ShownOwner", owner.name())
         .row("  since", owner.since())
         .row("Last event", lastEvent == null ? null : lastEvent.type())
         .row("  recorded", lastEvent == null ? null : lastEvent.recordedAt())

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.table;
 
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import java.util.Locale;
 
 /**
@@ -28,7 +28,7 @@ public final class PersistenceIds {
     if (persistenceId.isEmpty()) {
       throw new IllegalArgumentException("the persistence id is empty");
     }
-    int bytes = Utf8.length(persistenceId);
+    int bytes = Utf8Strings.length(persistenceId);
     if (bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
           String.format(
@@ -38,6 +38,6 @@ public final class PersistenceIds {
               bytes,
               MAX_BYTES));
     }
-    Utf8.checked("the persistence id", persistenceId);
+    Utf8Strings.checked("the persistence id", persistenceId);
   }
 }

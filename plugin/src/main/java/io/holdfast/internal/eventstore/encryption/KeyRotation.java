@@ -36,7 +36,6 @@ final class KeyRotation {
   @GuardedBy("this")
   private final List<String> named = new ArrayList<>();
 
-  @GuardedBy("this")
   private long keys;
 
   @GuardedBy("this")

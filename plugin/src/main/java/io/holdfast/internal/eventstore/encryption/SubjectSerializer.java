@@ -3,7 +3,7 @@ package io.holdfast.internal.eventstore.encryption;
 
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.internal.eventstore.encryption.SubjectKeys.SubjectKey;
-import io.holdfast.internal.serialization.EncryptedPayloads;
+import io.holdfast.internal.serialization.EncryptedForms;
 import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.internal.serialization.Tink;
 import io.holdfast.serialization.EncryptingEventSerializer;
@@ -125,7 +125,7 @@ public final class SubjectSerializer implements EventSerializer {
     } else if (stored.redacted().isPresent()) {
       return plain.deserialize(type, stored.redacted().get());
     }
-    int schemaVersion = EncryptedPayloads.jsonVersion(payload);
+    int schemaVersion = EncryptedForms.jsonVersion(payload);
     return schemaVersion > 0 && plain.drops(type, schemaVersion)
         ? List.of()
         : List.of(new TypedPayload(type, new ErasedPayload(subject)));

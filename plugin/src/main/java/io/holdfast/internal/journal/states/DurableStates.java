@@ -24,7 +24,7 @@ import io.holdfast.internal.metrics.TimedOperation;
 import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.serialization.ObjectSerialization;
 import io.holdfast.internal.serialization.SerializedObject;
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.journal.StaleRevisionException;
@@ -187,7 +187,7 @@ public final class DurableStates
         PersistenceIds.checked(persistenceId),
         revision,
         clocks.wall().instant(),
-        Utf8.checked("the tag", tag),
+        Utf8Strings.checked("the tag", tag),
         state);
   }
 

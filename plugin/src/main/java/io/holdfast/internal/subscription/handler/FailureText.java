@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.handler;
 
-import io.holdfast.internal.serialization.Utf8;
+import io.holdfast.internal.serialization.Utf8Strings;
 
 /** The text of a failure, in a form that can be stored. */
 public final class FailureText {
@@ -14,6 +14,6 @@ public final class FailureText {
   }
 
   public static String of(String text) {
-    return Utf8.storable(text, MAX_LENGTH);
+    return Utf8Strings.storable(text, MAX_LENGTH);
   }
 }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     logged anything
  * @param address the address of the writer's actor system; null like the number
  */
-public record Owner(Instant since, UUID writer, @Nullable Long number, @Nullable String address) {
+public record ShownOwner(
+    Instant since, UUID writer, @Nullable Long number, @Nullable String address) {
   /** The list of writers, which has their addresses. */
   public record Writers(Map<UUID, WriterRow> byId) {
     public static Writers read(Reads reads) {
@@ -30,12 +31,12 @@ public record Owner(Instant since, UUID writer, @Nullable Long number, @Nullable
                       row -> row.entry().id(), Function.identity(), (one, again) -> again)));
     }
 
-    public Owner owner(UUID writer, long epoch) {
+    public ShownOwner owner(UUID writer, long epoch) {
       Instant since = Instant.EPOCH.plus(epoch, ChronoUnit.MICROS);
       WriterRow row = byId.get(writer);
       return row == null
-          ? new Owner(since, writer, null, null)
-          : new Owner(since, writer, row.entry().number(), row.address());
+          ? new ShownOwner(since, writer, null, null)
+          : new ShownOwner(since, writer, row.entry().number(), row.address());
     }
   }
 

@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
  * the node becomes overloaded with reads in the middle, or meets a damaged or unreadable event, the
  * response ends there and tells where to continue. The next request then gets the problem.
  */
-final class StreamPages {
+final class StreamResponse {
   private static final long MAX_BYTES = 8 << 20;
 
   /**
@@ -52,7 +52,7 @@ final class StreamPages {
   /** Whether the response ends before its events do. */
   private boolean isCut;
 
-  private StreamPages(
+  private StreamResponse(
       StreamInfo stream, ReadStreamOptions range, ReadStreamOptions part, int limit) {
     this.stream = stream;
     this.range = range;
@@ -72,7 +72,7 @@ final class StreamPages {
             .toVersion(Math.min(all.toVersion(), stream.version()));
     ReadStreamOptions part = range.query().isAll() ? range : searched(range);
     return Answers.begun(system, store.streamEvents(stream.streamId(), part.limit(limit)))
-        .thenApply(events -> new StreamPages(stream, range, part, limit).answer(events));
+        .thenApply(events -> new StreamResponse(stream, range, part, limit).answer(events));
   }
 
   private static ReadStreamOptions searched(ReadStreamOptions range) {

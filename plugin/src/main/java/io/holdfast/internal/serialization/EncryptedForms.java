@@ -5,13 +5,13 @@ import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.SerializedPayload;
 
 /** The media types of encrypted payloads. */
-public final class EncryptedPayloads {
+public final class EncryptedForms {
   public static final String AES_SIV = "application/vnd.holdfast.aes-siv";
 
   /** Deprecated: written by earlier builds, and without {@link Tink}. */
   public static final String AES_GCM = "application/vnd.holdfast.aes-gcm";
 
-  private EncryptedPayloads() {}
+  private EncryptedForms() {}
 
   public static boolean isEncrypted(SerializedPayload payload) {
     String mediaType = payload.mediaType();

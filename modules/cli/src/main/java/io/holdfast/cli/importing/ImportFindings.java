@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.importing;
 
-import io.holdfast.cli.importing.Finding.Kind;
+import io.holdfast.cli.importing.ImportFinding.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the findings about one id. Not thread-safe. */
-final class Findings {
+final class ImportFindings {
   /** The most findings that are kept in memory, of one id and of a run. */
   static final int MAX = 10_000;
 
   private final String id;
-  private final List<Finding> all = new ArrayList<>();
+  private final List<ImportFinding> all = new ArrayList<>();
   private boolean hasProblem;
 
-  Findings(String id) {
+  ImportFindings(String id) {
     this.id = id;
   }
 
@@ -25,7 +25,7 @@ final class Findings {
 
   void add(Kind kind, boolean problem, @Nullable Long sequenceNr, String detail) {
     if (all.size() < MAX || (problem && !hasProblem)) {
-      all.add(new Finding(id, kind, problem, sequenceNr, detail));
+      all.add(new ImportFinding(id, kind, problem, sequenceNr, detail));
     }
     hasProblem |= problem;
   }
@@ -38,7 +38,7 @@ final class Findings {
     return all.stream().anyMatch(finding -> finding.kind() == kind);
   }
 
-  List<Finding> all() {
+  List<ImportFinding> all() {
     return List.copyOf(all);
   }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Parameters;
 
 /** A command about one stream. */
-abstract class StreamCommand extends KeyspaceCommand {
+abstract class OneStreamCommand extends KeyspaceCommand {
   @Parameters(
       paramLabel = "ID",
       description = "The id of the stream, or the persistence id of another persistent actor.")

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * again, and cannot run at the same time anyway. So after a conflict, they run one by one for a
  * while. This affects speed only. Thread-safe.
  */
-final class Turns {
+final class ConflictQueue {
   private static final Duration PERIOD = Duration.ofSeconds(30);
 
   interface Batch {

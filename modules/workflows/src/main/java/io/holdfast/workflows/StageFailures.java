@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** The failures of stages. */
-final class Failures {
-  private Failures() {}
+final class StageFailures {
+  private StageFailures() {}
 
   static Throwable unwrap(Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null

@@ -11,14 +11,14 @@ import java.util.Collection;
 import org.apache.pekko.util.ByteString;
 
 /** Measures and checks strings for Cassandra and the network, without encoding them. */
-public final class Utf8 {
+public final class Utf8Strings {
   private static final int MAX_SHOWN = 200;
   private static final int CHUNK = 4096;
 
   /** The bytes that store the length of a string. */
   private static final int TEXT_OVERHEAD = 5;
 
-  private Utf8() {}
+  private Utf8Strings() {}
 
   /** The length of the string in UTF-8. A lone surrogate counts as two bytes. */
   public static int length(String text) {

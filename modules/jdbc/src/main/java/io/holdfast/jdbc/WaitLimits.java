@@ -16,19 +16,19 @@ import java.util.stream.Stream;
  * @param readsCommitted whether the transaction needs that isolation level, whatever its session
  *     has. It then sees all that was committed while it waited, and fails for no conflict of reads
  */
-record Limits(Duration lock, Duration answer, Duration silence, boolean readsCommitted) {
+record WaitLimits(Duration lock, Duration answer, Duration silence, boolean readsCommitted) {
   private static final Duration LOCK = Duration.ofSeconds(5);
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
   /** For transactions without the application's code. */
-  static Limits ofBookkeeping(Optional<Duration> handlerTimeout) {
-    Limits batch = ofBatch(handlerTimeout);
-    return new Limits(batch.lock, Duration.ofSeconds(30), batch.silence, true);
+  static WaitLimits ofBookkeeping(Optional<Duration> handlerTimeout) {
+    WaitLimits batch = ofBatch(handlerTimeout);
+    return new WaitLimits(batch.lock, Duration.ofSeconds(30), batch.silence, true);
   }
 
   /** A lock fails before the handler's timeout, so that the status names the lock. */
-  static Limits ofBatch(Optional<Duration> handlerTimeout) {
-    return new Limits(
+  static WaitLimits ofBatch(Optional<Duration> handlerTimeout) {
+    return new WaitLimits(
         handlerTimeout
             .map(timeout -> timeout.dividedBy(2))
             .filter(half -> half.compareTo(LOCK) < 0)
@@ -39,26 +39,26 @@ record Limits(Duration lock, Duration answer, Duration silence, boolean readsCom
   }
 
   /** It waits for the batches in flight. */
-  static Limits ofExclusive(Optional<Duration> handlerTimeout) {
-    Limits batch = ofBatch(handlerTimeout);
-    return new Limits(batch.silence.multipliedBy(2), batch.answer, batch.silence, true);
+  static WaitLimits ofExclusive(Optional<Duration> handlerTimeout) {
+    WaitLimits batch = ofBatch(handlerTimeout);
+    return new WaitLimits(batch.silence.multipliedBy(2), batch.answer, batch.silence, true);
   }
 
   /** It waits like an exclusive transaction, but at the isolation level of its session. */
-  static Limits ofRetry(Optional<Duration> handlerTimeout) {
-    Limits exclusive = ofExclusive(handlerTimeout);
-    return new Limits(exclusive.lock, exclusive.answer, exclusive.silence, false);
+  static WaitLimits ofRetry(Optional<Duration> handlerTimeout) {
+    WaitLimits exclusive = ofExclusive(handlerTimeout);
+    return new WaitLimits(exclusive.lock, exclusive.answer, exclusive.silence, false);
   }
 
   /** Its statements delete whole tables. */
-  static Limits ofRebuild(Optional<Duration> handlerTimeout) {
-    Limits exclusive = ofExclusive(handlerTimeout);
-    return new Limits(
+  static WaitLimits ofRebuild(Optional<Duration> handlerTimeout) {
+    WaitLimits exclusive = ofExclusive(handlerTimeout);
+    return new WaitLimits(
         exclusive.lock, longer(Duration.ofHours(1), handlerTimeout), exclusive.silence, true);
   }
 
-  Limits withAnswerOfAtLeast(Duration limit) {
-    return new Limits(lock, longer(answer, Optional.of(limit)), silence, readsCommitted);
+  WaitLimits withAnswerOfAtLeast(Duration limit) {
+    return new WaitLimits(lock, longer(answer, Optional.of(limit)), silence, readsCommitted);
   }
 
   private static Duration longer(Duration usual, Optional<Duration> other) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem whether the id is not equal on both sides because of it; otherwise it is a note
  * @param sequenceNr where it begins; null if it is about the whole id
  */
-record Finding(
+record ImportFinding(
     String persistenceId, Kind kind, boolean problem, @Nullable Long sequenceNr, String detail) {
   enum Kind {
     DUPLICATE,
