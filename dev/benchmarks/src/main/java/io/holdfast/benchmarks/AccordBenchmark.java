@@ -74,10 +74,7 @@ final class AccordBenchmark implements AutoCloseable {
   Results run(Plan plan) throws Exception {
     measure(plan.warmUp(), new Results());
     Results results = new Results();
-    for (int round = 0; round < plan.rounds(); round++) {
-      System.err.printf("round %s of %s%n", round + 1, plan.rounds());
-      measure(plan.window(), results);
-    }
+    Rounds.run(plan.rounds(), round -> measure(plan.window(), results));
     return results;
   }
 

@@ -4,7 +4,9 @@ package io.holdfast.benchmarks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,17 +46,11 @@ final class ActorSubject implements Subject {
     if (!prepared.add(stored)) {
       return;
     }
-    List<ActorRef<EventWriter.Write>> writers = new ArrayList<>();
-    int chunks = stored.chunks();
-    Bulk.send(
-        stored.streams() * chunks,
-        request -> {
-          if (request % chunks == 0) {
-            writers.add(system.writer(stored.id(request / chunks), Set.of()));
-          }
-          return write(writers.get(request / chunks), stored.chunkEvents(request % chunks));
-        });
-    stop(writers);
+    Map<String, ActorRef<EventWriter.Write>> writers = new LinkedHashMap<>();
+    stored.store(
+        (id, events) ->
+            write(writers.computeIfAbsent(id, absent -> system.writer(id, Set.of())), events));
+    stop(new ArrayList<>(writers.values()));
   }
 
   private static CompletionStage<?> write(ActorRef<EventWriter.Write> writer, int events) {
@@ -64,7 +60,7 @@ final class ActorSubject implements Subject {
   }
 
   private void stop(List<ActorRef<EventWriter.Write>> writers) throws Exception {
-    Bulk.send(writers.size(), writer -> system.stop(writers.get(writer)));
+    ClosedLoop.send(writers.size(), writer -> system.stop(writers.get(writer)));
     writers.clear();
   }
 
@@ -84,12 +80,8 @@ final class ActorSubject implements Subject {
 
   private Figures read(Load.Read read, Duration window) throws Exception {
     Load.StoredStreams stored = read.stored();
-    int[] next = new int[read.inFlight()];
     Measurement measurement =
-        ClosedLoop.measure(
-            read.inFlight(),
-            system.recorder(window),
-            place -> readAll(stored, (place + read.inFlight() * next[place]++) % stored.streams()));
+        stored.inTurn(read.inFlight(), system.recorder(window), stream -> readAll(stored, stream));
     return Figures.of("streams/s", measurement, stored.events());
   }
 
@@ -104,7 +96,7 @@ final class ActorSubject implements Subject {
     String name = "occupy-" + occupations++ + "-";
     long before = UsedHeap.bytes();
     List<ActorRef<EventWriter.Write>> writers = new ArrayList<>();
-    Bulk.send(
+    ClosedLoop.send(
         count,
         number -> {
           writers.add(system.writer(name + number, Set.of()));

@@ -1,36 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import io.holdfast.benchmarks.BusyWorker.Step;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Measures the cases of the busy stream with one subject. Not thread-safe. */
-final class BusyBenchmark implements AutoCloseable {
-  private final JobSubject subject;
-  private final List<LatencyCase> cases;
-  private final DatabaseCosts costs;
-  private final WorkerProcess worker;
+/** Measures the cases of the busy stream. */
+record BusyBenchmark(JobSubject subject, Calls worker, DatabaseMeter meter)
+    implements LatencyBenchmark {
+  /** The steps that a {@link BusyWorker} runs. */
+  interface Calls {
+    /** Sends commands to many streams. One stream of a peer is too slow to warm a JVM up. */
+    void spread(LatencyCase load, Duration window) throws Exception;
 
-  BusyBenchmark(
-      Site site,
-      List<LatencyCase> cases,
-      String classPath,
-      List<String> jvmOptions,
-      DatabaseCosts costs)
-      throws IOException {
-    subject = site.subject();
-    this.cases = cases;
-    this.costs = costs;
-    worker =
-        WorkerProcess.start(
-            subject.toString(),
-            classPath,
-            BusyWorker.class,
-            new BusyWorker.Start(site, cases),
-            jvmOptions);
+    /** Measures the case on a new stream. */
+    Figures measure(LatencyCase load, Duration window) throws Exception;
+
+    /** Checks the events of the latest stream. */
+    void verify() throws Exception;
   }
 
   /** A peer has no plain appends, and its one actor does the same work in a larger cluster. */
@@ -40,33 +27,25 @@ final class BusyBenchmark implements AutoCloseable {
         .toList();
   }
 
-  void warmUp(Duration time) throws Exception {
-    Duration part = time.dividedBy(cases.size() + 1L);
-    ask(Step.SPREAD, cases.get(0), part);
-    for (LatencyCase load : cases) {
-      ask(Step.MEASURE, load, part);
-      ask(Step.VERIFY, load, Duration.ZERO);
+  @Override
+  public void warmUp(List<LatencyCase> cases, Duration time) throws Exception {
+    List<LatencyCase> possible = casesOf(subject, cases);
+    Duration part = time.dividedBy(possible.size() + 1L);
+    worker.spread(possible.get(0), part);
+    for (LatencyCase load : possible) {
+      worker.measure(load, part);
+      worker.verify();
     }
-  }
-
-  /** Measures each case once. */
-  void measure(Duration window, BiConsumer<LatencyCase, Latencies> results) throws Exception {
-    for (LatencyCase load : cases) {
-      Latencies measured = costs.of(subject, () -> ask(Step.MEASURE, load, window));
-      ask(Step.VERIFY, load, Duration.ZERO);
-      results.accept(load, measured);
-    }
-  }
-
-  private Latencies ask(Step step, LatencyCase load, Duration window) throws Exception {
-    return worker.ask(
-        BusyWorker.Request.class,
-        new BusyWorker.Request(step, load, window.toMillis()),
-        Latencies.class);
   }
 
   @Override
-  public void close() {
-    worker.close();
+  public void measure(
+      List<LatencyCase> cases, Duration window, BiConsumer<LatencyCase, Figures> results)
+      throws Exception {
+    for (LatencyCase load : casesOf(subject, cases)) {
+      Figures measured = meter.withCosts(subject, () -> worker.measure(load, window));
+      worker.verify();
+      results.accept(load, measured);
+    }
   }
 }

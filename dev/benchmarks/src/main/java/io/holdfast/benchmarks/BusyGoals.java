@@ -110,7 +110,7 @@ final class BusyGoals {
   }
 
   private List<Double> rates(LatencyCase load, JobSubject subject) {
-    return rounds(load, subject, Latencies.REQUEST_RATE);
+    return rounds(load, subject, Figures.REQUEST_RATE);
   }
 
   private List<Double> rounds(LatencyCase load, JobSubject subject, String figure) {

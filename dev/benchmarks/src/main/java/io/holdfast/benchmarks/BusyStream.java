@@ -46,8 +46,8 @@ final class BusyStream {
   }
 
   /** The first command of each node, which creates or loads the stream, is not measured. */
-  Latencies measure(Duration window) throws Exception {
-    Bulk.send(load.nodes(), 1, this::sell);
+  Figures measure(Duration window) throws Exception {
+    ClosedLoop.send(load.nodes(), 1, this::sell);
     Measurement.Recorder recorder = new Measurement.Recorder(window, List.of());
     Measurement.Recorder waits = new Measurement.Recorder();
     Measurement inWindow =
@@ -60,9 +60,9 @@ final class BusyStream {
                   .thenRun(() -> waits.record(System.nanoTime() - sent));
             });
     Measurement all = waits.close();
-    Latencies result =
-        Latencies.of(acknowledged.size(), inWindow, Latencies.REQUEST_RATE)
-            .with(Latencies.MEAN, all.mean() / 1e3)
+    Figures result =
+        Figures.inMillis(acknowledged.size(), inWindow, Figures.REQUEST_RATE)
+            .with(Figures.MEAN_MILLIS, all.mean() / 1e3)
             .withPercentiles("", all);
     for (Cause cause : Cause.values()) {
       result =
@@ -111,10 +111,10 @@ final class BusyStream {
   }
 
   /** The stream's host comes first, because it differs between the rounds. */
-  private Latencies withShares(Latencies figures) {
+  private Figures withShares(Figures figures) {
     int host = nodes.host(stream);
     long all = IntStream.range(0, load.nodes()).mapToLong(byNode::get).sum();
-    Latencies result = figures;
+    Figures result = figures;
     double least = 100;
     for (int next = 0; next < load.nodes(); next++) {
       double share = 100.0 * byNode.get((host + next) % load.nodes()) / all;

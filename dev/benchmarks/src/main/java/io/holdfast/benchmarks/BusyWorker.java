@@ -3,7 +3,6 @@ package io.holdfast.benchmarks;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -11,21 +10,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The process of one subject of {@link BusyBenchmark}. Its nodes serve all requests. */
-public final class BusyWorker {
-  /** The argument of the process. */
-  record Start(Site site, List<LatencyCase> cases) {}
-
-  enum Step {
-    /** Sends commands to many streams. One stream of a peer is too slow to warm a JVM up. */
-    SPREAD,
-    /** Measures the case on a new stream. */
-    MEASURE,
-    /** Checks the events of the latest stream. */
-    VERIFY
+/** The worker of one subject of {@link BusyBenchmark}. Its nodes serve all requests. */
+final class BusyWorker implements BusyBenchmark.Calls {
+  record Start(Site site, List<LatencyCase> cases) implements Worker<BusyBenchmark.Calls> {
+    @Override
+    public BusyBenchmark.Calls start() throws Exception {
+      return new BusyWorker(this);
+    }
   }
-
-  record Request(Step step, LatencyCase load, long millis) {}
 
   private final Map<LatencyCase, BusyNodes> nodes = new EnumMap<>(LatencyCase.class);
   private int streams;
@@ -49,31 +41,21 @@ public final class BusyWorker {
     }
   }
 
-  /** Serves until the standard input ends. */
-  public static void main(String[] arguments) throws Exception {
-    WorkerMain.serve(
-        Request.class,
-        () -> new BusyWorker(new ObjectMapper().readValue(arguments[0], Start.class))::answer);
+  @Override
+  public void spread(LatencyCase load, Duration window) throws Exception {
+    BusyNodes used = requireNonNull(nodes.get(load));
+    StreamEvent.Written event = (StreamEvent.Written) StreamEvent.written(1).get(0).payload();
+    LatencyCase.CLIENTS_64.runClients(window, client -> used.sell(0, "client-" + client, event));
   }
 
-  private Latencies answer(Request request) throws Exception {
-    LatencyCase load = request.load();
-    BusyNodes used = requireNonNull(nodes.get(load));
-    Duration window = Duration.ofMillis(request.millis());
-    return switch (request.step()) {
-      case SPREAD -> {
-        StreamEvent.Written event = (StreamEvent.Written) StreamEvent.written(1).get(0).payload();
-        yield Latencies.ofClients(
-            LatencyCase.CLIENTS_64, window, client -> used.sell(0, "client-" + client, event));
-      }
-      case MEASURE -> {
-        latest = new BusyStream(used, load, "item-" + ++streams);
-        yield latest.measure(window);
-      }
-      case VERIFY -> {
-        requireNonNull(latest).verify();
-        yield new Latencies(0, Map.of());
-      }
-    };
+  @Override
+  public Figures measure(LatencyCase load, Duration window) throws Exception {
+    latest = new BusyStream(requireNonNull(nodes.get(load)), load, "item-" + ++streams);
+    return latest.measure(window);
+  }
+
+  @Override
+  public void verify() throws Exception {
+    requireNonNull(latest).verify();
   }
 }

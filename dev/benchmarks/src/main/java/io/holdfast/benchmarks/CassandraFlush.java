@@ -26,7 +26,7 @@ public final class CassandraFlush {
     try {
       VirtualMachine cassandra = VirtualMachine.attach(Long.toString(processId));
       try {
-        cassandra.loadAgent(WorkerProcess.self().toString());
+        cassandra.loadAgent(ClassPaths.self().toString());
       } finally {
         cassandra.detach();
       }

@@ -17,7 +17,7 @@ record CassandraKeyspace(Contact cassandra, String dataFolder, String name)
     implements JobStore.Database {
   @Override
   public Duration settle() throws IOException, InterruptedException {
-    return CassandraMeter.settle(processes());
+    return cassandra.settle();
   }
 
   @Override

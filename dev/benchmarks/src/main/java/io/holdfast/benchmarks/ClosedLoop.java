@@ -5,13 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a constant number of requests in flight. Each request has a place. When it is answered, the
- * thread that delivers the answer sends the next request of that place.
+ * Keeps a constant number of requests in flight, for a window of time or for a number of requests.
  */
 final class ClosedLoop {
+  private static final int IN_FLIGHT = 32;
   private static final long ANSWER_SECONDS = 120;
 
   /**
@@ -23,23 +27,19 @@ final class ClosedLoop {
     CompletionStage<?> send(int place);
   }
 
-  private final Measurement.Recorder recorder;
-  private final Requests requests;
+  private ClosedLoop() {}
 
-  private ClosedLoop(Measurement.Recorder recorder, Requests requests) {
-    this.recorder = recorder;
-    this.requests = requests;
-  }
-
-  /** Runs until the recorder's window is closed and all requests are answered. */
+  /**
+   * Runs until the recorder's window is closed and all requests are answered. Each request has a
+   * place. The thread that delivers its answer sends the next request of that place.
+   */
   static Measurement measure(int places, Measurement.Recorder recorder, Requests requests)
       throws Exception {
-    ClosedLoop loop = new ClosedLoop(recorder, requests);
     List<CompletableFuture<Void>> ends = new ArrayList<>();
     for (int place = 0; place < places; place++) {
       CompletableFuture<Void> end = new CompletableFuture<>();
       ends.add(end);
-      loop.send(place, end);
+      sendNext(requests, place, recorder, end);
     }
     for (CompletableFuture<Void> end : ends) {
       end.get(ANSWER_SECONDS, TimeUnit.SECONDS);
@@ -47,7 +47,8 @@ final class ClosedLoop {
     return recorder.close();
   }
 
-  private void send(int place, CompletableFuture<Void> end) {
+  private static void sendNext(
+      Requests requests, int place, Measurement.Recorder recorder, CompletableFuture<Void> end) {
     long sentNanos = System.nanoTime();
     requests
         .send(place)
@@ -56,10 +57,48 @@ final class ClosedLoop {
               if (failure != null) {
                 end.completeExceptionally(failure);
               } else if (recorder.record(System.nanoTime() - sentNanos)) {
-                send(place, end);
+                sendNext(requests, place, recorder, end);
               } else {
                 end.complete(null);
               }
             });
+  }
+
+  /**
+   * Sends the requests with the numbers from 0 on in order, with several in flight at a time. All
+   * are sent from the calling thread. Returns when all are answered.
+   */
+  static void send(int requests, IntFunction<CompletionStage<?>> request) throws Exception {
+    send(requests, IN_FLIGHT, request);
+  }
+
+  /** The same with this number in flight. */
+  static void send(int requests, int inFlight, IntFunction<CompletionStage<?>> request)
+      throws Exception {
+    Semaphore free = new Semaphore(inFlight);
+    AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
+    for (int i = 0; i < requests; i++) {
+      acquire(free, 1, failed);
+      request
+          .apply(i)
+          .whenComplete(
+              (answer, failure) -> {
+                failed.compareAndSet(null, failure);
+                free.release();
+              });
+    }
+    acquire(free, inFlight, failed);
+  }
+
+  private static void acquire(
+      Semaphore free, int permits, AtomicReference<@Nullable Throwable> failed)
+      throws InterruptedException {
+    boolean answered = free.tryAcquire(permits, ANSWER_SECONDS, TimeUnit.SECONDS);
+    Throwable failure = failed.get();
+    if (failure != null || !answered) {
+      throw new IllegalStateException(
+          failure != null ? "a request failed" : "no answer within " + ANSWER_SECONDS + " s",
+          failure);
+    }
   }
 }

@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import io.holdfast.benchmarks.ColdWorker.Step;
 import io.holdfast.benchmarks.ColdWorker.Trial;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the cold cases of one subject. No node runs between two calls, so that subjects do not
  * disturb each other. Not thread-safe.
  */
-final class ColdBenchmark implements AutoCloseable {
+final class ColdBenchmark implements LatencyBenchmark {
   /** Shorter waits in the start and the stop of a node, which are not measured. */
-  private static final List<String> QUICK_RESTARTS =
+  static final List<String> QUICK_RESTARTS =
       List.of(
           "-Dpekko.cluster.leader-actions-interval=200ms",
           "-Dpekko.cluster.periodic-tasks-initial-delay=200ms",
@@ -27,72 +25,90 @@ final class ColdBenchmark implements AutoCloseable {
   /** The warm-up of the replay has this many times its commands. */
   private static final int WARM_UP_REPLAYS = 5;
 
+  /** The steps that a {@link ColdWorker} runs. */
+  interface Calls {
+    /** Starts a node, which creates the streams of the cases. */
+    void write(Trial trial) throws Exception;
+
+    /** Starts a node that has not used these streams. */
+    void startSuccessor(Trial trial) throws Exception;
+
+    /** Lets the latest node use each stream of a case once. */
+    Figures measure(Trial trial, LatencyCase load) throws Exception;
+
+    /** Checks the number of events in each stream. */
+    void verify(Trial trial) throws Exception;
+
+    /** Stops all nodes in order. */
+    void stopNodes() throws Exception;
+
+    /** Runs {@link Replay#warmUp} on the latest node. */
+    void warmUpReplay(Trial trial) throws Exception;
+
+    /** Measures a {@link Replay}, which starts its own nodes. */
+    Figures replay(Trial trial) throws Exception;
+  }
+
+  /** Starts a further process of the subject. */
+  interface Launcher {
+    WorkerProcess<Calls> start(String... jvmOptions) throws IOException;
+  }
+
+  private final Site site;
+  private final int streams;
+  private final int commands;
+  private final Launcher launcher;
+  private final DatabaseMeter meter;
+  private final Calls worker;
+  private int trials;
+
   /**
-   * The cases and their sizes.
+   * Starts the worker.
    *
    * @param streams of a case with one client
    * @param commands of the replay
    */
-  record Scope(
-      List<LatencyCase> cases,
-      int streams,
-      int commands,
-      @Nullable String log,
-      List<String> jvmOptions) {}
-
-  private final Scope scope;
-  private final Site site;
-  private final String classPath;
-  private final DatabaseCosts costs;
-  private final WorkerProcess worker;
-  private int trials;
-
-  ColdBenchmark(Scope scope, Site site, String classPath, DatabaseCosts costs) throws IOException {
-    this.scope = scope;
+  ColdBenchmark(Site site, int streams, int commands, Launcher launcher, DatabaseMeter meter)
+      throws IOException {
     this.site = site;
-    this.classPath = classPath;
-    this.costs = costs;
-    worker = startProcess();
+    this.streams = streams;
+    this.commands = commands;
+    this.launcher = launcher;
+    this.meter = meter;
+    worker = launcher.start().remote();
   }
 
-  private WorkerProcess startProcess(String... options) throws IOException {
-    return WorkerProcess.start(
-        site.subject().toString(),
-        classPath,
-        ColdWorker.class,
-        new ColdWorker.Start(scope.log()),
-        Stream.of(QUICK_RESTARTS, scope.jvmOptions(), List.of(options))
-            .flatMap(List::stream)
-            .toList());
+  @Override
+  public void warmUp(List<LatencyCase> cases, Duration time) throws Exception {
+    List<LatencyCase> loads = cases.stream().map(LatencyCase::warmUp).distinct().toList();
+    Rounds.warmUp(
+        time,
+        round -> {
+          for (Handover handover : handovers(loads)) {
+            Trial trial = handOver(handover, loads);
+            if (handover == Handover.STOP && cases.contains(LatencyCase.REPLAY)) {
+              worker.warmUpReplay(replayOf(WARM_UP_REPLAYS * commands));
+            }
+            useAndStop(trial, (load, measured) -> {});
+          }
+        });
   }
 
-  /** Runs the cases with many clients at least once, and again until the time is over. */
-  void warmUp(Duration time) throws Exception {
-    List<LatencyCase> loads = scope.cases().stream().map(LatencyCase::warmUp).distinct().toList();
-    long began = System.nanoTime();
-    do {
-      for (Handover handover : handovers(loads)) {
-        Trial trial = handOver(handover, loads);
-        if (handover == Handover.STOP && scope.cases().contains(LatencyCase.REPLAY)) {
-          replay(Step.WARM_UP_REPLAY, WARM_UP_REPLAYS * scope.commands());
-        }
-        useAndStop(trial, (load, measured) -> {});
-      }
-    } while (System.nanoTime() - began < time.toNanos());
-  }
-
-  /** Measures each case once. */
-  void measure(BiConsumer<LatencyCase, Latencies> results) throws Exception {
-    for (Handover handover : handovers(scope.cases())) {
-      useAndStop(handOver(handover, scope.cases()), results);
+  /** A cold case ends with its last stream, so the window has no effect. */
+  @Override
+  public void measure(
+      List<LatencyCase> cases, Duration window, BiConsumer<LatencyCase, Figures> results)
+      throws Exception {
+    for (Handover handover : handovers(cases)) {
+      useAndStop(handOver(handover, cases), results);
     }
-    if (scope.cases().contains(LatencyCase.REPLAY)) {
-      results.accept(LatencyCase.REPLAY, replay(Step.REPLAY, scope.commands()));
+    if (cases.contains(LatencyCase.REPLAY)) {
+      results.accept(LatencyCase.REPLAY, worker.replay(replayOf(commands)));
     }
   }
 
-  private Latencies replay(Step step, int commands) throws Exception {
-    return ask(worker, step, new Trial(site, ++trials, List.of(LatencyCase.REPLAY), commands));
+  private Trial replayOf(int size) {
+    return new Trial(site, ++trials, List.of(LatencyCase.REPLAY), size);
   }
 
   private static List<Handover> handovers(List<LatencyCase> cases) {
@@ -105,46 +121,33 @@ final class ColdBenchmark implements AutoCloseable {
   private Trial handOver(Handover handover, List<LatencyCase> cases) throws Exception {
     Trial trial =
         write(handover, cases.stream().filter(load -> load.handover == handover).toList());
-    ask(worker, Step.START, trial);
+    worker.startSuccessor(trial);
     return trial;
   }
 
-  private void useAndStop(Trial trial, BiConsumer<LatencyCase, Latencies> results)
-      throws Exception {
+  private void useAndStop(Trial trial, BiConsumer<LatencyCase, Figures> results) throws Exception {
     for (LatencyCase load : trial.cases()) {
-      results.accept(
-          load, costs.of(site.subject(), () -> ask(worker, Step.MEASURE, trial.only(load))));
+      results.accept(load, meter.withCosts(site.subject(), () -> worker.measure(trial, load)));
     }
-    ask(worker, Step.VERIFY, trial);
-    ask(worker, Step.STOP, trial);
+    worker.verify(trial);
+    worker.stopNodes();
   }
 
   private Trial write(Handover handover, List<LatencyCase> loads) throws Exception {
     int number = ++trials;
     if (handover == Handover.CRASH) {
       // With shared tables, the nodes of later cases would clean up after this crash.
-      Trial trial = new Trial(site.another(number), number, loads, scope.streams());
-      try (WorkerProcess victim = startProcess("-XX:TieredStopAtLevel=1")) {
-        ask(victim, Step.WRITE, trial);
-        victim.kill();
-      }
+      Trial trial = new Trial(site.another(number), number, loads, streams);
+      WorkerProcess<Calls> victim = launcher.start("-XX:TieredStopAtLevel=1");
+      victim.remote().write(trial);
+      victim.kill();
       return trial;
     }
-    Trial trial = new Trial(site, number, loads, scope.streams());
-    ask(worker, Step.WRITE, trial);
+    Trial trial = new Trial(site, number, loads, streams);
+    worker.write(trial);
     if (handover == Handover.STOP) {
-      ask(worker, Step.STOP, trial);
+      worker.stopNodes();
     }
     return trial;
-  }
-
-  private static Latencies ask(WorkerProcess process, Step step, Trial trial) throws Exception {
-    return process.ask(
-        ColdWorker.Request.class, new ColdWorker.Request(step, trial), Latencies.class);
-  }
-
-  @Override
-  public void close() {
-    worker.close();
   }
 }

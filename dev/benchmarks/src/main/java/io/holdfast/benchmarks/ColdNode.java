@@ -22,34 +22,18 @@ final class ColdNode implements AutoCloseable {
 
   /** Returns when the shards run and the node has written, so that no request waits for a start. */
   ColdNode(Site site, Set<Use> uses) throws Exception {
-    store = open(site);
+    store = site.startNextNode();
     streams = store.prepareUses(NAME, uses);
     for (Use.Streams used : uses.stream().map(this::streams).distinct().toList()) {
       write(used, PRIMER + UUID.randomUUID() + "-", PRIMERS, PRIMER_EVENTS);
     }
   }
 
-  private static JobStore open(Site site) throws Exception {
-    CassandraKeyspace keyspace = site.keyspace();
-    return switch (site.subject()) {
-      case HOLDFAST, BASELINE -> HoldfastJobStore.forAllUses(keyspace);
-      case PEER_CASSANDRA -> new CassandraPeerJobStore(keyspace);
-      case PEER_JDBC -> {
-        String url = requireNonNull(site.postgresql());
-        yield new JdbcPeerJobStore(
-            keyspace.cassandra(),
-            url,
-            PostgresSchema.kept(url, keyspace.name()),
-            JobPlan.Sync.DURABLE);
-      }
-    };
-  }
-
   /** Creates numbered streams with one event in each append, and stops their actors. */
   static void write(Use.Streams streams, String prefix, int count, int events) throws Exception {
     for (int event = 0; event < events; event++) {
       int version = event;
-      Bulk.send(
+      ClosedLoop.send(
           count,
           WorkloadWriter.IN_FLIGHT,
           stream -> streams.append(prefix + stream, version, StreamEvent.written(1)));

@@ -3,10 +3,6 @@ package io.holdfast.benchmarks;
 
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,7 +122,7 @@ final class CompareCommand implements Callable<Integer> {
                 plan,
                 compared,
                 measured(),
-                baseline == null ? WorkerProcess.self() : jar(baseline),
+                baseline == null ? ClassPaths.self() : ClassPaths.jarOf(baseline),
                 jvmOptions)) {
       return comparison.run();
     }
@@ -187,22 +183,5 @@ final class CompareCommand implements Callable<Integer> {
         .flatMap(Variant::withBaseline)
         .filter(variant -> baseline != null || !variant.isBaseline())
         .collect(Collectors.toSet());
-  }
-
-  private static Path jar(Path clone) throws IOException {
-    // Releases up to 7cf624b5 have the module at the top.
-    Path modules = Files.isDirectory(clone.resolve("dev")) ? clone.resolve("dev") : clone;
-    Path target = modules.resolve("benchmarks/target");
-    try (DirectoryStream<Path> jars =
-        Files.newDirectoryStream(target, "holdfast-benchmarks-*.jar")) {
-      for (Path jar : jars) {
-        return jar.toAbsolutePath();
-      }
-    } catch (NoSuchFileException e) {
-      // Answered below, like a folder without the jar.
-    }
-    throw new IllegalArgumentException(
-        "there is no holdfast-benchmarks-*.jar in %s; run ./benchmark --help in that clone first"
-            .formatted(target));
   }
 }

@@ -5,14 +5,11 @@ import io.holdfast.benchmarks.report.Results;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -48,12 +45,12 @@ final class Comparison implements AutoCloseable {
   }
 
   private final Contact cassandra;
-  private final CassandraMeter meter;
+  private final DatabaseMeter meter;
   private final Plan plan;
   private final List<ComparedCase> cases;
   private final Set<Variant> variants;
   private final Path baseline;
-  private final List<String> jvmOptions;
+  private final Workers workers;
   private final Map<Variant, Subject> processes = new EnumMap<>(Variant.class);
   private final Results results = new Results();
   private final Map<Measured, ServerWork> serverWork = new LinkedHashMap<>();
@@ -61,7 +58,7 @@ final class Comparison implements AutoCloseable {
   /**
    * @param variants to measure, in the cases that have them
    * @param baseline the jar of the build that runs the baselines
-   * @param jvmOptions of their processes, as {@link WorkerProcess} takes them
+   * @param jvmOptions of their processes, as {@link Workers} takes them
    */
   Comparison(
       CassandraNodes nodes,
@@ -71,12 +68,13 @@ final class Comparison implements AutoCloseable {
       Path baseline,
       List<String> jvmOptions) {
     this.cassandra = nodes.contact();
-    this.meter = new CassandraMeter(nodes.direct());
+    this.meter = new DatabaseMeter(nodes.direct(), null);
     this.plan = plan;
     this.cases = List.copyOf(cases);
     this.variants = variants;
     this.baseline = baseline;
-    this.jvmOptions = Stream.concat(nodes.jvmOptions().stream(), jvmOptions.stream()).toList();
+    this.workers =
+        new Workers(Stream.concat(nodes.jvmOptions().stream(), jvmOptions.stream()).toList());
   }
 
   /** Compares the journal with a variant that lacks the fence or the feed's log. */
@@ -93,36 +91,32 @@ final class Comparison implements AutoCloseable {
                 plan,
                 cases,
                 Set.of(Variant.HOLDFAST, without),
-                WorkerProcess.self(),
+                ClassPaths.self(),
                 List.of())) {
       return comparison.run();
     }
   }
 
   Results run() throws Exception {
-    long began = System.nanoTime();
-    do {
-      for (ComparedCase each : cases) {
-        for (Variant variant : variantsOf(each)) {
-          warmUp(each, variant);
-        }
-      }
-    } while (System.nanoTime() - began < plan.warmUp().multipliedBy(WARM_UPS).toNanos());
+    Rounds.warmUp(
+        plan.warmUp().multipliedBy(WARM_UPS),
+        round -> {
+          for (ComparedCase each : cases) {
+            for (Variant variant : variantsOf(each)) {
+              warmUp(each, variant);
+            }
+          }
+        });
     meter.settle(lateWritesPause(variants));
-    for (int round = 0; round < plan.rounds(); round++) {
-      System.err.printf("round %s of %s%n", round + 1, plan.rounds());
-      for (ComparedCase each : cases) {
-        List<Variant> order = new ArrayList<>(variantsOf(each));
-        if (round % 2 == 1) {
-          // Every second round has the opposite order, so that a slowdown over time affects all
-          // variants.
-          Collections.reverse(order);
-        }
-        for (Variant variant : order) {
-          measure(each, variant);
-        }
-      }
-    }
+    Rounds.run(
+        plan.rounds(),
+        round -> {
+          for (ComparedCase each : cases) {
+            for (Variant variant : round.inTurn(variantsOf(each))) {
+              measure(each, variant);
+            }
+          }
+        });
     serverWork.forEach(
         (measured, work) ->
             results.add(
@@ -156,7 +150,7 @@ final class Comparison implements AutoCloseable {
   /** Begins and ends with an idle Cassandra, so that each variant pays for its own work only. */
   private void measure(ComparedCase compared, Variant variant) throws Exception {
     Figures figures =
-        meter.measure(
+        meter.untilIdle(
             process(variant),
             compared.load(),
             plan.window(),
@@ -170,17 +164,17 @@ final class Comparison implements AutoCloseable {
           new ServerWork(events, events * untilIdle),
           ServerWork::plus);
     }
-    values.forEach(
-        (figure, value) -> results.add(compared.name(), figure, variant.toString(), value));
-    System.err.printf(Locale.ROOT, "  %-14s %-12s%s%n", compared.name(), variant, figures.line());
+    new Figures(values).report(results, compared.name(), variant.toString());
   }
 
   private Subject process(Variant variant) throws IOException {
     Subject process = processes.get(variant);
     if (process == null) {
-      Path jar = variant.isBaseline() ? baseline : WorkerProcess.self();
+      Path jar = variant.isBaseline() ? baseline : ClassPaths.self();
       String keyspace = variant.toString().replace('-', '_');
-      process = new VariantProcess(variant, jar, cassandra, keyspace, jvmOptions);
+      String classPath = ClassPaths.of(jar, variant.libraries());
+      Variant.Start start = new Variant.Start(variant.inItsBuild(), cassandra, keyspace);
+      process = workers.start(variant.toString(), classPath, Subject.class, start).remote();
       processes.put(variant, process);
     }
     return process;
@@ -188,7 +182,7 @@ final class Comparison implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(Subject::close);
+    workers.close();
     meter.close();
   }
 }

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -160,7 +159,7 @@ final class DeadlineBenchmark {
 
   private double idleRequests() {
     RequestCount.take();
-    waitUntil(System.nanoTime() + window.toNanos());
+    OpenLoop.waitUntil(System.nanoTime() + window.toNanos(), 0);
     return RequestCount.take() / (double) window.toSeconds();
   }
 
@@ -170,7 +169,7 @@ final class DeadlineBenchmark {
     long began = System.nanoTime();
     List<CompletionStage<?>> appends = new ArrayList<>();
     for (long i = 0; i < window.toSeconds() * TRICKLE_RATE; i++) {
-      waitUntil(began + i * 1_000_000_000 / TRICKLE_RATE);
+      OpenLoop.waitUntil(began + i * 1_000_000_000 / TRICKLE_RATE, 0);
       appends.add(append(new Planned(clock.millis() + 1_000, 0, 1)));
     }
     appends.forEach(Blocking::await);
@@ -219,12 +218,6 @@ final class DeadlineBenchmark {
                     bells.handleOnce(
                         Integer.toString(i % TARGETS), UUID.randomUUID().toString(), new Ring(0)));
     return count / seconds(() -> await(commands.run(system)));
-  }
-
-  private static void waitUntil(long nanos) {
-    while (nanos - System.nanoTime() > 0) {
-      LockSupport.parkNanos(nanos - System.nanoTime());
-    }
   }
 
   private static double seconds(Runnable work) {

@@ -8,7 +8,6 @@ import io.holdfast.benchmarks.report.Results;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
@@ -71,7 +70,7 @@ final class DeletionBenchmark {
                 RetentionCriteria.snapshotEvery(10, 2).withDeleteEventsOnSnapshot());
         Subject deleted = EventStoreSubject.start(cassandra, "deleted", 1);
         CqlSession session = cassandra.connect();
-        CassandraMeter meter = new CassandraMeter(cassandra)) {
+        DatabaseMeter meter = new DatabaseMeter(cassandra, null)) {
       List<Month> months =
           List.of(
               new Month(
@@ -103,22 +102,23 @@ final class DeletionBenchmark {
         month.subject.measure(month.read, readTime(plan.warmUp()));
       }
       meter.settle();
-      for (int round = 0; round < rounds(); round++) {
-        System.err.printf("round %s of %s%n", round + 1, rounds());
-        int before = round * PARTS / rounds() * DAYS;
-        String days = "days %s–%s".formatted(before + 1, before + DAYS);
-        for (Month month : months) {
-          Figures figures = measure(session, meter, month);
-          figures.values().forEach((name, value) -> results.add(month.scenario, name, days, value));
-          System.err.printf(Locale.ROOT, "  %-28s%s%n", month.scenario, figures.line());
-        }
-      }
+      Rounds.run(
+          rounds(),
+          round -> {
+            int before = (round.number() - 1) * PARTS / rounds() * DAYS;
+            String days = "days %s–%s".formatted(before + 1, before + DAYS);
+            for (Month month : months) {
+              Figures figures = measure(session, meter, month);
+              figures.report(results, month.scenario, days);
+            }
+          });
     }
     return results;
   }
 
-  private Figures measure(CqlSession session, CassandraMeter meter, Month month) throws Exception {
-    Map<String, Double> written = meter.measure(month.subject, month.write, plan.window()).values();
+  private Figures measure(CqlSession session, DatabaseMeter meter, Month month) throws Exception {
+    Map<String, Double> written =
+        meter.untilIdle(month.subject, month.write, plan.window(), Duration.ZERO).values();
     Map<String, Double> answered =
         month.subject.measure(month.read, readTime(plan.window())).values();
     Map<String, Double> values = new LinkedHashMap<>();

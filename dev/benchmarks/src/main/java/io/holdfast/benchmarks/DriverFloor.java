@@ -53,10 +53,9 @@ final class DriverFloor implements AutoCloseable {
     select = session.prepare("SELECT * FROM floors.items WHERE id = ?");
   }
 
-  Latencies measure(Protocol protocol, LatencyCase load, Duration window) throws Exception {
+  Figures measure(Protocol protocol, LatencyCase load, Duration window) throws Exception {
     int bytes = load.events() * EventWriter.EVENT_BYTES;
-    return Latencies.ofClients(
-        load,
+    return load.runClients(
         window,
         client -> {
           String stream =
@@ -69,7 +68,7 @@ final class DriverFloor implements AutoCloseable {
         });
   }
 
-  Latencies measureFixedRate(Protocol protocol, int perSecond, Duration window) throws Exception {
+  Figures measureFixedRate(Protocol protocol, int perSecond, Duration window) throws Exception {
     return FixedRate.measureAlone(
         perSecond, window, stream -> append(protocol, "client-" + stream, EventWriter.EVENT_BYTES));
   }

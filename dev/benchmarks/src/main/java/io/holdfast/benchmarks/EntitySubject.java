@@ -82,15 +82,8 @@ final class EntitySubject implements Subject {
 
   private void store(Load.StoredStreams stored) throws Exception {
     if (prepared.add(stored)) {
-      int chunks = stored.chunks();
-      Bulk.send(
-          stored.streams() * chunks,
-          request ->
-              append(
-                  aggregates,
-                  stored.id(request / chunks),
-                  Appends.ANY_VERSION,
-                  StreamEvent.written(stored.chunkEvents(request % chunks))));
+      stored.store(
+          (id, events) -> append(aggregates, id, Appends.ANY_VERSION, StreamEvent.written(events)));
     }
   }
 

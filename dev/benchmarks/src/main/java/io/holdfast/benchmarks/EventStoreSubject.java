@@ -80,20 +80,16 @@ final class EventStoreSubject implements Subject, Appends.Streams {
     } else if (load instanceof Load.AppendToLimited limited) {
       store(limited.stored());
       StreamMetadata limit = StreamMetadata.none().withMaxCount(limited.stored().events());
-      Bulk.send(
+      ClosedLoop.send(
           limited.stored().streams(),
           stream -> store.setStreamMetadata(limited.stored().id(stream), limit));
     }
   }
 
   private void store(Load.StoredStreams stored) throws Exception {
-    if (!prepared.add(stored)) {
-      return;
+    if (prepared.add(stored)) {
+      stored.store(this::append);
     }
-    int chunks = stored.chunks();
-    Bulk.send(
-        stored.streams() * chunks,
-        request -> append(stored.id(request / chunks), stored.chunkEvents(request % chunks)));
   }
 
   private long version(String stream) throws Exception {
@@ -110,12 +106,10 @@ final class EventStoreSubject implements Subject, Appends.Streams {
     } else if (load instanceof Load.AppendToTwo pairs) {
       return Appends.measure(pairs, cluster.recorder(window), this::appendToBoth);
     } else if (load instanceof Load.AppendToLimited limited) {
+      Load.StoredStreams stored = limited.stored();
       return Figures.of(
-          inTurn(
-              limited.stored(),
-              limited.inFlight(),
-              window,
-              (stored, stream) -> append(stored.id(stream), 1)),
+          stored.inTurn(
+              limited.inFlight(), cluster.recorder(window), stream -> append(stored.id(stream), 1)),
           1);
     } else if (load instanceof Load.CreateAndDelete streams) {
       return Figures.of(
@@ -125,10 +119,12 @@ final class EventStoreSubject implements Subject, Appends.Streams {
               place -> createAndDelete("deleted-" + deleted.getAndIncrement())),
           1);
     } else if (load instanceof Load.Read read) {
+      Load.StoredStreams stored = read.stored();
       return Figures.of(
           "streams/s",
-          inTurn(read.stored(), read.inFlight(), window, this::readAll),
-          read.stored().events());
+          stored.inTurn(
+              read.inFlight(), cluster.recorder(window), stream -> readAll(stored, stream)),
+          stored.events());
     } else if (load instanceof Load.Activate activate) {
       Load.StoredStreams stored = activate.stored();
       return Requests.measureFirst(
@@ -186,20 +182,6 @@ final class EventStoreSubject implements Subject, Appends.Streams {
         : written.withMetadata(EventMetadata.empty().withUserId(userId));
   }
 
-  /** A request to a stream. */
-  private interface Request {
-    CompletionStage<?> send(Load.StoredStreams stored, int stream);
-  }
-
-  private Measurement inTurn(
-      Load.StoredStreams stored, int inFlight, Duration window, Request request) throws Exception {
-    int[] next = new int[inFlight];
-    return ClosedLoop.measure(
-        inFlight,
-        cluster.recorder(window),
-        place -> request.send(stored, (place + inFlight * next[place]++) % stored.streams()));
-  }
-
   private CompletionStage<?> readAll(Load.StoredStreams stored, int stream) {
     return readFrom(stored.id(stream), 1).thenAccept(count -> stored.requireAll(stream, count));
   }
@@ -228,7 +210,7 @@ final class EventStoreSubject implements Subject, Appends.Streams {
   private Figures occupy(int count) throws Exception {
     String name = "occupy-" + occupations++ + "-";
     long before = UsedHeap.bytes();
-    Bulk.send(count, number -> append(name + number, 1));
+    ClosedLoop.send(count, number -> append(name + number, 1));
     long active = UsedHeap.bytes();
     for (int number = 0; number < count; number++) {
       stop(name + number);

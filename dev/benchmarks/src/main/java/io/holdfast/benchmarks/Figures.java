@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -8,9 +9,11 @@ import java.util.Map;
 /**
  * The results of one measurement, by the names under which they are reported.
  *
+ * @param requests all appends or reads that were made, also outside the measured window; 0 if they
+ *     were not counted
  * @param values in the order of the report
  */
-record Figures(Map<String, Double> values) {
+record Figures(long requests, Map<String, Double> values) {
   static final String RATE = "events/s";
   static final String P50 = "p50 µs";
   static final String P99 = "p99 µs";
@@ -28,11 +31,27 @@ record Figures(Map<String, Double> values) {
   static final String ACTIVE = "bytes, active";
   static final String IDLE = "bytes, idle";
 
-  /** The figures in one line, which shows the progress of a run. */
-  String line() {
-    StringBuilder line = new StringBuilder();
-    values.forEach((name, value) -> line.append("  %s %s".formatted(name, Tables.number(value))));
-    return line.toString();
+  static final String MEAN_MILLIS = "mean ms";
+  static final String P50_MILLIS = "p50 ms";
+  static final String P99_MILLIS = "p99 ms";
+  static final String CLIENT_CPU = "client CPU µs";
+  static final String APPEND_RATE = "appends/s";
+  static final String REQUEST_RATE = "requests/s";
+
+  Figures(Map<String, Double> values) {
+    this(0, values);
+  }
+
+  /**
+   * The figures of requests that wait for the disk, with latencies in milliseconds.
+   *
+   * @param rate the name of the figure for the rate
+   */
+  static Figures inMillis(long requests, Measurement measured, String rate) {
+    return new Figures(requests, Map.of(MEAN_MILLIS, measured.mean() / 1e3))
+        .withPercentiles("", measured)
+        .with(rate, measured.perSecond())
+        .with(CLIENT_CPU, measured.cpu().clientNanos() / 1e3 / measured.count());
   }
 
   /**
@@ -60,19 +79,15 @@ record Figures(Map<String, Double> values) {
 
   /** The figures of requests with pauses between them. Their rate has no meaning. */
   static Figures ofLatencies(Measurement measurement) {
-    Map<String, Double> values = new LinkedHashMap<>();
-    values.put(P50, measurement.percentile(50));
-    values.put(P99, measurement.percentile(99));
-    values.put(P999, measurement.percentile(99.9));
-    return new Figures(values);
+    return new Figures(Map.of(P50, measurement.percentile(50)))
+        .with(P99, measurement.percentile(99))
+        .with(P999, measurement.percentile(99.9));
   }
 
   /** The memory of streams, in bytes per stream. */
   static Figures ofMemory(int streams, long activeBytes, long idleBytes) {
-    Map<String, Double> values = new LinkedHashMap<>();
-    values.put(ACTIVE, (double) activeBytes / streams);
-    values.put(IDLE, (double) idleBytes / streams);
-    return new Figures(values);
+    return new Figures(Map.of(ACTIVE, (double) activeBytes / streams))
+        .with(IDLE, (double) idleBytes / streams);
   }
 
   private static Figures of(Measurement measurement, int events, Map<String, Double> values) {
@@ -84,5 +99,32 @@ record Figures(Map<String, Double> values) {
       values.put(SERVER, measurement.cpu().serverNanos() / 1e3 / count);
     }
     return new Figures(values);
+  }
+
+  /** Adds the median and the 99th percentile in milliseconds. */
+  Figures withPercentiles(String prefix, Measurement measured) {
+    return with(prefix + P50_MILLIS, measured.percentile(50) / 1e3)
+        .with(prefix + P99_MILLIS, measured.percentile(99) / 1e3);
+  }
+
+  Figures with(String figure, double value) {
+    Map<String, Double> more = new LinkedHashMap<>(values);
+    more.put(figure, value);
+    return new Figures(requests, more);
+  }
+
+  /** Adds these figures to the results as one round, and prints them to show the run's progress. */
+  void report(Results results, String scenario, String subject) {
+    values.forEach((figure, value) -> results.add(scenario, figure, subject, value));
+    System.err.printf("  %s, %s: %s%n", scenario, subject, this);
+  }
+
+  @Override
+  public String toString() {
+    return String.join(
+        ", ",
+        values.entrySet().stream()
+            .map(figure -> Tables.number(figure.getValue()) + " " + figure.getKey())
+            .toList());
   }
 }

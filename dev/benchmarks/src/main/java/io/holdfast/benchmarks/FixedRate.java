@@ -3,11 +3,8 @@ package io.holdfast.benchmarks;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
@@ -32,11 +29,10 @@ final class FixedRate {
     this.streams = store.prepareWriting(NAME);
   }
 
-  Latencies measure(int perSecond, Duration window) throws Exception {
-    Bulk.send(STREAMS, stream -> append(stream, () -> {}));
+  Figures measure(int perSecond, Duration window) throws Exception {
+    ClosedLoop.send(STREAMS, stream -> append(stream, () -> {}));
     Progress subscribed = new Progress(1);
     int appends = appends(perSecond, window);
-    Progress acknowledged = new Progress(appends);
     Progress delivered = new Progress(appends);
     SharedKillSwitch end = KillSwitches.shared(NAME);
     try {
@@ -51,19 +47,16 @@ final class FixedRate {
                 delivered.fail(failure);
                 return null;
               });
-      Bulk.send(1, stream -> append(stream, subscribed::advance));
+      ClosedLoop.send(1, stream -> append(stream, subscribed::advance));
       subscribed.await("delivered");
 
-      Measurement.Recorder answers = new Measurement.Recorder();
       Measurement.Recorder deliveries = new Measurement.Recorder();
-      send(
-          appends,
-          perSecond,
-          (stream, due) -> append(stream, () -> record(due, deliveries, delivered)),
-          answers,
-          acknowledged);
-      acknowledged.await("acknowledged");
-      Latencies result = Latencies.of(appends + STREAMS + 1L, answers.close());
+      Measurement answers =
+          OpenLoop.atRandom(
+              appends,
+              perSecond,
+              (number, due) -> append(number % STREAMS, () -> record(due, deliveries, delivered)));
+      Figures result = Figures.inMillis(appends + STREAMS + 1L, answers, Figures.APPEND_RATE);
       delivered.await("delivered");
       return result.withPercentiles("handler ", deliveries.close());
     } finally {
@@ -73,44 +66,16 @@ final class FixedRate {
   }
 
   /** The same load without a store and a consumer. */
-  static Latencies measureAlone(
+  static Figures measureAlone(
       int perSecond, Duration window, IntFunction<CompletionStage<?>> append) throws Exception {
     int appends = appends(perSecond, window);
-    Progress acknowledged = new Progress(appends);
-    Measurement.Recorder answers = new Measurement.Recorder();
-    send(appends, perSecond, (stream, due) -> append.apply(stream), answers, acknowledged);
-    acknowledged.await("acknowledged");
-    return Latencies.of(appends, answers.close());
+    Measurement answers =
+        OpenLoop.atRandom(appends, perSecond, (number, due) -> append.apply(number % STREAMS));
+    return Figures.inMillis(appends, answers, Figures.APPEND_RATE);
   }
 
   private static int appends(int perSecond, Duration window) {
     return (int) Math.max(1, perSecond * window.toMillis() / 1_000);
-  }
-
-  /** Calls {@code append} with each stream in turn, and with the moment when the call was due. */
-  private static void send(
-      int appends,
-      int perSecond,
-      BiFunction<Integer, Long, CompletionStage<?>> append,
-      Measurement.Recorder answers,
-      Progress acknowledged) {
-    Random random = new Random(StreamChooser.SEED);
-    long next = System.nanoTime();
-    for (int i = 0; i < appends; i++) {
-      next += (long) (random.nextExponential() * 1e9 / perSecond);
-      long due = next;
-      while (due - System.nanoTime() > 0) {
-        LockSupport.parkNanos(due - System.nanoTime());
-      }
-      append
-          .apply(i % STREAMS, due)
-          .thenRun(() -> record(due, answers, acknowledged))
-          .exceptionally(
-              failure -> {
-                acknowledged.fail(failure);
-                return null;
-              });
-    }
   }
 
   private static void record(long dueNanos, Measurement.Recorder recorder, Progress progress) {

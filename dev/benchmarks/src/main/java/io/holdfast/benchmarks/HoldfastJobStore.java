@@ -57,7 +57,7 @@ final class HoldfastJobStore implements JobStore {
 
   @Override
   public Appends.Streams prepareWriting(String name) throws Exception {
-    Bulk.send(
+    ClosedLoop.send(
         PRIMED_STREAMS,
         number ->
             store

@@ -54,11 +54,13 @@ final class HttpCommand implements Callable<Integer> {
     appends.measure(clients, plan.warmUp());
     Results results = new Results();
     String scenario = String.format(Locale.ROOT, "%,d clients", clients);
-    for (int round = 0; round < plan.rounds(); round++) {
-      Measurement measured = appends.measure(clients, plan.window());
-      results.add(scenario, Figures.RATE, "http", measured.perSecond());
-      measured.addLatencies(results, scenario, "http");
-    }
+    Rounds.run(
+        plan.rounds(),
+        round -> {
+          Measurement measured = appends.measure(clients, plan.window());
+          results.add(scenario, Figures.RATE, "http", measured.perSecond());
+          measured.addLatencies(results, scenario, "http");
+        });
     options.report(
         "http", results, Tables.blocks(results), Map.of("clients", clients, "streams", streams));
     return 0;

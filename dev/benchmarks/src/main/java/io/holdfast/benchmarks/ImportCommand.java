@@ -64,7 +64,7 @@ final class ImportCommand implements Callable<Integer> {
           "--ids is %s, --events %s and --rounds %s; give at least 100, at least 2, and 1-33"
               .formatted(ids, events, rounds));
     }
-    Path own = WorkerProcess.self().resolve("../../../..").normalize();
+    Path own = ClassPaths.self().resolve("../../../..").normalize();
     Path first = baseline == null ? own : baseline.toAbsolutePath();
     for (Path clone : List.of(first, own)) {
       run(clone, List.of("--version")); // builds the tool

@@ -23,7 +23,7 @@ final class JdbcPeerJobStore extends PeerJobStore {
   /**
    * @param schema is closed with this store
    */
-  JdbcPeerJobStore(Contact cassandra, String url, PostgresSchema schema, JobPlan.Sync sync) {
+  JdbcPeerJobStore(Contact cassandra, String url, PostgresSchema schema, Sync sync) {
     super(
         WriterSystem.start(
             cassandra,
@@ -51,7 +51,7 @@ final class JdbcPeerJobStore extends PeerJobStore {
                 """,
                     ConfigUtil.quoteString(url),
                     schema.name(),
-                    sync == JobPlan.Sync.DURABLE ? "on" : "off",
+                    sync == Sync.DURABLE ? "on" : "off",
                     POLL_MILLIS)));
     this.schema = schema;
   }

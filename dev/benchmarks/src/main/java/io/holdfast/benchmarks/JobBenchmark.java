@@ -3,11 +3,9 @@ package io.holdfast.benchmarks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.benchmarks.JobPlan.Sync;
 import io.holdfast.benchmarks.JobRound.Figure;
 import io.holdfast.benchmarks.Workload.Order;
 import io.holdfast.benchmarks.report.Results;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,15 +23,12 @@ final class JobBenchmark {
   private static final int WARM_UP_ROUNDS = 2;
 
   private final JobPlan plan;
-  private final Map<JobSubject, WorkerProcess> workers;
+  private final Map<JobSubject, JobWorker> workers;
   private final @Nullable String postgresql;
   private final Results results = new Results();
   private int keyspaces;
 
-  /**
-   * @param workers run {@link JobWorker}, one for each subject
-   */
-  JobBenchmark(JobPlan plan, Map<JobSubject, WorkerProcess> workers, @Nullable String postgresql) {
+  JobBenchmark(JobPlan plan, Map<JobSubject, JobWorker> workers, @Nullable String postgresql) {
     this.plan = plan;
     this.workers = workers;
     this.postgresql = postgresql;
@@ -45,14 +40,9 @@ final class JobBenchmark {
           options.start(sync == Sync.DURABLE ? "batch" : "periodic", null, List.of())) {
         Set<Order> orders = plan.measuredOrders(sync);
         Order first = orders.iterator().next();
-        for (int round = 1; plan.warmUpEvents() > 0 && round <= WARM_UP_ROUNDS; round++) {
-          System.err.printf("%s, %s: warm-up %s of %s%n", first, sync, round, WARM_UP_ROUNDS);
-          for (JobSubject subject : workers.keySet()) {
-            round(nodes, subject, sync, first, true);
-          }
-        }
         for (Order order : orders) {
-          measure(nodes, sync, order);
+          boolean warmsUp = order == first && plan.warmUpEvents() > 0;
+          measure(nodes, sync, order, warmsUp ? WARM_UP_ROUNDS : 0);
         }
         if (plan.cases().contains(JobCase.REBUILD_10X)
             && workers.containsKey(JobSubject.HOLDFAST)) {
@@ -63,19 +53,20 @@ final class JobBenchmark {
     return results;
   }
 
-  private void measure(CassandraNodes nodes, Sync sync, Order order) throws Exception {
+  private void measure(CassandraNodes nodes, Sync sync, Order order, int warmUps) throws Exception {
     String title = "%s, %s: ".formatted(order, sync);
-    List<JobSubject> subjects = new ArrayList<>(workers.keySet());
-    for (int round = 1; round <= plan.rounds(); round++) {
-      System.err.printf("%sround %s of %s%n", title, round, plan.rounds());
-      for (JobSubject subject : subjects) {
-        for (Figure figure : round(nodes, subject, sync, order, false)) {
-          results.add(title + figure.table(), figure.column(), subject.toString(), figure.value());
-        }
-      }
-      // A slowdown over time then affects all subjects.
-      Collections.reverse(subjects);
-    }
+    System.err.println(title);
+    Rounds.run(
+        warmUps,
+        plan.rounds(),
+        round -> {
+          Results kept = round.isWarmUp() ? new Results() : results;
+          for (JobSubject subject : round.inTurn(workers.keySet())) {
+            for (Figure figure : round(nodes, subject, sync, order, round.isWarmUp())) {
+              kept.add(title + figure.table(), figure.column(), subject.toString(), figure.value());
+            }
+          }
+        });
     summarize(title);
   }
 
@@ -108,33 +99,26 @@ final class JobBenchmark {
 
   /** Each rebuild has a new node, whose memory has nothing of earlier writes and reads. */
   private void measureTenfold(CassandraNodes nodes, Sync sync, Order order) throws Exception {
-    Map<Integer, CassandraKeyspace> written = new LinkedHashMap<>();
+    JobWorker worker = requireNonNull(workers.get(JobSubject.HOLDFAST));
+    Map<Integer, Site> written = new LinkedHashMap<>();
     for (int events : List.of(10 * plan.events(), plan.events())) {
       System.err.printf(Locale.ROOT, "%s: %,d events%n", JobCase.REBUILD_10X, events);
-      CassandraKeyspace keyspace = nodes.keyspace("job_" + keyspaces++);
-      ask(
-          JobSubject.HOLDFAST,
-          new JobWorker.Round(keyspace, null, sync, order, events, Set.of(JobCase.REBUILD), true));
-      written.put(events, keyspace);
+      Site site = newSite(nodes, JobSubject.HOLDFAST);
+      worker.run(site, sync, order, events, Set.of(JobCase.REBUILD), true);
+      written.put(events, site);
     }
     String scenario = "%s, %s: %s, events/s and heap".formatted(order, sync, JobCase.REBUILD_10X);
-    for (int round = 0; round < plan.rounds(); round++) {
-      for (Map.Entry<Integer, CassandraKeyspace> store : written.entrySet()) {
-        JobWorker.Round rebuild =
-            new JobWorker.Round(
-                store.getValue(),
-                null,
-                sync,
-                order,
-                store.getKey(),
-                Set.of(JobCase.REBUILD_10X),
-                false);
-        String size = String.format(Locale.ROOT, "%,d events", store.getKey());
-        ask(JobSubject.HOLDFAST, rebuild).stream()
-            .filter(figure -> !figure.table().startsWith(JobRound.CPU))
-            .forEach(figure -> results.add(scenario, figure.column(), size, figure.value()));
-      }
-    }
+    Set<JobCase> rebuild = Set.of(JobCase.REBUILD_10X);
+    Rounds.run(
+        plan.rounds(),
+        round -> {
+          for (Map.Entry<Integer, Site> store : written.entrySet()) {
+            String size = String.format(Locale.ROOT, "%,d events", store.getKey());
+            worker.run(store.getValue(), sync, order, store.getKey(), rebuild, false).stream()
+                .filter(figure -> !figure.table().startsWith(JobRound.CPU))
+                .forEach(figure -> results.add(scenario, figure.column(), size, figure.value()));
+          }
+        });
   }
 
   private List<Figure> round(
@@ -145,13 +129,11 @@ final class JobBenchmark {
       return List.of();
     }
     int events = isWarmUp ? plan.warmUpEvents() : plan.measuredEvents(sync, order);
-    CassandraKeyspace keyspace = nodes.keyspace("job_" + keyspaces++);
-    return ask(
-        subject, new JobWorker.Round(keyspace, postgresql, sync, order, events, cases, isWarmUp));
+    return requireNonNull(workers.get(subject))
+        .run(newSite(nodes, subject), sync, order, events, cases, isWarmUp);
   }
 
-  private List<Figure> ask(JobSubject subject, JobWorker.Round round) throws Exception {
-    return List.of(
-        requireNonNull(workers.get(subject)).ask(JobWorker.Round.class, round, Figure[].class));
+  private Site newSite(CassandraNodes nodes, JobSubject subject) {
+    return new Site(subject, nodes.keyspace("job_" + keyspaces++), postgresql);
   }
 }

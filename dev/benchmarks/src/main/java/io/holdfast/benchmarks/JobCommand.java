@@ -5,9 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -15,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -64,7 +59,7 @@ final class JobCommand implements Callable<Integer> {
       split = ",",
       description =
           "Any of ${COMPLETION-CANDIDATES}. Durable writes wait for the disk (default: both).")
-  private Set<JobPlan.Sync> syncs = EnumSet.noneOf(JobPlan.Sync.class);
+  private Set<Sync> syncs = EnumSet.noneOf(Sync.class);
 
   @Option(
       names = "--rounds",
@@ -153,31 +148,21 @@ final class JobCommand implements Callable<Integer> {
       // Refuses an unsuitable file before any process starts.
       EventLog.read(log);
     }
-    Map<JobSubject, WorkerProcess> workers = new EnumMap<>(JobSubject.class);
-    try {
+    JobWorker.Start start = new JobWorker.Start(log == null ? null : log.toString());
+    try (Workers processes = new Workers(jvmOptions)) {
+      Map<JobSubject, JobWorker> workers = new EnumMap<>(JobSubject.class);
       for (JobSubject subject : subjects()) {
-        JobWorker.Start start = new JobWorker.Start(subject, log == null ? null : log.toString());
+        String classPath = subject.classPath(baseline);
         workers.put(
             subject,
-            WorkerProcess.start(
-                subject.toString(),
-                classPath(subject, baseline),
-                JobWorker.class,
-                start,
-                jvmOptions));
+            processes.start(subject.toString(), classPath, JobWorker.class, start).remote());
       }
       return new JobBenchmark(plan, workers, postgresql).run(cassandra);
-    } finally {
-      workers.values().forEach(WorkerProcess::close);
     }
   }
 
   private Set<JobSubject> subjects() {
-    Set<JobSubject> subjects =
-        only.isEmpty() ? EnumSet.allOf(JobSubject.class) : EnumSet.copyOf(only);
-    if (baseline == null && subjects.remove(JobSubject.BASELINE) && !only.isEmpty()) {
-      throw new IllegalArgumentException("the subject baseline needs --baseline FOLDER");
-    }
+    Set<JobSubject> subjects = JobSubject.chosen(only, baseline);
     if (postgresql == null && subjects.remove(JobSubject.PEER_JDBC) && !only.isEmpty()) {
       throw new IllegalArgumentException("the subject peer-jdbc needs --postgresql URL");
     }
@@ -186,25 +171,5 @@ final class JobCommand implements Callable<Integer> {
           "--postgresql must be a URL such as jdbc:postgresql://localhost/test?user=me");
     }
     return subjects;
-  }
-
-  static String classPath(JobSubject subject, @Nullable Path baseline) throws IOException {
-    Path jar = WorkerProcess.self();
-    if (subject != JobSubject.BASELINE) {
-      return WorkerProcess.classPath(jar, subject.isPeer() ? "peer-lib" : "lib");
-    }
-    Path plugin = requireNonNull(baseline).resolve("plugin/target/classes");
-    if (!Files.exists(plugin.resolve("reference.conf"))) {
-      throw new IllegalArgumentException(
-          "%s has no built plugin; run ./benchmark --help in that clone first".formatted(plugin));
-    }
-    try (Stream<Path> libraries = Files.list(jar.resolveSibling("lib"))) {
-      return Stream.concat(
-              Stream.of(jar, plugin),
-              libraries.filter(
-                  file -> !String.valueOf(file.getFileName()).startsWith("holdfast-plugin")))
-          .map(Path::toString)
-          .collect(Collectors.joining(File.pathSeparator));
-    }
   }
 }

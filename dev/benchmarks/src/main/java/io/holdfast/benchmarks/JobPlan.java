@@ -2,7 +2,6 @@
 package io.holdfast.benchmarks;
 
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -23,30 +22,10 @@ record JobPlan(
     int warmUpEvents) {
   static final int MAX_EVENTS = 10_000_000;
 
-  /** When a database acknowledges a write. */
-  enum Sync {
-    /** {@code commitlog_sync: periodic}, and {@code synchronous_commit = off}. */
-    PERIODIC,
-    /** {@code commitlog_sync: batch}, and {@code synchronous_commit = on}. */
-    DURABLE;
-
-    @Override
-    public String toString() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
-
   JobPlan {
-    require("--rounds", rounds, 1, 1_000);
-    require("--events", events, 1, MAX_EVENTS);
-    require("--warm-up-events", warmUpEvents, 0, MAX_EVENTS);
-  }
-
-  static void require(String option, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          "%s is %s; it must be from %s to %s".formatted(option, value, min, max));
-    }
+    RunOptions.require("--rounds", rounds, 1, 1_000);
+    RunOptions.require("--events", events, 1, MAX_EVENTS);
+    RunOptions.require("--warm-up-events", warmUpEvents, 0, MAX_EVENTS);
   }
 
   int measuredEvents(Sync sync, Workload.Order order) {

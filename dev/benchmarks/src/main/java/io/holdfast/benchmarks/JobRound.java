@@ -104,16 +104,16 @@ final class JobRound {
   }
 
   /** Runs only {@link JobCase#FOLLOW}, under a name that is new in the store. */
-  Latencies follow(String name) throws Exception {
+  Figures follow(String name) throws Exception {
     WorkloadWriter writer = new WorkloadWriter(workload, name + "-", store.prepareWriting(name));
     List<Source<Delivered, NotUsed>> sources = store.follow(name, 1);
     CpuTimes before = CpuTimes.now(store.database().processes());
     Pass pass =
         pass(JobCase.FOLLOW, seconds(() -> consume(name + "-", sources, writer::write)), before);
-    return new Latencies(
+    return new Figures(
             workload.events(),
-            Map.of(Latencies.RATE, workload.events() / steady(pass.seconds(), writer)))
-        .with(Latencies.CLIENT_CPU, microsPerEvent(pass.cpu().clientNanos()));
+            Map.of(Figures.APPEND_RATE, workload.events() / steady(pass.seconds(), writer)))
+        .with(Figures.CLIENT_CPU, microsPerEvent(pass.cpu().clientNanos()));
   }
 
   private void read(JobCase job, Source<Delivered, NotUsed> source, boolean isWarmUp)

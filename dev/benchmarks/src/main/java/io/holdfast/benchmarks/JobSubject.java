@@ -1,9 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import java.util.Locale;
+import static java.util.Objects.requireNonNull;
 
-/** The subjects of {@link JobCommand}. Ratios are those of the first one to the others. */
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subjects of {@code job}, {@code latency} and {@code stress}. Ratios are those of the first
+ * one to the others.
+ */
 enum JobSubject {
   /** Holdfast's event store. */
   HOLDFAST,
@@ -13,6 +23,25 @@ enum JobSubject {
   PEER_CASSANDRA,
   /** The same on pekko-persistence-jdbc and PostgreSQL. */
   PEER_JDBC;
+
+  /**
+   * The subjects that {@code --only} names, or else all that can run with this {@code --baseline}.
+   */
+  static Set<JobSubject> chosen(Set<JobSubject> only, @Nullable Path baseline) {
+    Set<JobSubject> subjects =
+        only.isEmpty() ? EnumSet.allOf(JobSubject.class) : EnumSet.copyOf(only);
+    if (baseline == null && subjects.remove(BASELINE) && !only.isEmpty()) {
+      throw new IllegalArgumentException("the subject baseline needs --baseline FOLDER");
+    }
+    return subjects;
+  }
+
+  /** The class path of its worker. Only {@link #BASELINE} needs the other clone. */
+  String classPath(@Nullable Path baseline) throws IOException {
+    return this == BASELINE
+        ? ClassPaths.withPluginOf(requireNonNull(baseline))
+        : ClassPaths.of(ClassPaths.self(), isPeer() ? "peer-lib" : "lib");
+  }
 
   boolean isPeer() {
     return this == PEER_CASSANDRA || this == PEER_JDBC;

@@ -59,7 +59,7 @@ final class KafkaCommand implements Callable<Integer> {
     int appends = Math.multiplyExact(streams, appendsOfAStream);
     int events = Math.multiplyExact(appends, EVENTS_OF_AN_APPEND);
     Results results = new Results();
-    String libraries = WorkerProcess.classPath(WorkerProcess.self(), "peer-lib");
+    String libraries = ClassPaths.of(ClassPaths.self(), "peer-lib");
     try (KafkaBroker broker = new KafkaBroker(libraries, "-Xmx1g", "-XX:+UseParallelGC");
         EmbeddedCassandra cassandra = CassandraNodes.single().start();
         WriterSystem node =
@@ -73,10 +73,11 @@ final class KafkaCommand implements Callable<Integer> {
               .mapAsyncUnordered(IN_FLIGHT, i -> orders.append("" + (i % streams), items(i)))
               .run(node.system()));
       KafkaRuns runs = new KafkaRuns(node.system(), store, broker.address(), events);
-      for (int round = 1 - WARM_UP_ROUNDS; round <= rounds; round++) {
-        System.err.printf("Round %s of %s%n", round, rounds);
-        runs.measure(round % 2 != 0, round < 1 ? new Results() : results);
-      }
+      // The publisher goes first in the even rounds, with which the warm-up begins.
+      Rounds.run(
+          WARM_UP_ROUNDS,
+          rounds,
+          round -> runs.measure(!round.isReversed(), round.isWarmUp() ? new Results() : results));
     }
     System.out.println(Tables.blocks(results));
     results.writeJson(

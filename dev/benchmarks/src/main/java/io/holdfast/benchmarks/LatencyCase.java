@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +95,20 @@ enum LatencyCase {
   LatencyCase warmUp() {
     Handover similar = this == REPLAY || handover == Handover.STOP ? Handover.STOP : Handover.LIVE;
     return valueOf(similar + "_" + use + "_64");
+  }
+
+  /**
+   * Runs the clients of this case. Their first appends, which may load streams, are not measured.
+   */
+  Figures runClients(Duration window, ClosedLoop.Requests append) throws Exception {
+    ClosedLoop.send(clients, append::send);
+    Measurement measured =
+        ClosedLoop.measure(clients, new Measurement.Recorder(window, List.of()), append);
+    return Figures.inMillis(measured.count() + 2L * clients - 1, measured, Figures.APPEND_RATE);
+  }
+
+  boolean hasConsumer() {
+    return this == FIXED_RATE || this == JOB;
   }
 
   boolean createsStreams() {

@@ -8,8 +8,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -119,19 +118,14 @@ final class LatencyCommand implements Callable<Integer> {
 
   private final Results results = new Results();
 
-  /** Measures cases once, with syncs that are this much slower. */
-  private interface Round {
-    void measure(int delayMillis) throws Exception;
-  }
-
   @Override
   public Integer call() throws Exception {
-    Plan plan = run.plan();
-    JobPlan.require("--events", events, 1, JobPlan.MAX_EVENTS);
-    JobPlan.require("--rate", rate, 1, 100_000);
-    delays.forEach(millis -> JobPlan.require("--slower-sync", millis, 0, 100));
-    JobPlan.require("--streams", streams, 1, 10_000);
-    JobPlan.require("--commands", commands, 1, 100_000);
+    run.plan(); // Refuses wrong times before any process starts.
+    RunOptions.require("--events", events, 1, JobPlan.MAX_EVENTS);
+    RunOptions.require("--rate", rate, 1, 100_000);
+    delays.forEach(millis -> RunOptions.require("--slower-sync", millis, 0, 100));
+    RunOptions.require("--streams", streams, 1, 10_000);
+    RunOptions.require("--commands", commands, 1, 100_000);
     List<LatencyCase> chosen = cases();
     List<LatencyCase> warm =
         chosen.stream().filter(load -> !load.isCold() && !load.isBusy()).toList();
@@ -148,8 +142,7 @@ final class LatencyCommand implements Callable<Integer> {
                 delays.stream().anyMatch(millis -> millis > 0) ? "group" : "batch",
                 shim == null ? null : shim.javaHome(),
                 jvmOptions);
-        CassandraMeter meter = new CassandraMeter(nodes.direct())) {
-      DatabaseCosts costs = new DatabaseCosts(nodes.direct(), meter, shim);
+        DatabaseMeter meter = new DatabaseMeter(nodes.direct(), shim)) {
       List<Site> sites =
           subjects.stream()
               .map(
@@ -160,13 +153,13 @@ final class LatencyCommand implements Callable<Integer> {
                           postgres == null ? null : postgres.url()))
               .toList();
       if (!warm.isEmpty()) {
-        measureWarm(warm, sites, plan, costs);
+        measureWarm(warm, sites, meter, nodes.direct());
       }
       if (!cold.isEmpty()) {
-        measureCold(cold, sites, plan, costs);
+        measureCold(cold, sites, meter);
       }
       if (!busy.isEmpty()) {
-        measureBusy(busy, sites, plan, costs);
+        measureBusy(busy, sites, meter);
       }
       run.report(
           "latency",
@@ -202,11 +195,7 @@ final class LatencyCommand implements Callable<Integer> {
   }
 
   private Set<JobSubject> subjects() {
-    Set<JobSubject> subjects =
-        only.isEmpty() ? EnumSet.allOf(JobSubject.class) : EnumSet.copyOf(only);
-    if (baseline == null && subjects.remove(JobSubject.BASELINE) && !only.isEmpty()) {
-      throw new IllegalArgumentException("the subject baseline needs --baseline FOLDER");
-    }
+    Set<JobSubject> subjects = JobSubject.chosen(only, baseline);
     if (only.isEmpty() && !Postgres.isInstalled()) {
       System.err.println("peer-jdbc is left out, because PostgreSQL is not installed.");
       subjects.remove(JobSubject.PEER_JDBC);
@@ -214,135 +203,64 @@ final class LatencyCommand implements Callable<Integer> {
     return subjects;
   }
 
-  private void warmUp(
-      JobSubject subject, WorkerProcess worker, List<LatencyCase> measured, Duration time)
-      throws Exception {
-    System.err.println("Warm-up of " + subject);
-
-    List<LatencyCase> loads =
-        List.of(
-            LatencyCase.NEW_64,
-            LatencyCase.CLIENTS_200,
-            LatencyCase.CLIENTS_64,
-            LatencyCase.CLIENTS_16);
-    for (LatencyCase load : loads) {
-      worker.ask(
-          LatencyWorker.Request.class,
-          new LatencyWorker.Request(load, time.toMillis() / loads.size(), rate),
-          Latencies.class);
-    }
-    // Last, because the reader of peer-jdbc begins after a stored event.
-    for (LatencyCase load : measured) {
-      if (load.clients == 0) {
-        worker.ask(
-            LatencyWorker.Request.class,
-            new LatencyWorker.Request(load, time.toMillis() / loads.size(), rate),
-            Latencies.class);
-      }
-    }
-  }
-
   private void measureWarm(
-      List<LatencyCase> loads, List<Site> sites, Plan plan, DatabaseCosts costs) throws Exception {
-    Map<JobSubject, WorkerProcess> workers = new EnumMap<>(JobSubject.class);
-    try (DriverFloor floor = new DriverFloor(costs.cassandra())) {
+      List<LatencyCase> loads, List<Site> sites, DatabaseMeter meter, Contact contact)
+      throws Exception {
+    Map<String, LatencyBenchmark> subjects = new LinkedHashMap<>();
+    try (Workers workers = new Workers(jvmOptions);
+        DriverFloor driver = new DriverFloor(contact)) {
       for (Site site : sites) {
-        JobSubject subject = site.subject();
-        LatencyWorker.Start start =
-            new LatencyWorker.Start(subject, site.keyspace(), site.postgresql(), logFile(), events);
-        WorkerProcess worker =
-            WorkerProcess.start(
-                subject.toString(),
-                JobCommand.classPath(subject, baseline),
-                LatencyWorker.class,
-                start,
-                jvmOptions);
-        workers.put(subject, worker);
-        warmUp(subject, worker, loads, plan.warmUp());
+        String name = site.subject().toString();
+        String classPath = site.subject().classPath(baseline);
+        WarmWorker.Start start = new WarmWorker.Start(site, logFile(), events, rate);
+        WarmWorker.Calls worker =
+            workers.start(name, classPath, WarmWorker.Calls.class, start).remote();
+        subjects.put(name, warmUp(name, new WarmBenchmark(site.subject(), worker, meter), loads));
       }
-      for (DriverFloor.Protocol protocol : floors) {
-        floor.measure(protocol, LatencyCase.CLIENTS_64, plan.warmUp().dividedBy(4));
+      for (DriverFloor.Protocol floor : floors) {
+        String name = floor.toString();
+        subjects.put(name, warmUp(name, new FloorBenchmark(driver, floor, rate, meter), loads));
       }
-      costs.meter().settle();
-      LatencyBenchmark benchmark = new LatencyBenchmark(workers, floor, costs);
-      inRounds(
-          plan,
-          costs.shim(),
-          millis -> {
-            for (LatencyCase load : loads) {
-              benchmark
-                  .measure(new LatencyWorker.Request(load, plan.window().toMillis(), rate), floors)
-                  .forEach((subject, measured) -> add(millis, load, subject, measured));
-            }
-          });
-    } finally {
-      workers.values().forEach(WorkerProcess::close);
+      measure(subjects, loads.stream().map(List::of).toList(), meter);
     }
   }
 
-  private void measureCold(
-      List<LatencyCase> loads, List<Site> sites, Plan plan, DatabaseCosts costs) throws Exception {
-    ColdBenchmark.Scope scope =
-        new ColdBenchmark.Scope(loads, streams, commands, logFile(), jvmOptions);
-    Map<String, ColdBenchmark> benchmarks = new LinkedHashMap<>();
-    try {
+  private void measureCold(List<LatencyCase> loads, List<Site> sites, DatabaseMeter meter)
+      throws Exception {
+    Map<String, LatencyBenchmark> subjects = new LinkedHashMap<>();
+    ColdWorker.Start start = new ColdWorker.Start(logFile());
+    List<String> options =
+        Stream.concat(ColdBenchmark.QUICK_RESTARTS.stream(), jvmOptions.stream()).toList();
+    try (Workers workers = new Workers(options)) {
       for (Site site : sites) {
+        String name = site.subject().toString();
+        String classPath = site.subject().classPath(baseline);
+        ColdBenchmark.Launcher launcher =
+            more -> workers.start(name, classPath, ColdBenchmark.Calls.class, start, more);
         // The nodes of the warm cases have not stopped in order, so their tables are not used.
-        ColdBenchmark benchmark =
-            new ColdBenchmark(
-                scope, site.another(0), JobCommand.classPath(site.subject(), baseline), costs);
-        benchmarks.put(site.subject().toString(), benchmark);
-        System.err.println("Warm-up of " + site.subject() + " for cold streams");
-        benchmark.warmUp(plan.warmUp());
+        ColdBenchmark cold = new ColdBenchmark(site.another(0), streams, commands, launcher, meter);
+        subjects.put(name, warmUp(name, cold, loads));
       }
-      List<Map.Entry<String, ColdBenchmark>> order = new ArrayList<>(benchmarks.entrySet());
-      inRounds(
-          plan,
-          costs.shim(),
-          millis -> {
-            for (Map.Entry<String, ColdBenchmark> subject : order) {
-              subject
-                  .getValue()
-                  .measure((load, measured) -> add(millis, load, subject.getKey(), measured));
-            }
-            // A change of speed over time then affects all subjects.
-            Collections.reverse(order);
-          });
-    } finally {
-      benchmarks.values().forEach(ColdBenchmark::close);
+      measure(subjects, List.of(loads), meter);
     }
   }
 
-  private void measureBusy(
-      List<LatencyCase> loads, List<Site> sites, Plan plan, DatabaseCosts costs) throws Exception {
-    Map<String, BusyBenchmark> benchmarks = new LinkedHashMap<>();
-    try {
+  private void measureBusy(List<LatencyCase> loads, List<Site> sites, DatabaseMeter meter)
+      throws Exception {
+    Map<String, LatencyBenchmark> subjects = new LinkedHashMap<>();
+    try (Workers workers = new Workers(jvmOptions)) {
       for (Site site : sites) {
+        String name = site.subject().toString();
+        String classPath = site.subject().classPath(baseline);
         List<LatencyCase> possible = BusyBenchmark.casesOf(site.subject(), loads);
         if (!possible.isEmpty()) {
-          String classPath = JobCommand.classPath(site.subject(), baseline);
-          BusyBenchmark benchmark =
-              new BusyBenchmark(site.another("busy"), possible, classPath, jvmOptions, costs);
-          benchmarks.put(site.subject().toString(), benchmark);
-          System.err.println("Warm-up of " + site.subject() + " for a busy stream");
-          benchmark.warmUp(plan.warmUp());
+          BusyWorker.Start start = new BusyWorker.Start(site.another("busy"), possible);
+          BusyBenchmark.Calls worker =
+              workers.start(name, classPath, BusyBenchmark.Calls.class, start).remote();
+          subjects.put(name, warmUp(name, new BusyBenchmark(site.subject(), worker, meter), loads));
         }
       }
-      costs.meter().settle();
-      inRounds(
-          plan,
-          costs.shim(),
-          millis -> {
-            for (Map.Entry<String, BusyBenchmark> subject : benchmarks.entrySet()) {
-              subject
-                  .getValue()
-                  .measure(
-                      plan.window(),
-                      (load, measured) -> add(millis, load, subject.getKey(), measured));
-            }
-          });
-    } finally {
-      benchmarks.values().forEach(BusyBenchmark::close);
+      measure(subjects, List.of(loads), meter);
     }
   }
 
@@ -350,24 +268,38 @@ final class LatencyCommand implements Callable<Integer> {
     return log == null ? null : log.toString();
   }
 
-  private void inRounds(Plan plan, @Nullable SyncShim shim, Round round) throws Exception {
-    for (int number = 1; number <= plan.rounds(); number++) {
-      System.err.printf("Round %s of %s%n", number, plan.rounds());
-      if (shim == null) {
-        round.measure(0);
-      } else {
-        for (int millis : delays) {
-          shim.delay(Duration.ofMillis(millis));
-          round.measure(millis);
-        }
-        shim.delay(Duration.ZERO);
-      }
-    }
+  private LatencyBenchmark warmUp(String name, LatencyBenchmark subject, List<LatencyCase> loads)
+      throws Exception {
+    System.err.println("Warm-up of " + name);
+    subject.warmUp(loads, run.plan().warmUp());
+    return subject;
   }
 
-  private void add(int delayMillis, LatencyCase load, String subject, Latencies measured) {
-    String scenario = LatencyPage.scenario(delayMillis, load.toString());
-    measured.figures().forEach((figure, value) -> results.add(scenario, figure, subject, value));
-    System.err.printf("  %s, %s: %s%n", scenario, subject, measured);
+  /**
+   * Runs the rounds. A subject measures all cases of a group before the next subject has its turn.
+   */
+  private void measure(
+      Map<String, LatencyBenchmark> subjects, List<List<LatencyCase>> groups, DatabaseMeter meter)
+      throws Exception {
+    meter.settle();
+    Rounds.run(
+        run.plan().rounds(),
+        round -> {
+          for (int millis : delays.isEmpty() ? List.of(0) : delays) {
+            meter.delaySyncs(Duration.ofMillis(millis));
+            for (List<LatencyCase> group : groups) {
+              for (Map.Entry<String, LatencyBenchmark> turn : round.inTurn(subjects.entrySet())) {
+                turn.getValue()
+                    .measure(group, run.plan().window(), reporter(millis, turn.getKey()));
+              }
+            }
+          }
+        });
+    meter.delaySyncs(Duration.ZERO);
+  }
+
+  private BiConsumer<LatencyCase, Figures> reporter(int delayMillis, String subject) {
+    return (load, figures) ->
+        figures.report(results, LatencyPage.scenario(delayMillis, load.toString()), subject);
   }
 }

@@ -53,22 +53,23 @@ final class LatencyPage {
                   columns,
                   figures -> percentiles(figures, "handler ")));
           if (name.endsWith(LatencyCase.REPLAY.toString())) {
-            text.append(row(name + ", mean", columns, figures -> median(figures, Latencies.MEAN)));
+            text.append(
+                row(name + ", mean", columns, figures -> median(figures, Figures.MEAN_MILLIS)));
           }
           if (name.endsWith("-64")) {
             text.append(
                 row(
-                    name + ", " + Latencies.REQUEST_RATE,
+                    name + ", " + Figures.REQUEST_RATE,
                     columns,
-                    figures -> median(figures, Latencies.REQUEST_RATE)));
+                    figures -> median(figures, Figures.REQUEST_RATE)));
           }
           if (name.endsWith(LatencyCase.JOB.toString())
               || name.endsWith(LatencyCase.CLIENTS_200.toString())) {
             text.append(
                 row(
-                    name + ", " + Latencies.RATE,
+                    name + ", " + Figures.APPEND_RATE,
                     columns,
-                    figures -> median(figures, Latencies.RATE)));
+                    figures -> median(figures, Figures.APPEND_RATE)));
           }
         });
     Map.Entry<String, Map<String, Map<String, List<Double>>>> first =
@@ -93,7 +94,7 @@ final class LatencyPage {
   }
 
   private static String rateAndPercentiles(Map<String, List<Double>> figures) {
-    String rate = median(figures, Latencies.REQUEST_RATE);
+    String rate = median(figures, Figures.REQUEST_RATE);
     return rate.isEmpty() ? "" : rate + "; " + percentiles(figures, "");
   }
 
@@ -127,8 +128,10 @@ final class LatencyPage {
   }
 
   private static String percentiles(Map<String, List<Double>> figures, String prefix) {
-    String median = median(figures, prefix + Latencies.P50);
-    return median.isEmpty() ? "" : median + " (" + median(figures, prefix + Latencies.P99) + ")";
+    String median = median(figures, prefix + Figures.P50_MILLIS);
+    return median.isEmpty()
+        ? ""
+        : median + " (" + median(figures, prefix + Figures.P99_MILLIS) + ")";
   }
 
   private static String median(Map<String, List<Double>> figures, String figure) {
@@ -140,7 +143,7 @@ final class LatencyPage {
       String name, List<String> subjects, Map<String, Map<String, List<Double>>> measured) {
     Map<String, Double> bars = new LinkedHashMap<>();
     for (String subject : subjects) {
-      List<Double> rounds = measured.getOrDefault(subject, Map.of()).get(Latencies.P50);
+      List<Double> rounds = measured.getOrDefault(subject, Map.of()).get(Figures.P50_MILLIS);
       if (rounds != null) {
         bars.put('"' + subject + '"', Math.rint(Statistics.median(rounds) * 10) / 10);
       }

@@ -4,6 +4,9 @@ package io.holdfast.benchmarks;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** The work of a {@link Subject} while it is measured. */
@@ -199,6 +202,22 @@ sealed interface Load {
     /** The number of events in a write. */
     int chunkEvents(int chunk) {
       return Math.min(CHUNK, events - chunk * CHUNK);
+    }
+
+    /** Stores the streams one after the other. The writer takes an id and a number of events. */
+    void store(BiFunction<String, Integer, CompletionStage<?>> writer) throws Exception {
+      int chunks = chunks();
+      ClosedLoop.send(
+          streams * chunks, write -> writer.apply(id(write / chunks), chunkEvents(write % chunks)));
+    }
+
+    /** Measures a closed loop whose requests go to the numbered streams in turn. */
+    Measurement inTurn(
+        int inFlight, Measurement.Recorder recorder, IntFunction<CompletionStage<?>> request)
+        throws Exception {
+      int[] next = new int[inFlight];
+      return ClosedLoop.measure(
+          inFlight, recorder, place -> request.apply((place + inFlight * next[place]++) % streams));
     }
   }
 

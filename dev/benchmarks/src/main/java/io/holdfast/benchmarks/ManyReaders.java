@@ -202,26 +202,21 @@ final class ManyReaders implements AutoCloseable {
   }
 
   private void append(int events, int inFlight) throws Exception {
-    Semaphore free = new Semaphore(inFlight * nodes.size());
-    List<CompletionStage<?>> appends = new ArrayList<>();
-    for (int i = 0; i < events; i++) {
-      free.acquire();
-      String stream =
-          "Order|"
-              + UUID.nameUUIDFromBytes(
-                      Integer.toString(i % (STREAMS_PER_NODE * nodes.size()))
-                          .getBytes(StandardCharsets.UTF_8))
-                  .toString()
-                  .substring(0, 8);
-      appends.add(
-          stores
+    ClosedLoop.send(
+        events,
+        inFlight * nodes.size(),
+        i -> {
+          String stream =
+              "Order|"
+                  + UUID.nameUUIDFromBytes(
+                          Integer.toString(i % (STREAMS_PER_NODE * nodes.size()))
+                              .getBytes(StandardCharsets.UTF_8))
+                      .toString()
+                      .substring(0, 8);
+          return stores
               .get(i % stores.size())
-              .append(AppendEventInput.of(stream, "Noted", "x".repeat(198)))
-              .whenComplete((stored, failure) -> free.release()));
-    }
-    for (CompletionStage<?> append : appends) {
-      get(append);
-    }
+              .append(AppendEventInput.of(stream, "Noted", "x".repeat(198)));
+        });
   }
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {

@@ -1,39 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import static java.util.Objects.requireNonNull;
-
-import java.time.Duration;
 import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
-/** Sends requests at an even rate, whatever their answers are, and counts outcomes. Thread-safe. */
+/** Sends each request when it is due, however many are in flight. */
 final class OpenLoop {
-  static final long LATE_NANOS = Duration.ofSeconds(1).toNanos();
-
-  /** On a busy machine, one thread would fall behind. */
+  /** On a busy machine, one thread would fall behind an even rate that is high. */
   private static final int SENDERS = 8;
 
-  private final Map<String, LongAdder> counts = new LinkedHashMap<>();
+  /** At a high rate, waking for each request would take CPU time from the subject. */
+  private static final long LEAST_PAUSE_NANOS = 5_000_000;
 
-  OpenLoop(String... outcomes) {
-    for (String outcome : outcomes) {
-      counts.put(outcome, new LongAdder());
-    }
+  /** Sends the request with a number, which was due at a {@link System#nanoTime}. */
+  interface Request {
+    CompletionStage<?> send(int number, long dueNanos);
   }
 
-  /** Returns when all requests have ended. */
-  static void send(int requests, double perSecond, IntFunction<CompletionStage<?>> request)
+  private OpenLoop() {}
+
+  /** Sends at an even rate from several threads. Returns when all have succeeded or failed. */
+  static void evenly(int requests, double perSecond, IntFunction<CompletionStage<?>> request)
       throws Exception {
     Progress ended = new Progress(requests);
     long began = System.nanoTime();
@@ -41,11 +36,7 @@ final class OpenLoop {
     Callable<Void> sender =
         () -> {
           for (int i = next.getAndIncrement(); i < requests; i = next.getAndIncrement()) {
-            long due = began + (long) (i * 1e9 / perSecond);
-            while (due - System.nanoTime() > 0) {
-              // Waking for each request would take CPU time from the subject.
-              LockSupport.parkNanos(Math.max(5_000_000, due - System.nanoTime()));
-            }
+            waitUntil(began + (long) (i * 1e9 / perSecond), LEAST_PAUSE_NANOS);
             request.apply(i).whenComplete((answer, failure) -> ended.advance());
           }
           return null;
@@ -61,24 +52,40 @@ final class OpenLoop {
     ended.await("ended");
   }
 
-  void count(String outcome) {
-    requireNonNull(counts.get(outcome), outcome).increment();
+  /**
+   * Sends at random moments from the calling thread, and fails if a request fails. Latencies count
+   * from the moment when a request was due, so a stall hides nothing.
+   */
+  static Measurement atRandom(int requests, int perSecond, Request request)
+      throws InterruptedException {
+    Progress acknowledged = new Progress(requests);
+    Measurement.Recorder answers = new Measurement.Recorder();
+    Random random = new Random(StreamChooser.SEED);
+    long next = System.nanoTime();
+    for (int i = 0; i < requests; i++) {
+      next += (long) (random.nextExponential() * 1e9 / perSecond);
+      long due = next;
+      waitUntil(due, 0);
+      request
+          .send(i, due)
+          .whenComplete(
+              (answer, failure) -> {
+                if (failure == null) {
+                  answers.record(System.nanoTime() - due);
+                  acknowledged.advance();
+                } else {
+                  acknowledged.fail(failure);
+                }
+              });
+    }
+    acknowledged.await("acknowledged");
+    return answers.close();
   }
 
-  /** Counts a request that has just been sent, if it fails or takes over a second. */
-  CompletionStage<?> countIfLate(String outcome, CompletionStage<?> request) {
-    long sent = System.nanoTime();
-    return request.whenComplete(
-        (answer, failure) -> {
-          if (failure != null || System.nanoTime() - sent > LATE_NANOS) {
-            count(outcome);
-          }
-        });
-  }
-
-  Latencies figures(long requests) {
-    Map<String, Double> figures = new LinkedHashMap<>();
-    counts.forEach((outcome, count) -> figures.put(outcome, count.doubleValue()));
-    return new Latencies(requests, figures);
+  /** Waits for a {@link System#nanoTime}, unless it has passed. */
+  static void waitUntil(long dueNanos, long leastPauseNanos) {
+    while (dueNanos - System.nanoTime() > 0) {
+      LockSupport.parkNanos(Math.max(leastPauseNanos, dueNanos - System.nanoTime()));
+    }
   }
 }

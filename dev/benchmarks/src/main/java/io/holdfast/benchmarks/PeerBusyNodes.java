@@ -17,10 +17,7 @@ final class PeerBusyNodes implements BusyNodes {
   private final Appends.Streams entities;
 
   PeerBusyNodes(Site site) throws Exception {
-    store =
-        (PeerJobStore)
-            JobWorker.open(
-                site.subject(), site.keyspace(), site.postgresql(), JobPlan.Sync.DURABLE);
+    store = (PeerJobStore) site.startOnlyNode(Sync.DURABLE);
     entities = store.prepareWriting(TYPE);
   }
 

@@ -60,7 +60,7 @@ abstract class PeerJobStore implements JobStore {
   }
 
   static Appends.Streams startShards(Appends.Streams streams) throws Exception {
-    Bulk.send(
+    ClosedLoop.send(
         PRIMED_STREAMS,
         number ->
             streams

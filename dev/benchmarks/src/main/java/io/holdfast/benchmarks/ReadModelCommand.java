@@ -84,12 +84,16 @@ final class ReadModelCommand implements Callable<Integer> {
                   IN_FLIGHT, i -> accounts.append(Integer.toString(i % streams), new Paid(1)))
               .run(node.system()));
       ReadModelRebuilds rebuilds = new ReadModelRebuilds(node.system(), pool, accounts, events);
-      for (int round = 0; round <= rounds; round++) {
-        System.err.printf("Round %s of %s%n", round, rounds);
-        for (Case measured : cases) {
-          rebuilds.measure(measured, round % 2 == 1, round == 0 ? new Results() : results);
-        }
-      }
+      // Holdfast goes first in the even rounds, with which the warm-up begins.
+      Rounds.run(
+          1,
+          rounds,
+          round -> {
+            for (Case measured : cases) {
+              rebuilds.measure(
+                  measured, !round.isReversed(), round.isWarmUp() ? new Results() : results);
+            }
+          });
     }
     System.out.println(Tables.blocks(results));
     results.writeJson(

@@ -35,7 +35,7 @@ final class Replay {
   }
 
   /** Sends one command at a time, in the order of the log. */
-  Latencies measure(Site site) throws Exception {
+  Figures measure(Site site) throws Exception {
     WorkloadConsumer consumer = new WorkloadConsumer(workload, prefix);
     for (int number = 0; number < restarts.nodes(); number++) {
       try (ColdNode node = new ColdNode(site, Set.of(Use.COMMAND))) {
@@ -47,11 +47,11 @@ final class Replay {
         int commands = restarts.first(number + 1) - first;
         Progress delivered = new Progress(commands);
         SharedKillSwitch end = node.follow(consumer::accept, delivered);
-        Bulk.send(commands, 1, command -> send(streams, first + command));
+        ClosedLoop.send(commands, 1, command -> send(streams, first + command));
         delivered.await("delivered");
         end.shutdown();
         if (number == restarts.nodes() - 1) {
-          Bulk.send(
+          ClosedLoop.send(
               workload.streams(),
               stream -> streams.verify(prefix + stream, workload.length(stream)));
         }
@@ -85,14 +85,14 @@ final class Replay {
             });
   }
 
-  private Latencies figures() {
+  private Figures figures() {
     Measurement measured = all.close();
-    Latencies result =
-        new Latencies(measured.count(), Map.of(Latencies.MEAN, measured.mean() / 1e3))
+    Figures result =
+        new Figures(measured.count(), Map.of(Figures.MEAN_MILLIS, measured.mean() / 1e3))
             .withPercentiles("", measured);
     for (Map.Entry<Restarts.Kind, Measurement.Recorder> kind : byKind.entrySet()) {
       String name = kind.getKey().name().toLowerCase(Locale.ROOT);
-      result = result.with(name + " " + Latencies.MEAN, kind.getValue().close().mean() / 1e3);
+      result = result.with(name + " " + Figures.MEAN_MILLIS, kind.getValue().close().mean() / 1e3);
     }
     return result.with("cold %", 100 * restarts.coldShare());
   }

@@ -63,6 +63,14 @@ final class RunOptions {
     return Path.of(System.getProperty("holdfast.benchmarks.folder", "target"));
   }
 
+  /** Refuses an option whose value is out of range. */
+  static void require(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          "%s is %s; it must be from %s to %s".formatted(option, value, min, max));
+    }
+  }
+
   Plan plan() {
     return shortRun
         ? new Plan(3, Duration.ofSeconds(2), Duration.ofSeconds(3))

@@ -87,7 +87,7 @@ final class SharedDecisions {
   /** Each event has the tag of its course, and one of its own. */
   private static void store(EventStore store, String stream, Load.StoredStreams size, int courses)
       throws Exception {
-    Bulk.send(
+    ClosedLoop.send(
         size.chunks(),
         chunk -> {
           int from = chunk * size.chunkEvents(0);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import static java.util.Objects.requireNonNull;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,5 +22,25 @@ record Site(JobSubject subject, CassandraKeyspace keyspace, @Nullable String pos
         new CassandraKeyspace(
             keyspace.cassandra(), keyspace.dataFolder(), keyspace.name() + "_" + suffix),
         postgresql);
+  }
+
+  /** Starts the only node of these tables. In PostgreSQL, closing the node drops them. */
+  JobStore startOnlyNode(Sync sync) throws Exception {
+    return subject.isPeer() ? startPeer(sync, false) : new HoldfastJobStore(keyspace);
+  }
+
+  /** Starts one of several nodes that use these tables in turn. It supports each {@link Use}. */
+  JobStore startNextNode() throws Exception {
+    return subject.isPeer() ? startPeer(Sync.DURABLE, true) : HoldfastJobStore.forAllUses(keyspace);
+  }
+
+  private JobStore startPeer(Sync sync, boolean keepsTables) throws Exception {
+    if (subject == JobSubject.PEER_CASSANDRA) {
+      return new CassandraPeerJobStore(keyspace);
+    }
+    String url = requireNonNull(postgresql);
+    PostgresSchema schema =
+        keepsTables ? PostgresSchema.kept(url, keyspace.name()) : new PostgresSchema(url);
+    return new JdbcPeerJobStore(keyspace.cassandra(), url, schema, sync);
   }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import io.holdfast.benchmarks.StressWorker.Step;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -10,7 +9,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,6 +24,24 @@ final class StressCommand implements Callable<Integer> {
   private static final int REPLICAS = 3;
   private static final Duration FREEZE =
       Duration.ofSeconds(StressWorker.REQUESTS / StressWorker.PER_SECOND);
+
+  /** The loads that a {@link StressWorker} runs. */
+  interface Calls {
+    /** Writes the streams for this number of mixed loads. */
+    void prepare(int loads) throws Exception;
+
+    /** Sends the mixed load with this number. */
+    Figures mixed(int load) throws Exception;
+
+    /** Finds the best rate, and then offers three times as much. */
+    Figures overload(Duration window) throws Exception;
+
+    /** Appends to new streams at once. */
+    Figures burst(int streams) throws Exception;
+
+    /** Appends to every fifth id, and reads the others, which are absent. */
+    Figures manyIds(int ids) throws Exception;
+  }
 
   enum Case {
     FROZEN_REPLICA,
@@ -61,7 +77,7 @@ final class StressCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    JobPlan.require("--ids", ids, 1, 100_000_000);
+    RunOptions.require("--ids", ids, 1, 100_000_000);
     if (cases.contains(Case.FROZEN_REPLICA)) {
       try (CassandraNodes nodes = start(REPLICAS)) {
         freezeReplicas(nodes);
@@ -69,14 +85,16 @@ final class StressCommand implements Callable<Integer> {
     }
     if (!cases.equals(Set.of(Case.FROZEN_REPLICA))) {
       try (CassandraNodes nodes = start(1)) {
-        try (WorkerProcess worker = worker(JobSubject.HOLDFAST, nodes, "loads")) {
-          measure(Case.OVERLOAD, worker, Step.OVERLOAD, 20);
-          measure(Case.BURST, worker, Step.BURST, 100_000);
+        try (Workers workers = new Workers(jvmOptions)) {
+          Calls worker = worker(workers, JobSubject.HOLDFAST, nodes, "loads");
+          measure(Case.OVERLOAD, () -> worker.overload(Duration.ofSeconds(20)));
+          measure(Case.BURST, () -> worker.burst(100_000));
         }
         if (cases.contains(Case.MANY_IDS)) {
-          try (WorkerProcess worker =
-              worker(JobSubject.HOLDFAST, nodes, "ids", "-Xms256m", "-Xmx256m")) {
-            measure(Case.MANY_IDS, worker, Step.MANY_IDS, ids);
+          try (Workers workers = new Workers(jvmOptions)) {
+            Calls worker =
+                worker(workers, JobSubject.HOLDFAST, nodes, "ids", "-Xms256m", "-Xmx256m");
+            measure(Case.MANY_IDS, () -> worker.manyIds(ids));
           }
         }
       }
@@ -89,28 +107,28 @@ final class StressCommand implements Callable<Integer> {
         replicas, Duration.ZERO, CassandraOptions.settingsOf("batch"), null, jvmOptions);
   }
 
-  private WorkerProcess worker(
-      JobSubject subject, CassandraNodes nodes, String keyspace, String... options)
+  private static Calls worker(
+      Workers workers, JobSubject subject, CassandraNodes nodes, String keyspace, String... options)
       throws IOException {
-    return WorkerProcess.start(
-        subject.toString(),
-        JobCommand.classPath(subject, null),
-        StressWorker.class,
-        new Site(subject, nodes.keyspace(keyspace), null),
-        Stream.concat(jvmOptions.stream(), Stream.of(options)).toList());
+    StressWorker.Start start =
+        new StressWorker.Start(new Site(subject, nodes.keyspace(keyspace), null));
+    return workers
+        .start(subject.toString(), subject.classPath(null), Calls.class, start, options)
+        .remote();
   }
 
-  private void measure(Case load, WorkerProcess worker, Step step, int number) throws Exception {
+  private void measure(Case load, Callable<Figures> run) throws Exception {
     if (cases.contains(load)) {
-      System.out.printf("%s, holdfast: %s%n", load, ask(worker, step, number));
+      System.out.printf("%s, holdfast: %s%n", load, run.call());
     }
   }
 
   private void freezeReplicas(CassandraNodes nodes) throws Exception {
     for (JobSubject subject : List.of(JobSubject.HOLDFAST, JobSubject.PEER_CASSANDRA)) {
-      try (WorkerProcess worker = worker(subject, nodes, subject.name().toLowerCase(Locale.ROOT))) {
-        ask(worker, Step.PREPARE, REPLICAS + 1);
-        freezeEach(nodes, subject.toString(), load -> () -> ask(worker, Step.MIXED, load));
+      try (Workers workers = new Workers(jvmOptions)) {
+        Calls worker = worker(workers, subject, nodes, subject.name().toLowerCase(Locale.ROOT));
+        worker.prepare(REPLICAS + 1);
+        freezeEach(nodes, subject.toString(), load -> () -> worker.mixed(load));
       }
     }
     try (DriverFloor driver = new DriverFloor(nodes.direct())) {
@@ -120,8 +138,7 @@ final class StressCommand implements Callable<Integer> {
 
   /** The first load warms up, with all replicas running. */
   private static void freezeEach(
-      CassandraNodes nodes, String subject, IntFunction<Callable<Latencies>> loads)
-      throws Exception {
+      CassandraNodes nodes, String subject, IntFunction<Callable<Figures>> loads) throws Exception {
     System.out.printf("no replica frozen, %s: %s%n", subject, loads.apply(0).call());
     for (int replica = 1; replica <= REPLICAS; replica++) {
       System.out.printf(
@@ -130,18 +147,13 @@ final class StressCommand implements Callable<Integer> {
     }
   }
 
-  private static Latencies insert(DriverFloor driver) throws Exception {
-    OpenLoop late = new OpenLoop(StressWorker.LATE);
-    OpenLoop.send(
+  private static Figures insert(DriverFloor driver) throws Exception {
+    Outcomes late = new Outcomes(StressWorker.LATE);
+    OpenLoop.evenly(
         StressWorker.REQUESTS,
         StressWorker.PER_SECOND,
         i ->
             late.countIfLate(StressWorker.LATE, driver.write("row-" + i, EventWriter.EVENT_BYTES)));
     return late.figures(StressWorker.REQUESTS);
-  }
-
-  private static Latencies ask(WorkerProcess worker, Step step, int number) throws Exception {
-    return worker.ask(
-        StressWorker.Request.class, new StressWorker.Request(step, number), Latencies.class);
   }
 }

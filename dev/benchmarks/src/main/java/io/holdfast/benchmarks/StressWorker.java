@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.Stages;
@@ -20,8 +19,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/** The process of one subject of {@link StressCommand}. */
-public final class StressWorker {
+/** The worker of one subject of {@link StressCommand}. */
+final class StressWorker implements StressCommand.Calls {
   static final int REQUESTS = 1_000;
   static final int PER_SECOND = 100;
   static final String LATE = "late of 1,000";
@@ -34,20 +33,12 @@ public final class StressWorker {
   private static final int OVERLOAD = 3;
   private static final int ANSWER_SECONDS = 15;
 
-  enum Step {
-    /** Writes the streams for this number of mixed loads. */
-    PREPARE,
-    /** Sends the mixed load with this number. */
-    MIXED,
-    /** Finds the best rate, and then offers three times as much for this number of seconds. */
-    OVERLOAD,
-    /** Appends to this number of new streams at once. */
-    BURST,
-    /** Uses this number of ids: appends to every fifth, and reads the others, which are absent. */
-    MANY_IDS
+  record Start(Site site) implements Worker<StressCommand.Calls> {
+    @Override
+    public StressCommand.Calls start() throws Exception {
+      return new StressWorker(site);
+    }
   }
-
-  record Request(Step step, int number) {}
 
   private final Site site;
   private final Map<String, CompletableFuture<Void>> deliveries = new ConcurrentHashMap<>();
@@ -58,34 +49,22 @@ public final class StressWorker {
     this.node = new ColdNode(site, Set.of(Use.APPEND));
   }
 
-  /** Serves until the standard input ends. */
-  public static void main(String[] arguments) throws Exception {
-    WorkerMain.serve(
-        Request.class,
-        () -> new StressWorker(new ObjectMapper().readValue(arguments[0], Site.class))::answer);
-  }
-
-  private Latencies answer(Request request) throws Exception {
-    int number = request.number();
-    return switch (request.step()) {
-      case PREPARE -> prepare(number);
-      case MIXED -> mixed(number);
-      case OVERLOAD -> overload(Duration.ofSeconds(number));
-      case BURST -> offer(number, Double.MAX_VALUE, i -> append("burst-" + i));
-      case MANY_IDS -> manyIds(number);
-    };
+  @Override
+  public Figures burst(int streams) throws Exception {
+    return offer(streams, Double.MAX_VALUE, i -> append("burst-" + i));
   }
 
   private CompletionStage<?> append(String stream) {
     return node.streams(Use.APPEND).append(stream, Appends.ANY_VERSION, StreamEvent.written(1));
   }
 
-  private Latencies prepare(int loads) throws Exception {
-    Bulk.send(loads * EACH, i -> append("cold-" + i));
+  @Override
+  public void prepare(int loads) throws Exception {
+    ClosedLoop.send(loads * EACH, i -> append("cold-" + i));
     node.close();
     node = new ColdNode(site, Set.of(Use.APPEND));
-    Bulk.send(loads * EACH, i -> append("warm-" + i));
-    Bulk.send(EACH, i -> append("read-" + i));
+    ClosedLoop.send(loads * EACH, i -> append("warm-" + i));
+    ClosedLoop.send(EACH, i -> append("read-" + i));
     node.follow(
         event -> {
           String stream = event.stream().substring(event.stream().lastIndexOf('|') + 1);
@@ -93,12 +72,12 @@ public final class StressWorker {
               .ifPresent(awaited -> awaited.complete(null));
         },
         new Progress(Integer.MAX_VALUE));
-    return new Latencies(0, Map.of());
   }
 
-  private Latencies mixed(int load) throws Exception {
-    OpenLoop late = new OpenLoop(LATE, "warm", "new", "cold", "read", "failed", "late deliveries");
-    OpenLoop.send(
+  @Override
+  public Figures mixed(int load) throws Exception {
+    Outcomes late = new Outcomes(LATE, "warm", "new", "cold", "read", "failed", "late deliveries");
+    OpenLoop.evenly(
         REQUESTS,
         PER_SECOND,
         i -> {
@@ -125,7 +104,7 @@ public final class StressWorker {
                   .toCompletableFuture(),
               late.countIfLate(
                       "late deliveries",
-                      delivered.orTimeout(OpenLoop.LATE_NANOS, TimeUnit.NANOSECONDS))
+                      delivered.orTimeout(Outcomes.LATE_NANOS, TimeUnit.NANOSECONDS))
                   .toCompletableFuture());
         });
     awaitRecovery();
@@ -150,13 +129,14 @@ public final class StressWorker {
     throw new IllegalStateException(site.subject() + " stores nothing, although all replicas run");
   }
 
-  private Latencies overload(Duration window) throws Exception {
+  @Override
+  public Figures overload(Duration window) throws Exception {
     IntFunction<CompletionStage<?>> append = i -> append("loaded-" + i % LOADED_STREAMS);
     int appends = 4 * LOADED_STREAMS;
     double best = 0;
     for (int inFlight : List.of(500, 200, 1_000, 2_000)) {
       long began = System.nanoTime();
-      Bulk.send(appends, inFlight, append);
+      ClosedLoop.send(appends, inFlight, append);
       best = Math.max(best, appends * 1e9 / (System.nanoTime() - began));
     }
     LongAdder sent = new LongAdder();
@@ -173,14 +153,14 @@ public final class StressWorker {
             })
         .with("best appends/s", best)
         .with("offered/s", sent.doubleValue() / window.toSeconds())
-        .with(Latencies.RATE, served.doubleValue() / window.toSeconds());
+        .with(Figures.APPEND_RATE, served.doubleValue() / window.toSeconds());
   }
 
-  private static Latencies offer(
+  private static Figures offer(
       int appends, double perSecond, IntFunction<CompletionStage<?>> append) throws Exception {
-    OpenLoop outcomes = new OpenLoop("appended", "overloaded", "unavailable", "unknown");
+    Outcomes outcomes = new Outcomes("appended", "overloaded", "unavailable", "unknown");
     long began = System.nanoTime();
-    OpenLoop.send(
+    OpenLoop.evenly(
         appends,
         perSecond,
         i ->
@@ -203,15 +183,16 @@ public final class StressWorker {
     }
   }
 
-  private Latencies manyIds(int ids) throws Exception {
+  @Override
+  public Figures manyIds(int ids) throws Exception {
     Use.Streams streams = node.streams(Use.APPEND);
-    Bulk.send(
+    ClosedLoop.send(
         ids,
         1_000,
         i ->
             i % 5 == 0
                 ? streams.append("id-" + i, 0, StreamEvent.written(1))
                 : streams.read("id-" + i, 0));
-    return new Latencies(ids, Map.of("heap MB", UsedHeap.bytes() / 1e6));
+    return new Figures(ids, Map.of("heap MB", UsedHeap.bytes() / 1e6));
   }
 }

@@ -39,6 +39,14 @@ enum Variant {
   /** Retired: the bare driver. The name is still accepted. */
   BARE;
 
+  /** A variant as a worker. Other builds read its JSON, so the names must stay. */
+  record Start(Variant variant, Contact cassandra, String keyspace) implements Worker<Subject> {
+    @Override
+    public Subject start() throws Exception {
+      return variant.start(cassandra, keyspace);
+    }
+  }
+
   private static final String FENCE_OFF =
       "holdfast.journal.class = io.holdfast.journal.UnfencedJournal\n";
   private static final String FEED_OFF = "holdfast.journal.feed = off\n";
@@ -84,7 +92,7 @@ enum Variant {
   }
 
   /** Starts the variant in this JVM. */
-  Subject start(Contact cassandra, String keyspace) throws Exception {
+  private Subject start(Contact cassandra, String keyspace) throws Exception {
     return switch (this) {
       case HOLDFAST, HOLDFAST_BASELINE -> HoldfastNode.actors(cassandra, keyspace, "");
       case HOLDFAST_NO_FENCE -> HoldfastNode.actors(cassandra, keyspace, FENCE_OFF);

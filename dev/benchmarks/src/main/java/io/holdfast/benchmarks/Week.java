@@ -4,9 +4,6 @@ package io.holdfast.benchmarks;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import io.holdfast.benchmarks.WeekEntry.Kind;
-import io.holdfast.benchmarks.WeekLoad.Burst;
-import io.holdfast.benchmarks.WeekLoad.Request;
-import io.holdfast.benchmarks.WeekLoad.Steady;
 import io.holdfast.test.FreePort;
 import io.holdfast.test.Patience;
 import java.io.IOException;
@@ -32,22 +29,22 @@ final class Week implements AutoCloseable {
   private static final String PEER_EVENTS = WeekControl.PEER_KEYSPACE + ".messages";
   private static final String ALTER_WITH = "ALTER TABLE %s WITH gc_grace_seconds = 900000";
 
-  private record Node(String name, int port, WorkerProcess worker) {
-    void ask(Request request) throws Exception {
-      worker.ask(Request.class, request, Object.class);
+  private record Node(String name, int port, WorkerProcess<WeekNode> worker) {
+    WeekNode calls() {
+      return worker.remote();
     }
   }
 
   /** The application nodes that get calls. The oldest comes first. */
   private final List<Node> applications = new ArrayList<>();
 
-  private final List<WorkerProcess> started = new ArrayList<>();
+  private final Workers workers = new Workers(List.of());
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Path folder;
   private final WeekCassandra cassandra;
 
   /** The process of the bare driver and the peer. */
-  private final Node control;
+  private final WeekCaller control;
 
   private int applicationNumber;
 
@@ -56,8 +53,9 @@ final class Week implements AutoCloseable {
     this.folder = folder;
     cassandra = new WeekCassandra(folder);
     try {
-      control = launch("control", "peer-lib", WeekControl.class, 0, List.of());
-      control.ask(new Steady(false));
+      WeekControl.Start start = new WeekControl.Start(process("control", 0, List.of()));
+      control = launch("control", "peer-lib", WeekCaller.class, start).remote();
+      control.steady(false);
     } catch (Exception e) {
       close();
       throw e;
@@ -86,8 +84,8 @@ final class Week implements AutoCloseable {
       case DEPLOY -> deploy();
       case SAME_STREAMS -> {
         for (Node node : applications.subList(0, 2)) {
-          node.ask(
-              new Burst(List.of(Kind.CONTENDED_APPEND), WeekApplication.CONTENDED_STREAMS, 5_000));
+          node.calls()
+              .burst(List.of(Kind.CONTENDED_APPEND), WeekApplication.CONTENDED_STREAMS, 5_000);
         }
         Thread.sleep(5_000);
       }
@@ -104,7 +102,7 @@ final class Week implements AutoCloseable {
       case FREEZE_APPLICATION -> freezeApplication();
       case KILL_APPLICATION -> {
         Node oldest = applications.remove(0);
-        oldest.ask(new Steady(false));
+        oldest.calls().steady(false);
         oldest.worker().kill();
         Thread.sleep(10_000);
       }
@@ -115,16 +113,13 @@ final class Week implements AutoCloseable {
   /** Starts the steady load of all processes, or ends it and waits for their calls in flight. */
   void load(boolean on) throws Exception {
     for (Node node : applications) {
-      node.ask(new Steady(on));
+      node.calls().steady(on);
     }
-    control.ask(new Steady(on));
+    control.steady(on);
   }
 
   WeekReport.Found inspect(List<String> streams) throws Exception {
-    return applications
-        .get(0)
-        .worker()
-        .ask(Request.class, new WeekLoad.Inspect(streams), WeekReport.Found.class);
+    return applications.get(0).calls().inspect(streams);
   }
 
   private void firstStart() throws Exception {
@@ -134,8 +129,8 @@ final class Week implements AutoCloseable {
       applications.add(node);
       starts.add(
           () -> {
-            node.ask(new WeekLoad.Ready(true));
-            node.ask(new Steady(true));
+            node.calls().getReady(true);
+            node.calls().steady(true);
             return true;
           });
     }
@@ -149,26 +144,25 @@ final class Week implements AutoCloseable {
     int port = FreePort.on("127.0.0.1");
     List<Integer> seeds =
         applications.isEmpty() ? List.of(port) : applications.stream().map(Node::port).toList();
-    return launch("app-" + ++applicationNumber, "lib", WeekApplication.class, port, seeds);
+    String name = "app-" + ++applicationNumber;
+    WeekApplication.Start start = new WeekApplication.Start(process(name, port, seeds));
+    return new Node(name, port, launch(name, "lib", WeekNode.class, start));
   }
 
-  private Node launch(String name, String libraries, Class<?> main, int port, List<Integer> seeds)
-      throws IOException {
-    WorkerProcess worker =
-        WorkerProcess.startSmall(
-            name,
-            WorkerProcess.classPath(WorkerProcess.self(), libraries),
-            main,
-            new WeekLoad.Start(name, cassandra.contact(), folder.toString(), port, seeds),
-            folder.resolve(name + ".log"));
-    started.add(worker);
-    return new Node(name, port, worker);
+  private WeekLoad.Start process(String name, int port, List<Integer> seeds) {
+    return new WeekLoad.Start(name, cassandra.contact(), folder.toString(), port, seeds);
+  }
+
+  private <T> WorkerProcess<T> launch(
+      String name, String libraries, Class<T> type, Worker<T> worker) throws IOException {
+    String classPath = ClassPaths.of(ClassPaths.self(), libraries);
+    return workers.startSmall(name, classPath, type, worker, folder.resolve(name + ".log"));
   }
 
   private Node addApplication() throws Exception {
     Node node = launchApplication();
-    node.ask(new WeekLoad.Ready(false));
-    node.ask(new Steady(true));
+    node.calls().getReady(false);
+    node.calls().steady(true);
     applications.add(node);
     return node;
   }
@@ -179,22 +173,22 @@ final class Week implements AutoCloseable {
       Node successor = addApplication();
       Thread.sleep(2_000);
       Node old = applications.remove(i);
-      old.ask(new Steady(false));
+      old.calls().steady(false);
       old.worker().stop(STOP_TIMEOUT);
-      successor.ask(new WeekLoad.Inherit(old.name()));
+      successor.calls().inherit(old.name());
     }
   }
 
   /** Makes sure that such calls are in flight at the next moment. */
   private void burst(Kind kind, int callers) throws Exception {
     for (Node node : applications) {
-      node.ask(new Burst(List.of(kind), callers, 0));
+      node.calls().burst(List.of(kind), callers, 0);
     }
   }
 
   private void pause() throws Exception {
     burst(Kind.DURABLE_STATE, 20);
-    control.ask(new Burst(List.of(Kind.DRIVER_CONDITIONAL), 10, 0));
+    control.burst(List.of(Kind.DRIVER_CONDITIONAL), 10, 0);
     cassandra.node(1).pause();
     Thread.sleep(2_500);
     cassandra.node(1).resume();
@@ -215,19 +209,19 @@ final class Week implements AutoCloseable {
   /** Holdfast and the bare driver each get their burst while their own table changes. */
   private void alterWithBurst() throws Exception {
     try (CqlSession session = cassandra.contact().connect()) {
-      alterWithBurst(session, EVENTS, applications.get(0), Kind.APPEND, Kind.READ);
+      alterWithBurst(session, EVENTS, applications.get(0).calls(), Kind.APPEND, Kind.READ);
       alterWithBurst(session, DRIVER_EVENTS, control, Kind.DRIVER_WRITE, Kind.DRIVER_READ);
       session.execute(ALTER_WITH.formatted(PEER_EVENTS));
     }
   }
 
   /** Returns when the burst has ended, so that the next one does not compete with it. */
-  private static void alterWithBurst(CqlSession session, String table, Node caller, Kind... kinds)
-      throws Exception {
+  private static void alterWithBurst(
+      CqlSession session, String table, WeekCaller caller, Kind... kinds) throws Exception {
     CompletionStage<AsyncResultSet> altered = session.executeAsync(ALTER_WITH.formatted(table));
-    caller.ask(new Burst(List.of(kinds), BURST, 0));
+    caller.burst(List.of(kinds), BURST, 0);
     Patience.get(altered);
-    caller.ask(new WeekLoad.Finish());
+    caller.awaitCalls();
     Thread.sleep(2_000);
   }
 
@@ -243,18 +237,18 @@ final class Week implements AutoCloseable {
   /** The node returns before the split brain resolver would remove it. */
   private void freezeApplication() throws Exception {
     Node frozen = applications.get(1);
-    frozen.ask(new Steady(false));
+    frozen.calls().steady(false);
     frozen.worker().process().freeze();
     Thread.sleep(10_000);
     frozen.worker().process().resume();
     Thread.sleep(3_000);
-    frozen.ask(new Steady(true));
+    frozen.calls().steady(true);
   }
 
   @Override
   public void close() {
     threads.shutdownNow();
-    started.forEach(WorkerProcess::kill);
+    workers.kill();
     cassandra.close();
   }
 }

@@ -3,9 +3,7 @@ package io.holdfast.benchmarks;
 
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.benchmarks.WeekEntry.Kind;
-import io.holdfast.benchmarks.WeekLoad.Request;
 import io.holdfast.benchmarks.WeekLoad.Sent;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
@@ -20,7 +18,6 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.NotUsed;
@@ -29,7 +26,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** An application node of {@code ./benchmark week}, with the default settings of Holdfast. */
-public final class WeekApplication {
+public final class WeekApplication implements WeekNode {
   static final String KEYSPACE = "holdfast";
   static final int CONTENDED_STREAMS = 12;
 
@@ -103,13 +100,11 @@ public final class WeekApplication {
     load.add(Kind.DURABLE_STATE, 2, actors::writeState);
   }
 
-  /** Serves until it is stopped. */
-  public static void main(String[] arguments) throws Exception {
-    WorkerMain.serve(
-        Request.class,
-        () ->
-            new WeekApplication(new ObjectMapper().readValue(arguments[0], WeekLoad.Start.class))
-                ::answer);
+  record Start(WeekLoad.Start process) implements Worker<WeekNode> {
+    @Override
+    public WeekNode start() throws IOException {
+      return new WeekApplication(process);
+    }
   }
 
   private static String settings(WeekLoad.Start start) {
@@ -158,22 +153,34 @@ public final class WeekApplication {
         store.appendAll(AppendToStreams.of(batch(debit), batch(credit))), debit, credit);
   }
 
-  private Object answer(Request request) throws Exception {
-    if (request instanceof WeekLoad.Inspect inspect) {
-      return inspect(inspect.streams());
-    } else if (request instanceof WeekLoad.Ready ready) {
-      if (ready.isFirstStart()) {
-        load.handle(new WeekLoad.Burst(List.of(Kind.PERSIST), WeekActors.RESIDENT, 0));
-      }
-      awaitReady();
-      // A cold JVM without cores of its own would fall behind the steady load.
-      load.oneByOne(ready.isFirstStart() ? 5 : 1);
-    } else if (request instanceof WeekLoad.Inherit inherit) {
-      actors.inherit(inherit.from());
-    } else {
-      load.handle(request);
+  @Override
+  public void getReady(boolean isFirstStart) {
+    if (isFirstStart) {
+      load.burst(List.of(Kind.PERSIST), WeekActors.RESIDENT, 0);
     }
-    return Map.of();
+    awaitReady();
+    // A cold JVM without cores of its own would fall behind the steady load.
+    load.oneByOne(isFirstStart ? 5 : 1);
+  }
+
+  @Override
+  public void inherit(String from) {
+    actors.inherit(from);
+  }
+
+  @Override
+  public void steady(boolean on) throws Exception {
+    load.steady(on);
+  }
+
+  @Override
+  public void burst(List<Kind> kinds, int callers, long millis) {
+    load.burst(kinds, callers, millis);
+  }
+
+  @Override
+  public void awaitCalls() throws Exception {
+    load.awaitCalls();
   }
 
   /** Asks again after a failure, so that the run goes on. Each failure counts. */
@@ -186,8 +193,8 @@ public final class WeekApplication {
     throw new IllegalStateException("ready() has failed %s times".formatted(MAX_READY_CALLS));
   }
 
-  /** Waits for the subscription, and then reads the streams, and the feed of the actors. */
-  private WeekReport.Found inspect(List<String> streams) {
+  @Override
+  public WeekReport.Found inspect(List<String> streams) {
     Blocking.await(subscription.awaitCaughtUp(Duration.ofMinutes(1)));
     return new WeekReport.Found(
         all(Source.from(streams).flatMapMerge(16, this::eventsOf)),

@@ -5,19 +5,16 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.benchmarks.WeekEntry.Kind;
-import io.holdfast.benchmarks.WeekLoad.Request;
 import io.holdfast.benchmarks.WeekLoad.Sent;
 import java.net.InetSocketAddress;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The process of {@code ./benchmark week} that runs the bare driver and the peer, both with their
  * default settings. Nothing of Holdfast is on its class path.
  */
-public final class WeekControl {
+final class WeekControl {
   static final String DRIVER_KEYSPACE = "bare";
   static final String PEER_KEYSPACE = "peer";
 
@@ -25,20 +22,14 @@ public final class WeekControl {
 
   private WeekControl() {}
 
-  /** Serves until the standard input ends. */
-  public static void main(String[] arguments) throws Exception {
-    WorkerMain.serve(
-        Request.class,
-        () -> {
-          WeekLoad.Start start = new ObjectMapper().readValue(arguments[0], WeekLoad.Start.class);
-          WeekLoad load = new WeekLoad(start);
-          addDriver(load, start.cassandra());
-          addPeer(load, start);
-          return request -> {
-            load.handle(request);
-            return Map.of();
-          };
-        });
+  record Start(WeekLoad.Start process) implements Worker<WeekCaller> {
+    @Override
+    public WeekCaller start() throws Exception {
+      WeekLoad load = new WeekLoad(process);
+      addDriver(load, process.cassandra());
+      addPeer(load, process);
+      return load;
+    }
   }
 
   private static void addDriver(WeekLoad load, Contact cassandra) {

@@ -3,7 +3,6 @@ package io.holdfast.benchmarks;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.benchmarks.WeekEntry.Kind;
 import java.io.IOException;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The load of one process of {@code ./benchmark week}. It retries no call, and writes each into a
  * file at once, so that a killed process leaves its record.
  */
-final class WeekLoad {
+final class WeekLoad implements WeekCaller {
   /** The steady load repeats its kinds of calls after this time. */
   private static final long CYCLE_MILLIS = 2_000;
 
@@ -47,28 +46,6 @@ final class WeekLoad {
    * @param seeds the ports of the nodes through which it joins
    */
   record Start(String name, Contact cassandra, String folder, int port, List<Integer> seeds) {}
-
-  /** A request to a process. */
-  @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
-  sealed interface Request {}
-
-  /** Answered when an application node is ready, and has made its first calls. */
-  record Ready(boolean isFirstStart) implements Request {}
-
-  /** Starts the steady load, or ends it and waits for all calls in flight. */
-  record Steady(boolean on) implements Request {}
-
-  /** Starts callers, which take the kinds in turn. Each calls once, and then again for a time. */
-  record Burst(List<Kind> kinds, int callers, long millis) implements Request {}
-
-  /** Answered when the calls that are now in flight have ended. */
-  record Finish() implements Request {}
-
-  /** Lets the next starts of actors recover those of a process that has stopped. */
-  record Inherit(String from) implements Request {}
-
-  /** Asks for a {@link WeekReport.Found}. */
-  record Inspect(List<String> streams) implements Request {}
 
   /** A call that was sent, and the events that it stores. */
   record Sent(CompletionStage<?> answer, List<String> events) {
@@ -111,17 +88,18 @@ final class WeekLoad {
     return "%s/%s-%s".formatted(stream, node, events.incrementAndGet());
   }
 
-  /** Handles a {@link Steady}, a {@link Burst} or a {@link Finish}. */
-  void handle(Request request) throws Exception {
-    if (request instanceof Burst burst) {
-      long now = System.currentTimeMillis();
-      for (int i = 0; i < burst.callers(); i++) {
-        Kind kind = burst.kinds().get(i % burst.kinds().size());
-        sender.execute(() -> sendUntil(kind, now, now + burst.millis()));
-      }
-    } else if (request instanceof Finish) {
-      awaitCalls();
-    } else if (((Steady) request).on()) {
+  @Override
+  public void burst(List<Kind> kinds, int callers, long millis) {
+    long now = System.currentTimeMillis();
+    for (int i = 0; i < callers; i++) {
+      Kind kind = kinds.get(i % kinds.size());
+      sender.execute(() -> sendUntil(kind, now, now + millis));
+    }
+  }
+
+  @Override
+  public void steady(boolean on) throws Exception {
+    if (on) {
       long period = CYCLE_MILLIS / cycle.size();
       long began = System.currentTimeMillis();
       AtomicLong ticks = new AtomicLong();
@@ -139,7 +117,8 @@ final class WeekLoad {
     }
   }
 
-  private void awaitCalls() throws Exception {
+  @Override
+  public void awaitCalls() throws Exception {
     sender.submit(() -> {}).get();
     CompletableFuture.allOf(inFlight.toArray(CompletableFuture<?>[]::new)).get();
   }

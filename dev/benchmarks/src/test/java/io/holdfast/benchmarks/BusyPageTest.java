@@ -20,11 +20,11 @@ class BusyPageTest {
 
   @Test
   void writesTheGoalsAndKeepsTheOtherFigures() throws IOException {
-    add("busy-appends", "holdfast", Latencies.REQUEST_RATE, 1_000, 2_000, 1_000);
-    add("busy-64", "holdfast", Latencies.REQUEST_RATE, 900, 1_800, 900);
-    add("busy-64", "peer-cassandra", Latencies.REQUEST_RATE, 100, 100, 100);
-    add("busy-64", "peer-jdbc", Latencies.REQUEST_RATE, 150, 150, 150);
-    add("busy-nodes", "holdfast", Latencies.REQUEST_RATE, 300, 600, 300);
+    add("busy-appends", "holdfast", Figures.REQUEST_RATE, 1_000, 2_000, 1_000);
+    add("busy-64", "holdfast", Figures.REQUEST_RATE, 900, 1_800, 900);
+    add("busy-64", "peer-cassandra", Figures.REQUEST_RATE, 100, 100, 100);
+    add("busy-64", "peer-jdbc", Figures.REQUEST_RATE, 150, 150, 150);
+    add("busy-nodes", "holdfast", Figures.REQUEST_RATE, 300, 600, 300);
     add("busy-nodes", "holdfast", BusyStream.LEAST_SHARE, 30, 5, 30);
     add("busy-nodes", "holdfast", "conflict", 0, 7, 0);
 
@@ -41,9 +41,9 @@ class BusyPageTest {
 
   @Test
   void usesTheMainPartOfAPageThatHasNoOther() throws IOException {
-    add("busy-64", "holdfast", Latencies.REQUEST_RATE, 900);
-    add("busy-64", "holdfast", Latencies.P50, 20);
-    add("busy-64", "holdfast", Latencies.P99, 40);
+    add("busy-64", "holdfast", Figures.REQUEST_RATE, 900);
+    add("busy-64", "holdfast", Figures.P50_MILLIS, 20);
+    add("busy-64", "holdfast", Figures.P99_MILLIS, 40);
 
     assertThat(written(FIGURES))
         .contains("| sync + 4 ms: busy-64 | 900; 20.0 (40.0) |")

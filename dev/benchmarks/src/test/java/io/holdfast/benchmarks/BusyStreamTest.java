@@ -48,10 +48,10 @@ class BusyStreamTest {
     Nodes nodes = new Nodes(Cause.UNKNOWN);
     BusyStream stream = new BusyStream(nodes, LatencyCase.BUSY_1, "item");
 
-    Latencies measured = stream.measure(Duration.ZERO);
+    Figures measured = stream.measure(Duration.ZERO);
 
-    assertThat(measured.appends()).isEqualTo(2);
-    assertThat(measured.figures()).containsEntry("unknown", 1.0).containsEntry("conflict", 0.0);
+    assertThat(measured.requests()).isEqualTo(2);
+    assertThat(measured.values()).containsEntry("unknown", 1.0).containsEntry("conflict", 0.0);
     stream.verify();
     nodes.events.remove(1);
     stream.verify();

@@ -87,17 +87,17 @@ class ReleasedCommandsTest {
   private static String packaged(Path folder) throws IOException {
     Path jar = folder.resolve("benchmarks.jar");
     writeJar(jar, "Agent-Class", CassandraFlush.class.getName());
-    String[] addClasses = {"uf", jar.toString(), "-C", WorkerProcess.self().toString(), "."};
+    String[] addClasses = {"uf", jar.toString(), "-C", ClassPaths.self().toString(), "."};
     assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, addClasses))
         .isZero();
     writeJar(
         Files.createDirectory(folder.resolve("lib")).resolve("all.jar"),
         "Class-Path",
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> !Path.of(entry).equals(WorkerProcess.self()))
+            .filter(entry -> !Path.of(entry).equals(ClassPaths.self()))
             .map(entry -> Path.of(entry).toUri().toString())
             .collect(Collectors.joining(" ")));
-    return WorkerProcess.classPath(jar, "lib");
+    return ClassPaths.of(jar, "lib");
   }
 
   private static void writeJar(Path jar, String attribute, String value) throws IOException {

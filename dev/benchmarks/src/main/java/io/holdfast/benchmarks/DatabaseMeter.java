@@ -8,28 +8,62 @@ import com.datastax.oss.driver.api.core.metadata.Node;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Measures what a load costs Cassandra, including the work that follows it. Not thread-safe. */
-final class CassandraMeter implements AutoCloseable {
-  private static final long POLL_MILLIS = 250;
+/** Measures what a load costs the databases. Not thread-safe. */
+final class DatabaseMeter implements AutoCloseable {
+
   private static final int MAX_SECONDS = 300;
   private static final Duration ANSWER = Duration.ofMinutes(1);
-
-  /** The share of one core below which Cassandra counts as idle. */
-  private static final double IDLE_CORES = 0.2;
 
   /** The requests in a second below which clients count as idle. */
   private static final int IDLE_REQUESTS = 100;
 
   private final Contact cassandra;
   private final CqlSession session;
+  private final @Nullable SyncShim shim;
 
-  CassandraMeter(Contact cassandra) {
+  /** Creates a meter, which counts syncs only if the databases run with a shim. */
+  DatabaseMeter(Contact cassandra, @Nullable SyncShim shim) {
     this.cassandra = cassandra;
     this.session = cassandra.connect();
+    this.shim = shim;
+  }
+
+  /** Prolongs each further sync of the databases. Has no effect without a shim. */
+  void delaySyncs(Duration delay) {
+    if (shim != null) {
+      shim.delay(delay);
+    }
+  }
+
+  /** Runs a load, and adds the costs in the subject's database. */
+  Figures withCosts(JobSubject subject, Callable<Figures> load) throws Exception {
+    return subject == JobSubject.PEER_JDBC ? withSyncs(load, 1) : withCassandraCosts(load);
+  }
+
+  /** Adds the costs of one append on one replica. */
+  Figures withCassandraCosts(Callable<Figures> load) throws Exception {
+    long mutations = mutations();
+    CpuTimes before = CpuTimes.now(cassandra.processes());
+    Figures result = withSyncs(load, cassandra.replicas());
+    long nanos = CpuTimes.now(cassandra.processes()).minus(before).serverNanos();
+    double stored = (double) result.requests() * cassandra.replicas();
+    return result
+        .with("mutations", (mutations() - mutations) / stored)
+        .with("Cassandra CPU µs", nanos / 1e3 / stored);
+  }
+
+  private Figures withSyncs(Callable<Figures> load, int replicas) throws Exception {
+    if (shim == null) {
+      return load.call();
+    }
+    long before = shim.syncs();
+    Figures result = load.call();
+    return result.with("syncs", (double) (shim.syncs() - before) / result.requests() / replicas);
   }
 
   /**
@@ -39,18 +73,11 @@ final class CassandraMeter implements AutoCloseable {
    *
    * <p>These three figures are a little too high. They include the requests that are in flight when
    * the window closes, and those of idle clients.
-   */
-  Figures measure(Subject subject, Load load, Duration window) throws Exception {
-    return measure(subject, load, window, Duration.ZERO);
-  }
-
-  /**
-   * The same for a subject that may go on writing after the load has ended.
    *
-   * @param pause the longest pause between late writes. Cassandra's other work during the wait is
-   *     in the figures, so subjects that are compared must get the same value
+   * @param pause the longest pause between the writes that follow the load. Cassandra's other work
+   *     during the wait is in the figures, so subjects that are compared must get the same value
    */
-  Figures measure(Subject subject, Load load, Duration window, Duration pause) throws Exception {
+  Figures untilIdle(Subject subject, Load load, Duration window, Duration pause) throws Exception {
     long requestsBefore = requests();
     long messagesBefore = messages();
     CpuTimes before = CpuTimes.now(cassandra.processes());
@@ -101,7 +128,7 @@ final class CassandraMeter implements AutoCloseable {
   }
 
   /** The writes to a partition that all replicas have applied. */
-  long mutations() {
+  private long mutations() {
     return sumOfAllNodes("SELECT count FROM system_views.local_write_latency");
   }
 
@@ -125,26 +152,7 @@ final class CassandraMeter implements AutoCloseable {
    * next measurement.
    */
   void settle() throws IOException, InterruptedException {
-    settle(cassandra.processes());
-  }
-
-  /** The same for the processes of any Cassandra. Returns the time for which they were busy. */
-  static Duration settle(List<Long> processes) throws IOException, InterruptedException {
-    long start = System.nanoTime();
-    for (long process : processes) {
-      CassandraFlush.of(process);
-    }
-    for (int poll = 0; poll < MAX_SECONDS * 1_000 / POLL_MILLIS; poll++) {
-      Duration busy = Duration.ofNanos(System.nanoTime() - start);
-      CpuTimes before = CpuTimes.now(processes);
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      CpuTimes used = CpuTimes.now(processes).minus(before);
-      if (used.serverNanos() < IDLE_CORES * TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
-        return busy;
-      }
-    }
-    System.err.println("Cassandra is still busy after five minutes; the next figures include it.");
-    return Duration.ofNanos(System.nanoTime() - start);
+    cassandra.settle();
   }
 
   @Override
