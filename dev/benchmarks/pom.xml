@@ -136,7 +136,7 @@
           <archive>
             <manifestEntries>
               <!-- Cassandra's process loads this jar to flush its memtables. -->
-              <Agent-Class>io.holdfast.benchmarks.CassandraFlush</Agent-Class>
+              <Agent-Class>io.holdfast.benchmarks.database.CassandraFlush</Agent-Class>
             </manifestEntries>
           </archive>
         </configuration>

@@ -3,13 +3,16 @@ package io.holdfast.benchmarks;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.holdfast.benchmarks.database.CassandraNodes;
+import io.holdfast.benchmarks.database.CassandraOptions;
+import io.holdfast.benchmarks.database.Contact;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Runs Cassandra for nodes that {@link HttpCommand} measures. */
+/** Runs Cassandra for nodes that {@code HttpCommand} measures. */
 @Command(
     name = "cassandra",
     description =

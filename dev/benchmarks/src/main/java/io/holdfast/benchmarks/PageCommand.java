@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import io.holdfast.benchmarks.compare.ComparedCase;
+import io.holdfast.benchmarks.job.JobRound;
+import io.holdfast.benchmarks.latency.LatencyPage;
 import io.holdfast.benchmarks.report.GeneratedPart;
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;

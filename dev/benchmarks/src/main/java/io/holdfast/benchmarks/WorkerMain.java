@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.benchmarks;
 
+import io.holdfast.benchmarks.harness.Worker;
+import io.holdfast.benchmarks.harness.WorkerCalls;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -9,7 +11,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * The main class of each {@link WorkerProcess}. It reads calls from its standard input. It ends
+ * The main class of each {@code WorkerProcess}. It reads calls from its standard input. It ends
  * when the input ends, so that it does not outlive the benchmark.
  *
  * <p>{@code compare --baseline} starts this class in other builds, so its name must stay.

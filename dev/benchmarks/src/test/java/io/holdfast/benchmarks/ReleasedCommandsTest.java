@@ -3,6 +3,9 @@ package io.holdfast.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.benchmarks.compare.CompareCommand;
+import io.holdfast.benchmarks.database.CassandraFlush;
+import io.holdfast.benchmarks.harness.ClassPaths;
 import io.holdfast.test.CommandLines;
 import io.holdfast.test.Patience;
 import io.holdfast.test.Released;

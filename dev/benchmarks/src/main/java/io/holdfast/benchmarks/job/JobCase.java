@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks.job;
+
+import java.util.Locale;
+
+/** The cases of {@link JobCommand}, in the order of a round. */
+enum JobCase {
+  /** Appends without a consumer. Each round begins with it. */
+  WRITE,
+  /** One consumer reads the events of {@link #WRITE} from the beginning. */
+  REBUILD,
+  /** The same with {@code FeedOffset.streamsFirst()}. */
+  STREAMS_FIRST,
+  /** Appends while one consumer receives all events. */
+  FOLLOW,
+  /** Appends while 100 subscribers receive a hundredth each. */
+  FOLLOW_100,
+  /** Compares the rate and the heap of a rebuild with those of ten times as many events. */
+  REBUILD_10X;
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks.latency;
+
+import io.holdfast.benchmarks.database.CassandraNodes;
+import io.holdfast.benchmarks.database.CassandraOptions;
+import io.holdfast.benchmarks.database.Contact;
+import io.holdfast.benchmarks.database.SyncShim;
+import io.holdfast.benchmarks.harness.Figures;
+import io.holdfast.benchmarks.harness.Rounds;
+import io.holdfast.benchmarks.harness.RunOptions;
+import io.holdfast.benchmarks.harness.Workers;
+import io.holdfast.benchmarks.job.JobPlan;
+import io.holdfast.benchmarks.load.EventLog;
+import io.holdfast.benchmarks.report.Results;
+import io.holdfast.benchmarks.report.Tables;
+import io.holdfast.benchmarks.subject.DatabaseMeter;
+import io.holdfast.benchmarks.subject.JobSubject;
+import io.holdfast.benchmarks.subject.Site;
+import io.holdfast.test.Postgres;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Measures the latency of appends that wait for the disk. */
+@Command(
+    name = "latency",
+    description =
+        "The latency of durable appends, of cold streams, of a replayed log and of a busy stream, and the time until a handler has them, beside both peers and the bare driver. It starts a server of the installed PostgreSQL.",
+    mixinStandardHelpOptions = true)
+public final class LatencyCommand implements Callable<Integer> {
+  @Mixin private final CassandraOptions cassandra = new CassandraOptions();
+  @Mixin private final RunOptions run = new RunOptions();
+
+  @Option(
+      names = "--cases",
+      paramLabel = "CASE",
+      split = ",",
+      description = "Any of ${COMPLETION-CANDIDATES} (default: all; replay only with --log).")
+  private Set<LatencyCase> cases = EnumSet.noneOf(LatencyCase.class);
+
+  @Option(
+      names = "--busy",
+      description = "Short for the cases busy-1, busy-64, busy-nodes and busy-appends.")
+  private boolean busyStream;
+
+  @Option(
+      names = "--only",
+      paramLabel = "SUBJECT",
+      split = ",",
+      description = "Any of ${COMPLETION-CANDIDATES} (default: all that can run).")
+  private Set<JobSubject> only = EnumSet.noneOf(JobSubject.class);
+
+  @Option(
+      names = "--floors",
+      paramLabel = "FLOOR",
+      split = ",",
+      description = "Any of ${COMPLETION-CANDIDATES} (default: all).")
+  private Set<DriverFloor.Protocol> floors = EnumSet.allOf(DriverFloor.Protocol.class);
+
+  @Option(
+      names = "--slower-sync",
+      paramLabel = "MILLIS",
+      split = ",",
+      description =
+          "Prolongs each sync of the databases by 0 to 100 ms, and counts the syncs. Several values are measured in turn. Needs Linux and cc.")
+  private List<Integer> delays = List.of();
+
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      defaultValue = "100",
+      description = "Appends a second in the case fixed-rate (default: ${DEFAULT-VALUE}).")
+  private int rate;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "FOLDER",
+      description =
+          "Another clone of this project, whose plugin is built: the subject baseline runs with it.")
+  private @Nullable Path baseline;
+
+  @Option(
+      names = "--events",
+      paramLabel = "N",
+      defaultValue = "50000",
+      description = "Events of the case job (default: ${DEFAULT-VALUE}).")
+  private int events;
+
+  @Option(
+      names = "--log",
+      paramLabel = "FILE",
+      description = "The event log of the cases job and replay, as the benchmark job takes it.")
+  private @Nullable Path log;
+
+  @Option(
+      names = "--streams",
+      paramLabel = "N",
+      defaultValue = "200",
+      description =
+          "Streams of a cold case with one client; 64 clients use five times as many (default: ${DEFAULT-VALUE}).")
+  private int streams;
+
+  @Option(
+      names = "--commands",
+      paramLabel = "N",
+      defaultValue = "1000",
+      description =
+          "Commands of the case replay, from the beginning of the log (default: ${DEFAULT-VALUE}).")
+  private int commands;
+
+  @Option(
+      names = "--jvm-option",
+      paramLabel = "OPTION",
+      description = "One more option for the JVMs of the subjects and of Cassandra.")
+  private List<String> jvmOptions = List.of();
+
+  private final Results results = new Results();
+
+  @Override
+  public Integer call() throws Exception {
+    run.plan(); // Refuses wrong times before any process starts.
+    RunOptions.require("--events", events, 1, JobPlan.MAX_EVENTS);
+    RunOptions.require("--rate", rate, 1, 100_000);
+    delays.forEach(millis -> RunOptions.require("--slower-sync", millis, 0, 100));
+    RunOptions.require("--streams", streams, 1, 10_000);
+    RunOptions.require("--commands", commands, 1, 100_000);
+    List<LatencyCase> chosen = cases();
+    List<LatencyCase> warm =
+        chosen.stream().filter(load -> !load.isCold() && !load.isBusy()).toList();
+    List<LatencyCase> busy = chosen.stream().filter(LatencyCase::isBusy).toList();
+    List<LatencyCase> cold = chosen.stream().filter(LatencyCase::isCold).toList();
+    Set<JobSubject> subjects = subjects();
+    try (SyncShim shim = delays.isEmpty() ? null : new SyncShim();
+        Postgres postgres =
+            subjects.contains(JobSubject.PEER_JDBC)
+                ? new Postgres(shim == null ? Map.of() : shim.environment())
+                : null;
+        CassandraNodes nodes =
+            cassandra.start(
+                delays.stream().anyMatch(millis -> millis > 0) ? "group" : "batch",
+                shim == null ? null : shim.javaHome(),
+                jvmOptions);
+        DatabaseMeter meter = new DatabaseMeter(nodes.direct(), shim)) {
+      List<Site> sites =
+          subjects.stream()
+              .map(
+                  subject ->
+                      new Site(
+                          subject,
+                          nodes.keyspace("latency_" + subject.name().toLowerCase(Locale.ROOT)),
+                          postgres == null ? null : postgres.url()))
+              .toList();
+      if (!warm.isEmpty()) {
+        measureWarm(warm, sites, meter, nodes.direct());
+      }
+      if (!cold.isEmpty()) {
+        measureCold(cold, sites, meter);
+      }
+      if (!busy.isEmpty()) {
+        measureBusy(busy, sites, meter);
+      }
+      run.report(
+          "latency",
+          results,
+          Tables.blocks(results) + BusyGoals.markdown(results),
+          Map.of(
+              "replicas",
+              cassandra.replicas(),
+              "streams",
+              streams,
+              "commands",
+              commands,
+              "jvmOptions",
+              jvmOptions));
+    }
+    return 0;
+  }
+
+  private List<LatencyCase> cases() throws IOException {
+    Set<LatencyCase> named = new LinkedHashSet<>(cases);
+    if (busyStream) {
+      Stream.of(LatencyCase.values()).filter(LatencyCase::isBusy).forEach(named::add);
+    }
+    List<LatencyCase> chosen =
+        new ArrayList<>(named.isEmpty() ? EnumSet.allOf(LatencyCase.class) : named);
+    if (log != null) {
+      // Refuses an unsuitable file before any process starts.
+      EventLog.read(log);
+    } else if (chosen.remove(LatencyCase.REPLAY) && !named.isEmpty()) {
+      throw new IllegalArgumentException("the case replay needs --log FILE");
+    }
+    return chosen;
+  }
+
+  private Set<JobSubject> subjects() {
+    Set<JobSubject> subjects = JobSubject.chosen(only, baseline);
+    if (only.isEmpty() && !Postgres.isInstalled()) {
+      System.err.println("peer-jdbc is left out, because PostgreSQL is not installed.");
+      subjects.remove(JobSubject.PEER_JDBC);
+    }
+    return subjects;
+  }
+
+  private void measureWarm(
+      List<LatencyCase> loads, List<Site> sites, DatabaseMeter meter, Contact contact)
+      throws Exception {
+    Map<String, LatencyBenchmark> subjects = new LinkedHashMap<>();
+    try (Workers workers = new Workers(jvmOptions);
+        DriverFloor driver = new DriverFloor(contact)) {
+      for (Site site : sites) {
+        String name = site.subject().toString();
+        String classPath = site.subject().classPath(baseline);
+        WarmWorker.Start start = new WarmWorker.Start(site, logFile(), events, rate);
+        WarmWorker.Calls worker =
+            workers.start(name, classPath, WarmWorker.Calls.class, start).remote();
+        subjects.put(name, warmUp(name, new WarmBenchmark(site.subject(), worker, meter), loads));
+      }
+      for (DriverFloor.Protocol floor : floors) {
+        String name = floor.toString();
+        subjects.put(name, warmUp(name, new FloorBenchmark(driver, floor, rate, meter), loads));
+      }
+      measure(subjects, loads.stream().map(List::of).toList(), meter);
+    }
+  }
+
+  private void measureCold(List<LatencyCase> loads, List<Site> sites, DatabaseMeter meter)
+      throws Exception {
+    Map<String, LatencyBenchmark> subjects = new LinkedHashMap<>();
+    ColdWorker.Start start = new ColdWorker.Start(logFile());
+    List<String> options =
+        Stream.concat(ColdBenchmark.QUICK_RESTARTS.stream(), jvmOptions.stream()).toList();
+    try (Workers workers = new Workers(options)) {
+      for (Site site : sites) {
+        String name = site.subject().toString();
+        String classPath = site.subject().classPath(baseline);
+        ColdBenchmark.Launcher launcher =
+            more -> workers.start(name, classPath, ColdBenchmark.Calls.class, start, more);
+        // The nodes of the warm cases have not stopped in order, so their tables are not used.
+        ColdBenchmark cold = new ColdBenchmark(site.another(0), streams, commands, launcher, meter);
+        subjects.put(name, warmUp(name, cold, loads));
+      }
+      measure(subjects, List.of(loads), meter);
+    }
+  }
+
+  private void measureBusy(List<LatencyCase> loads, List<Site> sites, DatabaseMeter meter)
+      throws Exception {
+    Map<String, LatencyBenchmark> subjects = new LinkedHashMap<>();
+    try (Workers workers = new Workers(jvmOptions)) {
+      for (Site site : sites) {
+        String name = site.subject().toString();
+        String classPath = site.subject().classPath(baseline);
+        List<LatencyCase> possible = BusyBenchmark.casesOf(site.subject(), loads);
+        if (!possible.isEmpty()) {
+          BusyWorker.Start start = new BusyWorker.Start(site.another("busy"), possible);
+          BusyBenchmark.Calls worker =
+              workers.start(name, classPath, BusyBenchmark.Calls.class, start).remote();
+          subjects.put(name, warmUp(name, new BusyBenchmark(site.subject(), worker, meter), loads));
+        }
+      }
+      measure(subjects, List.of(loads), meter);
+    }
+  }
+
+  private @Nullable String logFile() {
+    return log == null ? null : log.toString();
+  }
+
+  private LatencyBenchmark warmUp(String name, LatencyBenchmark subject, List<LatencyCase> loads)
+      throws Exception {
+    System.err.println("Warm-up of " + name);
+    subject.warmUp(loads, run.plan().warmUp());
+    return subject;
+  }
+
+  /**
+   * Runs the rounds. A subject measures all cases of a group before the next subject has its turn.
+   */
+  private void measure(
+      Map<String, LatencyBenchmark> subjects, List<List<LatencyCase>> groups, DatabaseMeter meter)
+      throws Exception {
+    meter.settle();
+    Rounds.run(
+        run.plan().rounds(),
+        round -> {
+          for (int millis : delays.isEmpty() ? List.of(0) : delays) {
+            meter.delaySyncs(Duration.ofMillis(millis));
+            for (List<LatencyCase> group : groups) {
+              for (Map.Entry<String, LatencyBenchmark> turn : round.inTurn(subjects.entrySet())) {
+                turn.getValue()
+                    .measure(group, run.plan().window(), reporter(millis, turn.getKey()));
+              }
+            }
+          }
+        });
+    meter.delaySyncs(Duration.ZERO);
+  }
+
+  private BiConsumer<LatencyCase, Figures> reporter(int delayMillis, String subject) {
+    return (load, figures) ->
+        figures.report(results, LatencyPage.scenario(delayMillis, load.toString()), subject);
+  }
+}

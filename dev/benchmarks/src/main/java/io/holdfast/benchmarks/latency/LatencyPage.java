@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.benchmarks.latency;
+
+import io.holdfast.benchmarks.harness.Figures;
+import io.holdfast.benchmarks.report.Results;
+import io.holdfast.benchmarks.report.Statistics;
+import io.holdfast.benchmarks.report.Tables;
+import io.holdfast.benchmarks.subject.JobSubject;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Condenses the results of {@link LatencyCommand} for the documentation. */
+public final class LatencyPage {
+  private static final String PREFIX = "sync + ";
+  private static final String INFIX = " ms: ";
+
+  private LatencyPage() {}
+
+  static String scenario(int delayMillis, String name) {
+    return PREFIX + delayMillis + INFIX + name;
+  }
+
+  static int delayMillis(String scenario) {
+    return Integer.parseInt(scenario.substring(PREFIX.length(), scenario.indexOf(INFIX)));
+  }
+
+  static boolean isBusy(String scenario) {
+    return shows(scenario) && scenario.contains(INFIX + "busy-");
+  }
+
+  public static boolean shows(String scenario) {
+    return scenario.startsWith(PREFIX);
+  }
+
+  /** One table, and a plot of its first row. Empty if the results have only other cases. */
+  public static String markdown(Results results) {
+    Map<String, Map<String, Map<String, List<Double>>>> cases =
+        new LinkedHashMap<>(results.scenarios());
+    cases.keySet().removeIf(name -> !shows(name) || isBusy(name));
+    if (cases.isEmpty()) {
+      return "";
+    }
+    List<String> subjects = subjects(cases);
+    StringBuilder text = header("median ms (p99)", subjects);
+    cases.forEach(
+        (name, measured) -> {
+          List<Map<String, List<Double>>> columns = columns(subjects, measured);
+          text.append(row(name, columns, figures -> percentiles(figures, "")));
+          text.append(
+              row(
+                  name + ", until the handler",
+                  columns,
+                  figures -> percentiles(figures, "handler ")));
+          if (name.endsWith(LatencyCase.REPLAY.toString())) {
+            text.append(
+                row(name + ", mean", columns, figures -> median(figures, Figures.MEAN_MILLIS)));
+          }
+          if (name.endsWith("-64")) {
+            text.append(
+                row(
+                    name + ", " + Figures.REQUEST_RATE,
+                    columns,
+                    figures -> median(figures, Figures.REQUEST_RATE)));
+          }
+          if (name.endsWith(LatencyCase.JOB.toString())
+              || name.endsWith(LatencyCase.CLIENTS_200.toString())) {
+            text.append(
+                row(
+                    name + ", " + Figures.APPEND_RATE,
+                    columns,
+                    figures -> median(figures, Figures.APPEND_RATE)));
+          }
+        });
+    Map.Entry<String, Map<String, Map<String, List<Double>>>> first =
+        cases.entrySet().iterator().next();
+    return text + "\n" + plot(first.getKey(), subjects, first.getValue());
+  }
+
+  /** The table of the busy stream, and its goals. Empty if the results have only other cases. */
+  public static String busyMarkdown(Results results) {
+    Map<String, Map<String, Map<String, List<Double>>>> cases =
+        new LinkedHashMap<>(results.scenarios());
+    cases.keySet().removeIf(name -> !isBusy(name));
+    if (cases.isEmpty()) {
+      return "";
+    }
+    List<String> subjects = subjects(cases);
+    StringBuilder text = header("requests/s; median ms (p99)", subjects);
+    cases.forEach(
+        (name, measured) ->
+            text.append(row(name, columns(subjects, measured), LatencyPage::rateAndPercentiles)));
+    return text + "\n" + BusyGoals.markdown(results);
+  }
+
+  private static String rateAndPercentiles(Map<String, List<Double>> figures) {
+    String rate = median(figures, Figures.REQUEST_RATE);
+    return rate.isEmpty() ? "" : rate + "; " + percentiles(figures, "");
+  }
+
+  private static List<String> subjects(Map<String, Map<String, Map<String, List<Double>>>> cases) {
+    return cases.values().stream()
+        .flatMap(one -> one.keySet().stream())
+        .distinct()
+        .filter(subject -> !subject.equals(JobSubject.BASELINE.toString()))
+        .toList();
+  }
+
+  private static StringBuilder header(String unit, List<String> subjects) {
+    StringBuilder text =
+        new StringBuilder("| " + unit + " | " + String.join(" | ", subjects) + " |\n");
+    return text.append("|---|").append("---:|".repeat(subjects.size())).append('\n');
+  }
+
+  private static List<Map<String, List<Double>>> columns(
+      List<String> subjects, Map<String, Map<String, List<Double>>> measured) {
+    return subjects.stream().map(subject -> measured.getOrDefault(subject, Map.of())).toList();
+  }
+
+  private static String row(
+      String name,
+      List<Map<String, List<Double>>> columns,
+      Function<Map<String, List<Double>>, String> cell) {
+    List<String> cells = columns.stream().map(cell).toList();
+    return cells.stream().allMatch(String::isEmpty)
+        ? ""
+        : "| " + name + " | " + String.join(" | ", cells) + " |\n";
+  }
+
+  private static String percentiles(Map<String, List<Double>> figures, String prefix) {
+    String median = median(figures, prefix + Figures.P50_MILLIS);
+    return median.isEmpty()
+        ? ""
+        : median + " (" + median(figures, prefix + Figures.P99_MILLIS) + ")";
+  }
+
+  private static String median(Map<String, List<Double>> figures, String figure) {
+    List<Double> rounds = figures.get(figure);
+    return rounds == null ? "" : Tables.number(Statistics.median(rounds));
+  }
+
+  private static String plot(
+      String name, List<String> subjects, Map<String, Map<String, List<Double>>> measured) {
+    Map<String, Double> bars = new LinkedHashMap<>();
+    for (String subject : subjects) {
+      List<Double> rounds = measured.getOrDefault(subject, Map.of()).get(Figures.P50_MILLIS);
+      if (rounds != null) {
+        bars.put('"' + subject + '"', Math.rint(Statistics.median(rounds) * 10) / 10);
+      }
+    }
+    return bars.isEmpty()
+        ? ""
+        : """
+        ```mermaid
+        xychart-beta
+          title "%s"
+          x-axis %s
+          y-axis "median ms" 0 --> %s
+          bar %s
+        ```
+
+        """
+            .formatted(
+                name, bars.keySet(), Math.ceil(Collections.max(bars.values())), bars.values());
+  }
+}
