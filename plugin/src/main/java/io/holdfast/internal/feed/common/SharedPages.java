@@ -70,6 +70,8 @@ public final class SharedPages<K, V> {
   }
 
   /**
+   * The page for a key, if its read is recent enough; otherwise {@code null}.
+   *
    * @param since when the reader began, or a later moment
    */
   public synchronized @Nullable Page<V> find(K key, Moment since) {

@@ -70,6 +70,8 @@ public final class StreamReads {
   public record Reader(FeedRange range, FeedFilter filter, SeenStreams seen) {}
 
   /**
+   * A stream that the scan has found.
+   *
    * @param scanned the part of the stream that was read with its group
    * @param settled the whole stream
    */
