@@ -16,17 +16,20 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Where the commands with ids have their events in a stream. Immutable.
+ * An index of the command ids in one stream, so that {@link CommandService#handleOnce} recognizes a
+ * retry without reading the whole stream. Immutable.
  *
- * <p>Each such event has a tag with the id. The tags are folded together with the state, and an
- * append expects exactly the events of its state. So a command whose tag is not here cannot be
- * stored twice, whichever node has handled it before.
+ * <p>Each event of a command with an id has a tag with that id. The index is folded together with
+ * the state, and an append expects exactly the events of that state. So if another node has stored
+ * the command, either the index has its tag, or the append gets a conflict.
  *
- * <p>An event takes eight bytes: a hash of its tag, and its version. Another id may have the same
- * hash, so only the events themselves prove that a command is a repeat.
+ * <p>To save memory, an entry is one {@code long}: 32 bits of the tag's hash, and then 32 bits of
+ * the event's version, counted from the start of its chunk. In a chunk that starts at version 500,
+ * event 507 with the hash 0xCAFEF00D is 0xCAFEF00D_00000007. Two ids may have the same hash, so
+ * {@link EarlierCalls} reads the events to be sure.
  *
- * @param from the first version that is covered. A snapshot has no ids
- * @param chunks the oldest first
+ * @param from the first version that is covered. A snapshot has no ids, so they may begin after it
+ * @param chunks the oldest first. Ids leave the {@link #WINDOW} a whole chunk at a time
  */
 record CommandIds(long from, List<Chunk> chunks) {
   /** An id is remembered until this many events follow. */
@@ -40,10 +43,7 @@ record CommandIds(long from, List<Chunk> chunks) {
   private static final int MAX_ID_LENGTH = 400;
   private static final int CHUNK_EVENTS = 1_000;
 
-  /**
-   * @param entries sorted. The upper half of each is a hash, the lower one its version less {@code
-   *     first}
-   */
+  /** The entries for the versions from first to last. They are sorted, and so grouped by hash. */
   @SuppressWarnings("ArrayRecordComponent")
   record Chunk(long first, long last, long[] entries) {}
 
@@ -59,15 +59,16 @@ record CommandIds(long from, List<Chunk> chunks) {
   }
 
   /**
-   * All tags of a command's events. Those of a transaction also name its streams, because one of
-   * them that knows the id speaks for all.
+   * All tags of a command's events. A transaction counts as stored if any of its streams has its
+   * id. That would be wrong if a command to other streams had used the id. So a transaction adds a
+   * second tag, with a hash of its stream ids, which {@link #hasStreams} checks.
    */
   static Set<String> tags(String tag, Set<String> streamIds) {
     if (streamIds.size() == 1) {
       return Set.of(tag);
     }
-    String all = streamIds.stream().sorted().map(id -> id.length() + ":" + id).collect(joining());
-    return Set.of(tag, STREAMS_PREFIX + UUID.nameUUIDFromBytes(all.getBytes(UTF_8)));
+    String ids = streamIds.stream().sorted().map(id -> id.length() + ":" + id).collect(joining());
+    return Set.of(tag, STREAMS_PREFIX + UUID.nameUUIDFromBytes(ids.getBytes(UTF_8)));
   }
 
   /** Whether an event with a command's tag was stored by a command to these streams. */
@@ -95,12 +96,7 @@ record CommandIds(long from, List<Chunk> chunks) {
         kept.isEmpty() || kept.get(kept.size() - 1).entries().length >= CHUNK_EVENTS
             ? new Chunk(tagged.get(0).version(), last, new long[0])
             : kept.remove(kept.size() - 1);
-    LongStream added =
-        tagged.stream()
-            .flatMapToLong(
-                event ->
-                    commandTags(event)
-                        .mapToLong(tag -> hash(tag) + event.version() - open.first()));
+    LongStream added = tagged.stream().flatMapToLong(event -> entriesOf(event, open));
     long[] entries = LongStream.concat(Arrays.stream(open.entries()), added).sorted().toArray();
     kept.add(new Chunk(open.first(), last, entries));
     return new CommandIds(from, kept);
@@ -113,26 +109,33 @@ record CommandIds(long from, List<Chunk> chunks) {
 
   /** The lowest and the highest version at which events may have this tag. */
   LongSummaryStatistics candidates(String tag) {
-    long hash = hash(tag);
+    long lowest = lowestEntry(tag);
     LongSummaryStatistics versions = new LongSummaryStatistics();
     for (Chunk chunk : chunks) {
       long[] entries = chunk.entries();
-      int found = Arrays.binarySearch(entries, hash);
-      for (int i = found < 0 ? -found - 1 : found;
-          i < entries.length && entries[i] >> Integer.SIZE == hash >> Integer.SIZE;
-          i++) {
-        versions.accept(chunk.first() + entries[i] - hash);
+      int found = Arrays.binarySearch(entries, lowest);
+      int start = found < 0 ? -found - 1 : found;
+      for (int i = start; i < entries.length && haveSameHash(entries[i], lowest); i++) {
+        versions.accept(chunk.first() + entries[i] - lowest);
       }
     }
     return versions;
+  }
+
+  private static LongStream entriesOf(StreamDomainEvent<?> event, Chunk chunk) {
+    return commandTags(event).mapToLong(tag -> lowestEntry(tag) + event.version() - chunk.first());
+  }
+
+  private static boolean haveSameHash(long entry, long other) {
+    return entry >> Integer.SIZE == other >> Integer.SIZE;
   }
 
   private static Stream<String> commandTags(StreamDomainEvent<?> event) {
     return event.tags().stream().filter(tag -> tag.startsWith(TAG_PREFIX));
   }
 
-  /** The upper half of an entry, from FNV-1a. */
-  private static long hash(String tag) {
+  /** The tag's FNV-1a hash, reduced to the upper 32 bits. The bits of the version are zero. */
+  private static long lowestEntry(String tag) {
     long hash = 0xcbf29ce484222325L;
     for (int i = 0; i < tag.length(); i++) {
       hash = (hash ^ tag.charAt(i)) * 0x100000001b3L;

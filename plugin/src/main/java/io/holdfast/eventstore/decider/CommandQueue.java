@@ -33,10 +33,10 @@ final class CommandQueue<S> {
   private static final int MAX_GROUP = 1_000;
   private static final int GROUPS_WITH_LOCK = 8;
 
-  /** A rival needs the time of two appends for an attempt, and has ten attempts. */
+  /** Lets a rival in before it gives up: it has ten attempts, each as long as two appends. */
   private static final int EVENTS_WITHOUT_LOCK = 8;
 
-  /** A command, and how its stream begins a group. */
+  /** A command. If it is the first of a group, {@code begin} makes that group's scope. */
   private final class Entry {
     final Command<S> command;
     final Supplier<Scope<S>> begin;
@@ -82,7 +82,7 @@ final class CommandQueue<S> {
       this.lock = lock;
     }
 
-    /** Returns what the caller must do without the monitor. */
+    /** Queues a command, or refuses it. Returns an action to run after leaving the monitor. */
     Runnable offer(Entry entry) {
       Group<S> group = running;
       if (group != null && group.isCalling()) {
@@ -116,7 +116,7 @@ final class CommandQueue<S> {
               SharedThreads.workers());
     }
 
-    /** A command of the running group expires only if it returns undecided. */
+    /** Fails a command that still waits. One in the running group fails if it returns undecided. */
     private void expire(Entry entry) {
       synchronized (lines) {
         entry.isLate = true;
@@ -140,7 +140,7 @@ final class CommandQueue<S> {
       try {
         group = new Group<>(entries.get(0).begin.get(), commands);
       } catch (Throwable thrown) {
-        ended(entries, Group.failed(commands, thrown), false);
+        ended(entries, Group.failed(commands, thrown), /* hasManyEvents= */ false);
         return;
       }
       running = group;
@@ -152,6 +152,7 @@ final class CommandQueue<S> {
           .start();
     }
 
+    /** Queues a group's undecided commands again, answers the others, and starts the next group. */
     private void ended(List<Entry> entries, Group.End<S> end, boolean hasManyEvents) {
       running = null;
       List<Entry> returned = undecided(entries, end.undecided());
@@ -167,6 +168,7 @@ final class CommandQueue<S> {
       late.forEach(this::expire);
       returned.forEach(this::limitWait);
       CompletableFuture<Void> turn = CompletableFuture.completedFuture(null);
+      // A holder that asks again gives the lock up, and waits behind the other nodes.
       if (lock.isHeld()
           ? ++groupsWithLock >= GROUPS_WITH_LOCK || lock.endsSoon()
           : isBusy || hasManyEvents) {
@@ -181,7 +183,7 @@ final class CommandQueue<S> {
       }
     }
 
-    /** Both lists have the same order. */
+    /** The entries of these commands. Both lists have the same order. */
     @SuppressWarnings("ReferenceEquality")
     private List<Entry> undecided(List<Entry> entries, List<Command<S>> commands) {
       List<Entry> found = new ArrayList<>();

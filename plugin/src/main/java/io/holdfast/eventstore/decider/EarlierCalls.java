@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** Reads what commands with ids have stored in one stream. */
+/** Reads the events that earlier calls with the same command id have stored in one stream. */
 record EarlierCalls(EventStore store, String streamId) {
-  /** The ids of a state, with those that its snapshot lacks. */
+  /** Completes the ids of a state that began with a snapshot, by reading the events before that. */
   CompletionStage<CommandIds> allIds(FoldedState<?> state) {
     CommandIds known = state.commandIds();
     long from = Math.max(Math.max(1, state.firstVersion()), state.version() - CommandIds.WINDOW);
@@ -47,7 +47,7 @@ record EarlierCalls(EventStore store, String streamId) {
   }
 
   /**
-   * What a repeat gets for the events of its first call. Erased ones are left out.
+   * The result for a retry: the events of its first call, without erased ones.
    *
    * @throws ConcurrencyException if they are those of a command to other streams
    */

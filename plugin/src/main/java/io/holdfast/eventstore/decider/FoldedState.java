@@ -23,7 +23,7 @@ import java.util.Set;
  * @param subjects the subjects whose encrypted data the state includes; only two of them if there
  *     are more
  * @param sinceNanos when the first of these events was read, or earlier, by {@link System#nanoTime}
- * @param commandIds those of the last events
+ * @param commandIds the index of the command ids in the last events
  */
 record FoldedState<S>(
     DecisionModel<S> model,
@@ -74,9 +74,9 @@ record FoldedState<S>(
   }
 
   /**
-   * Whether the stream still has all events that the state includes. If the stream limits their
-   * number, each append of others removes one. Then the next page of a read is added all the same,
-   * and the append finds out. But no event between the state and that page may be missing.
+   * Whether a read may continue this state, because none of its events was deleted. A stream with
+   * limits may drop an old event at each append. There it is enough that no event is missing
+   * between the state and the next page; the append's expected version checks the rest.
    */
   boolean isPartOf(StreamInfo stream) {
     return limits.equals(stream.metadata())
@@ -86,9 +86,7 @@ record FoldedState<S>(
         && version <= stream.version();
   }
 
-  /**
-   * Whether events may have dropped out of the stream since the state was folded, without a trace.
-   */
+  /** Whether the stream has limits, so that events may drop out of it without a deletion. */
   boolean isExpiring() {
     return !limits.equals(StreamMetadata.none());
   }
@@ -138,7 +136,7 @@ record FoldedState<S>(
       DecisionModel<S> next, List<StreamDomainEvent<?>> events, long lastVersion) {
     Set<String> known = subjects;
     for (StreamDomainEvent<?> event : events) {
-      known = with(known, event);
+      known = withSubject(known, event);
     }
     return new FoldedState<>(
         next, firstVersion, lastVersion, limits, known, sinceNanos, commandIds.after(events));
@@ -148,7 +146,7 @@ record FoldedState<S>(
     return new FoldedState<>(model, firstVersion, version, limits, subjects, sinceNanos, ids);
   }
 
-  private static Set<String> with(Set<String> known, StreamDomainEvent<?> event) {
+  private static Set<String> withSubject(Set<String> known, StreamDomainEvent<?> event) {
     String subject = event.subject();
     if (subject == null
         || event.payload() instanceof ErasedPayload

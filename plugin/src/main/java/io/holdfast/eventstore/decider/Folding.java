@@ -32,9 +32,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream on which a command depends, and its state so far. It begins with a remembered state or
- * a snapshot, and reads the events that the state lacks. Call one method after the other, and
- * {@link #release} at the end.
+ * Computes the state of one stream for a {@link Group}. Not thread-safe. The steps are:
+ *
+ * <ol>
+ *   <li>{@link #recall} takes a cached state, or {@link #read} folds a snapshot and stored events;
+ *   <li>for each command, {@link #show} lets it decide, and {@link #decided} adds its events;
+ *   <li>{@link #append} keeps these events. After a conflict, the next read drops them instead;
+ *   <li>{@link #release} caches a mutable state. A shareable one is cached as soon as it is folded.
+ * </ol>
  */
 final class Folding<S, E> {
   static final int PAGE_EVENTS = 1_000;
@@ -46,8 +51,7 @@ final class Folding<S, E> {
   private EventQuery query;
   private FoldedState<S> folded;
 
-  /** The state before the last read. */
-  private FoldedState<S> before;
+  private FoldedState<S> beforeRead;
 
   /** The number of events for which no snapshot is due any more. */
   private long eventsBefore;
@@ -58,7 +62,7 @@ final class Folding<S, E> {
   private boolean isFresh = true;
 
   /** Whether this command alone has the state, and no read is changing it. */
-  private volatile boolean isToRelease;
+  private volatile boolean publishesOnRelease;
 
   /** The model after the decided events, if they are evolved before their append. */
   private @Nullable DecisionModel<S> evolved;
@@ -83,7 +87,7 @@ final class Folding<S, E> {
     this.initial = initial;
     this.folded = FoldedState.unread(initial.get());
     this.query = folded.model().query();
-    this.before = folded;
+    this.beforeRead = folded;
   }
 
   private DecisionModel<S> model() {
@@ -118,7 +122,7 @@ final class Folding<S, E> {
   boolean recall() {
     Optional<FoldedState<S>> remembered = service.states.get(streamId);
     remembered.ifPresent(this::goOnWith);
-    isToRelease = remembered.isPresent() && !folded.model().all(HeldState::isShareable);
+    publishesOnRelease = remembered.isPresent() && !folded.model().all(HeldState::isShareable);
     return remembered.isPresent();
   }
 
@@ -130,7 +134,7 @@ final class Folding<S, E> {
     }
   }
 
-  /** Lets the state and its condition cover the events of these commands. Call it first. */
+  /** Widens a model's query to the events with these command tags. Call it before any read. */
   void include(List<String> tags) {
     if (!query.isAll()) {
       tags.forEach(tag -> query = query.or(EventQuery.tags(tag)));
@@ -162,18 +166,19 @@ final class Folding<S, E> {
   /** Reads the stream to its end. */
   CompletionStage<Void> read() {
     dropDecisions();
-    before = folded;
-    isToRelease = false;
+    beforeRead = folded;
+    publishesOnRelease = false;
+    // Start again if events may have expired, or if dropped decisions cannot be undone.
     if (folded.isExpiring() || !folded.model().all(HeldState::takeBack)) {
       folded = FoldedState.unread(initial.get());
       isFresh = true;
-      hasSoughtSnapshot &= before.isExpiring();
+      hasSoughtSnapshot &= beforeRead.isExpiring();
     }
-    return folded.isReusable() ? readPage() : readMany();
+    return folded.isReusable() ? readPage() : readFromSnapshot();
   }
 
-  /** Reads events that may be many. A snapshot may save most of them. */
-  private CompletionStage<Void> readMany() {
+  /** Reads on, but first looks once for a snapshot, which may save most of the events. */
+  private CompletionStage<Void> readFromSnapshot() {
     SnapshotKeeper<S> snapshots = service.snapshots;
     if (snapshots == null || hasSoughtSnapshot) {
       return readPage();
@@ -202,12 +207,12 @@ final class Folding<S, E> {
     if (!folded.isPartOf(stream)) {
       // This is the first read, or events of the state were deleted.
       service.states.remove(streamId);
-      boolean hasFirstEvent = stream.firstVersion() > folded.version();
+      boolean pageHasFirstEvent = stream.firstVersion() > folded.version();
       folded = FoldedState.begin(initialModel(), stream);
       isFresh = true;
       eventsBefore = 0;
-      if (!hasFirstEvent) {
-        return readMany();
+      if (!pageHasFirstEvent) {
+        return readFromSnapshot();
       }
     }
     isFresh = false;
@@ -218,7 +223,7 @@ final class Folding<S, E> {
       throw new CompletionException(thrown);
     }
     if (read.continueFrom().isPresent()) {
-      return readMany();
+      return readFromSnapshot();
     }
     remember();
     return CompletableFuture.completedFuture(null);
@@ -228,16 +233,16 @@ final class Folding<S, E> {
     if (!folded.isReusable()) {
       return;
     }
-    isToRelease = !folded.model().all(HeldState::isShareable);
-    if (!isToRelease) {
+    publishesOnRelease = !folded.model().all(HeldState::isShareable);
+    if (!publishesOnRelease) {
       publish();
     }
   }
 
   /** Leaves a state that commands cannot share to the next command. */
   void release() {
-    if (isToRelease) {
-      isToRelease = false;
+    if (publishesOnRelease) {
+      publishesOnRelease = false;
       if (folded.model().all(HeldState::takeBack)) {
         publish();
       }
@@ -249,7 +254,7 @@ final class Folding<S, E> {
         service.snapshots != null
             && service.snapshots.save(service.store, streamId, folded, eventsBefore);
     eventsBefore = folded.events();
-    // A snapshot is written in the background, so it keeps a state that cannot be copied.
+    // A state that cannot be copied must not change while its snapshot is being written.
     if (!isSaved || folded.model().all(HeldState::isCopyable)) {
       service.states.add(streamId, folded);
     }
@@ -257,12 +262,12 @@ final class Folding<S, E> {
 
   /** Whether the last read has found that the state before it was outdated. */
   boolean hasChanged() {
-    return !folded.hasSameEvents(before);
+    return !folded.hasSameEvents(beforeRead);
   }
 
   /** Says how the last read has changed the state. */
   ConcurrencyException change() {
-    return new ConcurrencyException(streamId, before.unchanged(), folded.version(), null);
+    return new ConcurrencyException(streamId, beforeRead.unchanged(), folded.version(), null);
   }
 
   /** The condition that the stream has no further event on which the state depends. */
@@ -297,7 +302,7 @@ final class Folding<S, E> {
     return batch;
   }
 
-  /** The store of its first stream writes all events of a transaction. */
+  /** Rejects personal data that the store of the transaction's first stream would not encrypt. */
   void requireEncryptedBy(StoreView writer, List<NewEvent<?>> events) {
     StoreView own = StoreView.of(store);
     if (events.stream().anyMatch(event -> own.aloneEncrypts(event, writer))) {

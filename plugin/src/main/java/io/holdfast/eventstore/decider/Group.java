@@ -54,12 +54,12 @@ final class Group<S> {
   final Scope<S> scope;
   private final List<Command<S>> commands;
 
-  /** For the first commands. */
+  /** The decisions so far: step i belongs to command i. Later commands are undecided. */
   private final List<Step<S>> steps = new ArrayList<>();
 
   private int maxSteps;
 
-  /** Runs the application's functions now. */
+  /** The thread that runs the deciders at this moment, if any. */
   private volatile @Nullable Thread deciding;
 
   Group(Scope<S> scope, List<Command<S>> commands) {
@@ -85,28 +85,31 @@ final class Group<S> {
   boolean decide() {
     steps.clear();
     scope.streams().values().forEach(Folding::dropDecisions);
-    Set<String> tags = new HashSet<>();
+    Set<String> tagsInAppend = new HashSet<>();
     deciding = Thread.currentThread();
     try {
       for (Command<S> command : commands.subList(0, maxSteps)) {
-        // The next group finds the events for a repeat.
-        if (tags.contains(command.tag())
-            || !(steps.isEmpty() || scope.streams().values().stream().allMatch(Folding::goesOn))) {
+        // A retry of a command in this append waits: the next group will find its stored events.
+        if (tagsInAppend.contains(command.tag()) || !canDecideMore()) {
           break;
         }
-        Step<S> step = decide(command);
+        Step<S> step = decideOne(command);
         steps.add(step);
         if (command.tag() != null && !step.events().isEmpty()) {
-          tags.add(command.tag());
+          tagsInAppend.add(command.tag());
         }
       }
     } finally {
       deciding = null;
     }
-    return writers() > 0;
+    return stepsWithEvents() > 0;
   }
 
-  private Step<S> decide(Command<S> command) {
+  private boolean canDecideMore() {
+    return steps.isEmpty() || scope.streams().values().stream().allMatch(Folding::goesOn);
+  }
+
+  private Step<S> decideOne(Command<S> command) {
     Map<String, AppendBatchResult> results = new HashMap<>();
     Map<String, ? extends List<?>> decided;
     try {
@@ -121,7 +124,7 @@ final class Group<S> {
     }
   }
 
-  /** Also notes the result of each stream, as it is without new events. */
+  /** Whether an earlier call has stored this command. Also fills in the step's results. */
   private boolean isRepeat(Command<S> command, Map<String, AppendBatchResult> results) {
     String tag = command.tag();
     boolean isRepeat = false;
@@ -164,16 +167,16 @@ final class Group<S> {
     return events;
   }
 
-  private long writers() {
+  private long stepsWithEvents() {
     return steps.stream().filter(step -> !step.events().isEmpty()).count();
   }
 
   /**
    * Leaves the later half of the commands to the next group, unless only one has events. The store
-   * rejects a batch as a whole, for its size or for one event.
+   * rejects a batch as a whole, so halving finds a size that fits, or the command that is invalid.
    */
   boolean halve() {
-    if (writers() < 2) {
+    if (stepsWithEvents() < 2) {
       return false;
     }
     maxSteps = steps.size() / 2;
@@ -183,15 +186,10 @@ final class Group<S> {
   /** Appends the events. Streams that get none are checked. */
   CompletionStage<Map<String, AppendBatchResult>> append() {
     List<AppendBatchInput> batches = new ArrayList<>();
-    scope
-        .streams()
-        .forEach(
-            (id, stream) ->
-                batches.add(
-                    new AppendBatchInput(
-                        id,
-                        steps.get(0).events().getOrDefault(id, List.of()),
-                        stream.unchanged())));
+    for (var stream : scope.streams().entrySet()) {
+      List<NewEvent<?>> events = steps.get(0).events().getOrDefault(stream.getKey(), List.of());
+      batches.add(new AppendBatchInput(stream.getKey(), events, stream.getValue().unchanged()));
+    }
     StoreView view = first().view();
     if (batches.size() > 1) {
       return view.store().appendAll(new AppendToStreams(batches, Map.of()));
@@ -201,15 +199,18 @@ final class Group<S> {
         .thenApply(appended -> Map.of(batch.streamId(), appended));
   }
 
-  /** Each command's events pass its own tracing, and are then sent as one batch. */
+  /**
+   * Sends the events of all commands as one batch. To keep its own span, each command passes its
+   * tracing with an append that only collects the events, and ends with its share of the result.
+   */
   private CompletionStage<AppendBatchResult> appendTogether(AppendBatchInput first) {
-    List<NewEvent<?>> all = new ArrayList<>();
+    List<NewEvent<?>> allEvents = new ArrayList<>();
     CompletableFuture<AppendBatchResult> whole = new CompletableFuture<>();
     StoreView.Append collect =
         own -> {
-          int from = all.size();
-          all.addAll(own.events());
-          return whole.thenApply(stored -> part(stored, from, own.events().size()));
+          int from = allEvents.size();
+          allEvents.addAll(own.events());
+          return whole.thenApply(stored -> share(stored, from, own.events().size()));
         };
     for (Step<S> step : steps) {
       List<NewEvent<?>> own = step.events().get(first.streamId());
@@ -222,11 +223,11 @@ final class Group<S> {
     return first()
         .view()
         .sender()
-        .appendBatch(new AppendBatchInput(first.streamId(), all, first.expectedVersion()))
+        .appendBatch(new AppendBatchInput(first.streamId(), allEvents, first.expectedVersion()))
         .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
   }
 
-  private static AppendBatchResult part(AppendBatchResult whole, int from, int events) {
+  private static AppendBatchResult share(AppendBatchResult whole, int from, int events) {
     return new AppendBatchResult(
         whole.events().subList(from, from + events),
         whole.currentVersion() - (whole.events().size() - from - events));
@@ -244,7 +245,7 @@ final class Group<S> {
       for (var own : step.events().entrySet()) {
         AppendBatchResult whole = requireNonNull(appended.get(own.getKey()));
         int events = own.getValue().size();
-        step.results().put(own.getKey(), steps.size() == 1 ? whole : part(whole, from, events));
+        step.results().put(own.getKey(), steps.size() == 1 ? whole : share(whole, from, events));
         from += events;
       }
       replies.add(

@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The attempts of one {@link Group}, to one stream or to several. Only one step runs at a time, and
@@ -135,23 +137,19 @@ final class Handling<S> {
           streams.stream().filter(Folding::hasChanged).findFirst().orElseThrow();
       fail(changed.change().afterAttempts(maxAttempts));
     } else if (reads > 1) {
-      readInTurn();
+      readWithLocks();
     } else {
       read();
     }
   }
 
   private void appended(Map<String, AppendBatchResult> appended) {
-    group
-        .scope
-        .streams()
-        .forEach(
-            (id, stream) -> {
-              AppendBatchResult events = appended.get(id);
-              if (events != null) {
-                stream.append(events);
-              }
-            });
+    for (var stream : group.scope.streams().entrySet()) {
+      AppendBatchResult events = appended.get(stream.getKey());
+      if (events != null) {
+        stream.getValue().append(events);
+      }
+    }
     end(group.stored(appended));
   }
 
@@ -165,24 +163,28 @@ final class Handling<S> {
       end(group.notStored(failure));
     } else if (reads >= maxAttempts) {
       end(group.notStored(conflict.afterAttempts(reads)));
-    } else if (hasTurn()) {
+    } else if (holdsAllLocks()) {
       long pauseMillis = ThreadLocalRandom.current().nextLong(maxPauseMillis(reads) + 1);
-      ask(() -> Stages.after(Duration.ofMillis(pauseMillis)), paused -> readInTurn(), this::fail);
+      ask(
+          () -> Stages.after(Duration.ofMillis(pauseMillis)),
+          paused -> readWithLocks(),
+          this::fail);
     } else {
-      readInTurn();
+      readWithLocks();
     }
   }
 
-  private boolean hasTurn() {
+  private boolean holdsAllLocks() {
     return locks.values().stream().allMatch(StreamLock::isLeased);
   }
 
   /** Keeps the turn while it lasts, because a rival that is not busy asks only now and then. */
-  private void readInTurn() {
-    if (hasTurn()) {
+  private void readWithLocks() {
+    if (holdsAllLocks()) {
       read();
       return;
     }
+    // Hold no later lock while waiting for an earlier one. Asking for the first gives it up, too.
     locks.values().stream().skip(1).forEach(StreamLock::release);
     CompletionStage<Void> turn = Stages.oneByOne(locks.values(), StreamLock::acquire);
     ask(() -> turn, locked -> read(), this::fail);
@@ -198,24 +200,19 @@ final class Handling<S> {
 
   /** Calls the store and passes its answer on. */
   private <T> void ask(
-      Supplier<CompletionStage<T>> question, Consumer<T> next, Consumer<Throwable> failed) {
-    run(
-        () ->
-            question
-                .get()
-                .whenComplete(
-                    (answer, failure) ->
-                        run(
-                            () -> {
-                              if (failure == null) {
-                                next.accept(answer);
-                              } else {
-                                failed.accept(Stages.unwrap(failure));
-                              }
-                            })));
+      Supplier<CompletionStage<T>> request, Consumer<T> next, Consumer<Throwable> failed) {
+    BiConsumer<T, @Nullable Throwable> onAnswer =
+        (answer, failure) -> {
+          if (failure == null) {
+            run(() -> next.accept(answer));
+          } else {
+            run(() -> failed.accept(Stages.unwrap(failure)));
+          }
+        };
+    run(() -> request.get().whenComplete(onAnswer));
   }
 
-  /** Any exception of a step is the result. */
+  /** Runs a step, and fails the group if the step throws. */
   private void run(Runnable step) {
     try {
       step.run();

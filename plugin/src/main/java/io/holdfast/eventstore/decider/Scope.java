@@ -9,9 +9,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The streams of a decision in progress, by their ids, and their states together.
+ * The streams of a decision in progress, by their ids, and their combined state.
  *
- * @param mark marks the present states, as {@link Folding#mark} does
+ * @param mark is called right after a command's decision. The supplier that it returns is called
+ *     after the append, and gives the state for that command's result, without later commands
  */
 record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, Shown<S> shown) {
   /** Shows the states to a decision, as {@link Folding#show} does. */

@@ -93,7 +93,7 @@ final class SnapshotKeeper<S> {
    * subject's key. A state with data of several subjects is not saved. Nor is one that refuses all
    * commands, because a snapshot would hide the erased event.
    *
-   * @param eventsBefore the number of events after which this method had its last chance
+   * @param eventsBefore a snapshot is due if a multiple of the interval was passed since this count
    * @return whether the state is being saved
    */
   boolean save(EventStore store, String streamId, FoldedState<S> state, long eventsBefore) {

@@ -37,7 +37,7 @@ final class StreamLock {
 
   /** Waits for the lock, behind all who wait already. Never fails. */
   CompletionStage<Void> acquire() {
-    return send(true)
+    return send(/* wanted= */ true)
         .thenAccept(
             reached -> {
               version = reached;
@@ -45,9 +45,7 @@ final class StreamLock {
             });
   }
 
-  /**
-   * Whether the lock is held, and cannot have been given to another. The actor would not say so.
-   */
+  /** Whether the lock is certainly still held. The actor does not report the end of a lease. */
   boolean isLeased() {
     return isHeld && System.nanoTime() - grantedNanos < AdvisoryLock.LEASE.toNanos();
   }
@@ -59,7 +57,7 @@ final class StreamLock {
 
   void release() {
     if (isHeld) {
-      var unused = send(false);
+      var unused = send(/* wanted= */ false);
     }
   }
 

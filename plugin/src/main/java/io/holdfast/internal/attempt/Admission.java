@@ -8,10 +8,11 @@ import io.holdfast.eventstore.protocol.StreamReply;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which attempts a stream's actor may decide.
+ * Keeps late attempts out of a stream: its actor decides only those with a ticket of its term.
  *
  * <p>Each recovery begins a <em>term</em>, so a term lies within one ownership of the stream. A
  * retry is answered only after the fence has confirmed its owner. Then the terms of all other
@@ -44,7 +45,7 @@ public final class Admission {
 
   /** For an actor that has not recovered yet. */
   public Admission() {
-    this(Admission::randomTerm, randomTerm(), false);
+    this(Admission::randomTerm, randomTerm(), /* isBlank= */ false);
   }
 
   /**
@@ -101,8 +102,10 @@ public final class Admission {
     if (stamp.earlier().terms().contains(term)) {
       term = newTerms.getAsLong();
     }
-    hasGivenTicket |= stamp.sender() == null;
-    if (stamp.sender() == null ? stamp.term() != term : !stamp.sender().test(ticket(stream))) {
+    // A sender on this node needs no ticket in advance: it takes one now, if it still waits.
+    Predicate<Ticket> localSender = stamp.sender();
+    hasGivenTicket |= localSender == null;
+    if (localSender == null ? stamp.term() != term : !localSender.test(ticket(stream))) {
       return Verdict.RETURN;
     }
     assert !stamp.earlier().terms().contains(term)

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The open attempts of this node, and the tickets that it has of streams on other nodes.
  *
- * <p>A stream that returns an attempt also returns all that were sent after it. They wait here
- * until the last one is back, and are then sent again in their order (go-back-N).
+ * <p>A stream <em>returns</em> an attempt without a valid ticket to its sender, together with a new
+ * ticket. It also returns all that were sent after it. They wait here until the last one is back,
+ * and are then sent again in their order (go-back-N).
  *
  * <p>An attempt that gets no definite answer leaves its term in the {@link Doubts}. Each later
  * attempt to the stream names that term, so the attempt can have no effect after a later answer. An
@@ -81,10 +82,9 @@ public final class AttemptSender {
           if (queue.isUnused(now)) {
             queue.use(wanted == Wanted.ANY_OR_FIRST && earlier.isEmpty() ? Ticket.FIRST : null);
           }
-          Entry entry = new Entry(queue, earlier, writes, send);
-          entry.mustAsk = wanted == Wanted.FRESH;
+          Entry entry = new Entry(queue, earlier, wanted, writes, send);
           queue.waiting.put(entry.number, entry);
-          queue.flush();
+          queue.sendWaiting();
           return entry;
         }
       }
@@ -108,11 +108,14 @@ public final class AttemptSender {
         || reply instanceof StreamReply.Info;
   }
 
-  /** A ticket of several attempts. Its version rises over events that belong to none of them. */
-  private static final class Shared {
+  /**
+   * A ticket of several open attempts. Its version rises over the events of answered attempts, so
+   * that a retry has fewer events to search. After unknown events, later attempts get a new object.
+   */
+  private static final class SharedTicket {
     Ticket ticket;
 
-    Shared(Ticket ticket) {
+    SharedTicket(Ticket ticket) {
       this.ticket = ticket;
     }
   }
@@ -128,12 +131,12 @@ public final class AttemptSender {
     final TreeMap<Long, Entry> waiting = new TreeMap<>();
 
     @GuardedBy("this")
-    @Nullable Shared current;
+    @Nullable SharedTicket current;
 
     @GuardedBy("this")
     long heardNanos;
 
-    long numbers;
+    long nextNumber;
 
     @GuardedBy("this")
     int overdue;
@@ -147,7 +150,7 @@ public final class AttemptSender {
 
     @GuardedBy("this")
     void use(@Nullable Ticket ticket) {
-      current = ticket == null ? null : new Shared(ticket);
+      current = ticket == null ? null : new SharedTicket(ticket);
       heardNanos = nanoTime.getAsLong();
     }
 
@@ -162,26 +165,17 @@ public final class AttemptSender {
       }
     }
 
+    /** Sends waiting attempts in order. A returned one waits until all later ones are back. */
     @GuardedBy("this")
-    void flush() {
+    void sendWaiting() {
       while (!waiting.isEmpty() && (sent.isEmpty() || sent.lastKey() < waiting.firstKey())) {
         Entry next = waiting.firstEntry().getValue();
-        if (overdue > 0 && !next.wasSent) {
+        if (overdue > 0 && !next.wasSent()) {
           return;
         }
         waiting.remove(next.number);
         sent.put(next.number, next);
-        next.wasSent = true;
-        if (next.mustAsk) {
-          next.mustAsk = false;
-          current = null; // The attempts behind it must not overtake it.
-        }
-        next.shared = current;
-        long term = current == null ? Ticket.NO_TERM : current.ticket.term();
-        Doubts.Doubt named = doubts.of(streamId);
-        next.named = named;
-        Unanswered earlier = named == null ? next.earlier : next.earlier.ending(named.terms());
-        next.send.accept(next, new Stamp(term, earlier, next::take));
+        next.sendNow();
       }
     }
 
@@ -213,24 +207,49 @@ public final class AttemptSender {
     private final BiConsumer<Entry, Stamp> send;
 
     /** {@code null} while no stream may decide the attempt. */
-    private @Nullable Shared shared;
+    @GuardedBy("queue")
+    private @Nullable SharedTicket shared;
 
     /** The terms of other attempts that its last message has named. */
-    private Doubts.@Nullable Doubt named;
+    @GuardedBy("queue")
+    private Doubts.@Nullable Doubt namedDoubt;
 
-    private boolean mustAsk;
+    @GuardedBy("queue")
+    private boolean needsFreshTicket;
+
+    @GuardedBy("queue")
     private boolean wasSent;
 
     @GuardedBy("queue")
     private boolean isOverdue;
 
     private Entry(
-        StreamQueue queue, Unanswered earlier, boolean writes, BiConsumer<Entry, Stamp> send) {
+        StreamQueue queue,
+        Unanswered earlier,
+        Wanted wanted,
+        boolean writes,
+        BiConsumer<Entry, Stamp> send) {
       this.queue = queue;
-      this.number = queue.numbers++;
+      this.number = queue.nextNumber++;
       this.earlier = earlier;
+      this.needsFreshTicket = wanted == Wanted.FRESH;
       this.writes = writes;
       this.send = send;
+    }
+
+    private void sendNow() {
+      synchronized (queue) {
+        wasSent = true;
+        if (needsFreshTicket) {
+          needsFreshTicket = false;
+          queue.current = null; // The attempts behind it must not overtake it.
+        }
+        shared = queue.current;
+        long term = shared == null ? Ticket.NO_TERM : shared.ticket.term();
+        namedDoubt = doubts.of(queue.streamId);
+        Unanswered toEnd = namedDoubt == null ? earlier : earlier.ending(namedDoubt.terms());
+        send.accept(this, new Stamp(term, toEnd, this::take));
+      }
     }
 
     /** Whether a message has gone out. If not, the attempt waits for earlier ones. */
@@ -262,7 +281,7 @@ public final class AttemptSender {
         if (!queue.sent.containsKey(number)) {
           return false;
         }
-        shared = new Shared(ticket);
+        shared = new SharedTicket(ticket);
         queue.current = null;
         return true;
       }
@@ -275,7 +294,7 @@ public final class AttemptSender {
           shared = null;
           queue.waiting.put(number, this);
           queue.use(ticket);
-          queue.flush();
+          queue.sendWaiting();
         }
       }
     }
@@ -292,8 +311,8 @@ public final class AttemptSender {
         Optional<Ticket> ticket = shared == null ? Optional.empty() : Optional.of(shared.ticket);
         queue.sent.remove(number);
         queue.waiting.remove(number);
-        if (named != null && isConfirmed(reply)) {
-          doubts.ended(queue.streamId, named);
+        if (namedDoubt != null && isConfirmed(reply)) {
+          doubts.ended(queue.streamId, namedDoubt);
         } else if (writes && wasSent && (reply == null || reply instanceof StreamReply.Unknown)) {
           // A node of a release without tickets may write it, even if it has none.
           doubts.add(queue.streamId, ticket.orElse(Ticket.FIRST));
@@ -309,7 +328,7 @@ public final class AttemptSender {
         } else if (reply == null) {
           queue.current = null;
         }
-        queue.flush();
+        queue.sendWaiting();
         queue.removeIfUnused(nanoTime.getAsLong());
         return ticket;
       }

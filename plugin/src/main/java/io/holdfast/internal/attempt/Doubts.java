@@ -22,7 +22,7 @@ public final class Doubts {
   /** Each attempt carries its stream's terms, and a message has little room beside its events. */
   private static final int MAX_TERMS = 100;
 
-  /** The terms of one stream. Each unanswered attempt makes a new object, also for a known term. */
+  /** The terms of one stream. Compared by identity: each unanswered attempt makes a new object. */
   static final class Doubt {
     private final Unanswered attempts;
 
@@ -63,7 +63,7 @@ public final class Doubts {
 
   /** Why no attempt that writes may be sent to the stream now; empty if one may. */
   public Optional<String> refusal(String streamId) {
-    if (hasMostTerms(streamId)) {
+    if (isAtTermLimit(streamId)) {
       return Optional.of(
           "%s writes of this node to the stream have unknown outcomes, the limit; try again with backoff"
               .formatted(MAX_TERMS));
@@ -77,13 +77,13 @@ public final class Doubts {
 
   /** A stream whose terms should be ended now, to keep room for attempts to this one. */
   public Optional<String> surplus(String streamId) {
-    if (hasMostTerms(streamId)) {
+    if (isAtTermLimit(streamId)) {
       return Optional.of(streamId);
     }
     return byStream.size() > maxStreams / 2 ? nextInTurn() : Optional.empty();
   }
 
-  private boolean hasMostTerms(String streamId) {
+  private boolean isAtTermLimit(String streamId) {
     Doubt known = byStream.get(streamId);
     return known != null && known.terms().size() >= MAX_TERMS;
   }

@@ -47,16 +47,7 @@ final class AppendAllActor {
         append -> {
           Map<String, StreamReply.ToAppend> rejected = rejected(append);
           if (rejected.isEmpty()) {
-            streams
-                .calls()
-                .run(
-                    append.parts().stream()
-                        .flatMap(part -> part.events().stream())
-                        .mapToLong(EventData::sizeInBytes)
-                        .sum(),
-                    settings.appendTimeout(),
-                    () -> send(append, TRIES),
-                    refusal -> toAll(append, refusal))
+            sendInTurn(append)
                 .whenComplete(
                     (replies, failure) ->
                         reply(append, failure == null ? replies : unknown(append, failure)));
@@ -67,10 +58,21 @@ final class AppendAllActor {
         });
   }
 
-  /** A transaction that has given way to a moving stream is not committed. */
+  private CompletionStage<Map<String, StreamReply.ToAppend>> sendInTurn(AppendAll append) {
+    long bytes =
+        append.parts().stream()
+            .flatMap(part -> part.events().stream())
+            .mapToLong(EventData::sizeInBytes)
+            .sum();
+    return streams
+        .calls()
+        .run(bytes, settings.appendTimeout(), () -> send(append, TRIES), why -> toAll(append, why));
+  }
+
+  /** Retries a transaction that has given way to a moving stream, and so is not committed. */
   private CompletionStage<Map<String, StreamReply.ToAppend>> send(AppendAll append, int tries) {
     return streams
-        .appendAll(append.parts(), UUID.randomUUID(), false, new Call())
+        .appendAll(append.parts(), UUID.randomUUID(), /* freshIds= */ false, new Call())
         .exceptionallyCompose(
             failure -> {
               if (!(Stages.unwrap(failure) instanceof ReroutedException moved)) {

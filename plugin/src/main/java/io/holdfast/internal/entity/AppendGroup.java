@@ -72,7 +72,7 @@ final class AppendGroup implements InFlight {
 
   private final long baseVersion;
   private final long timestampMillis;
-  private final Duration patience;
+  private final Duration partTimeout;
   private final Comparison comparison;
   private final List<RecordedEvent> events = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
@@ -85,13 +85,14 @@ final class AppendGroup implements InFlight {
   private @Nullable TransactionPart part;
 
   /**
-   * @param patience how long a part of a transaction waits for its turn, and then for the decision
+   * @param partTimeout how long a part of a transaction waits for its turn, and then for the
+   *     decision
    */
   private AppendGroup(
-      long baseVersion, long timestampMillis, Duration patience, Comparison comparison) {
+      long baseVersion, long timestampMillis, Duration partTimeout, Comparison comparison) {
     this.baseVersion = baseVersion;
     this.timestampMillis = timestampMillis;
-    this.patience = patience;
+    this.partTimeout = partTimeout;
     this.comparison = comparison;
   }
 
@@ -141,18 +142,14 @@ final class AppendGroup implements InFlight {
       needsRecentIds = true;
       return false;
     }
+    boolean isStale =
+        append.part() != null && append.part().isStale(partTimeout, System.nanoTime());
+    Optional<StreamState.Decision> known = isStale ? Optional.of(STALE) : earlier.find();
     StreamState.Decision decision =
-        append.part() != null && append.part().isStale(patience, System.nanoTime())
-            ? STALE
-            : earlier
-                .find()
-                .orElseGet(
-                    () ->
-                        state.decide(
-                            append.events(),
-                            append.expectedVersion(),
-                            freshIds,
-                            append.searched()));
+        known.orElseGet(
+            () ->
+                state.decide(
+                    append.events(), append.expectedVersion(), freshIds, append.searched()));
     if (decision instanceof StreamState.Search needed) {
       search = needed.stored();
       return false;
@@ -210,7 +207,7 @@ final class AppendGroup implements InFlight {
   @Override
   public void send(StreamJournal journal) {
     if (part != null) {
-      journal.takePart(baseVersion, events, part, patience);
+      journal.takePart(baseVersion, events, part, partTimeout);
     } else if (events.isEmpty()) {
       journal.confirm();
     } else {

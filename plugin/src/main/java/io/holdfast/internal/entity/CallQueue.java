@@ -39,7 +39,7 @@ public final class CallQueue {
   private long bytes;
 
   @GuardedBy("this")
-  private long endedNanos;
+  private long lastEndNanos;
 
   CallQueue(NodeLimits limits, Duration readTimeout, Clocks clocks, Runnable onRefusal) {
     this.limits = limits;
@@ -47,7 +47,7 @@ public final class CallQueue {
     this.readTimeout = readTimeout;
     this.clocks = clocks;
     this.onRefusal = onRefusal;
-    this.endedNanos = clocks.nanoTime().getAsLong();
+    this.lastEndNanos = clocks.nanoTime().getAsLong();
     this.tooManyCalls =
         overloaded(
             "%s calls wait on this node, the limit (%s.max-queued-calls)"
@@ -156,7 +156,7 @@ public final class CallQueue {
 
   /** Whether no call has been in flight for this time. */
   synchronized boolean isQuietFor(Duration time) {
-    return turns.size() == 0 && clocks.nanoTime().getAsLong() - endedNanos > time.toNanos();
+    return turns.size() == 0 && clocks.nanoTime().getAsLong() - lastEndNanos > time.toNanos();
   }
 
   private synchronized StreamReply.@Nullable Overloaded refusalOf(long size) {
@@ -167,7 +167,9 @@ public final class CallQueue {
     return hasRoom ? null : tooManyCalls;
   }
 
-  /** A burst makes the queue long at once. Only a lasting overload also makes it old. */
+  /**
+   * A burst may exceed the queue's limit. Unlike in an overload, its oldest call is still young.
+   */
   private synchronized boolean isBurst() {
     Waiting<?> first = turns.firstWaiting();
     return first != null
@@ -182,7 +184,7 @@ public final class CallQueue {
 
   private void end(Waiting<?> call) {
     synchronized (this) {
-      endedNanos = clocks.nanoTime().getAsLong();
+      lastEndNanos = clocks.nanoTime().getAsLong();
       bytes -= call.size;
     }
     turns.end(call);

@@ -7,7 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the whole stream that is in flight.
+ * A change of the whole stream that is in flight. A refused one writes nothing, but confirms that
+ * this node still owns the stream, because the refusal could otherwise rest on an outdated state.
  *
  * @param refusal {@code null} if the change is made
  * @param change {@code null} if no command has asked for it

@@ -111,8 +111,7 @@ public final class Duplicates {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       return Math.toIntExact(firstStored - exactly.version() - 1);
     }
-    // Without a version, the id of the first stored event tells. At most firstStored - 1 precede
-    // it.
+    // Without a version, the first stored id tells. At most firstStored - 1 events precede it.
     String id = stored.get(0).event().data().id();
     for (int i = 0; i < events.size() && i < firstStored; i++) {
       if (events.get(i).id().equals(id)) {

@@ -10,32 +10,37 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Finds out whether an unanswered attempt has stored the events of its retry. Unlike the
- * recognition of an application's retries, this includes events above {@code maxCount}, and it
- * never takes events for absent that it cannot see.
+ * Finds out whether an unanswered attempt has already stored the events of its retry.
+ *
+ * <p>Such events lie after the version of that attempt's ticket. An exact expected version says
+ * where; otherwise the id of the last event is looked up. For example, two events with a ticket of
+ * version 7 end at version 9 or later. If the recent ids reach back to 9 and lack that id, nothing
+ * was stored. If they begin later, the outcome stays unknown: the retry is <em>untraceable</em>.
+ * Unlike {@link StreamState#decide}, this also counts events that {@code maxCount} hides.
  */
 record EarlierAttempts(
     StreamState stream, List<EventData> events, ExpectedVersion expected, Unanswered earlier) {
 
   /** Whether {@link #find} needs ids that the stream has not loaded. */
   boolean needsRecentIds() {
-    return haveRoom()
+    return mayBeStored()
         && baseVersion().isEmpty()
-        && stream.needsRecentIds(ExpectedVersion.any(), false);
+        && stream.needsRecentIds(ExpectedVersion.any(), /* freshIds= */ false);
   }
 
   /** The decision about the retry; empty if it is certain that no earlier attempt is stored. */
   Optional<StreamState.Decision> find() {
-    if (!haveRoom()) {
+    if (!mayBeStored()) {
       return Optional.empty();
     } else if (baseVersion().isPresent()) {
-      return Optional.of(compareTo(lowestEnd(), stream.refusal(events, expected)));
+      return Optional.of(compareEndingAt(lowestEnd(), stream.refusal(events, expected)));
     }
     RecentIds ids = stream.recentIds();
     String id = events.get(events.size() - 1).id();
     long end = ids == null ? 0 : ids.versionOf(id).orElse(0);
     if (end >= lowestEnd()) {
-      return Optional.of(compareTo(end, Duplicates.standsAt(id, end, expected, stream.version())));
+      return Optional.of(
+          compareEndingAt(end, Duplicates.standsAt(id, end, expected, stream.version())));
     }
     boolean knowsAll = ids != null && ids.reachesBackTo(lowestEnd());
     return knowsAll ? Optional.empty() : Optional.of(untraceable());
@@ -51,8 +56,8 @@ record EarlierAttempts(
         : OptionalLong.empty();
   }
 
-  /** Whether the stream has versions that the events may have. */
-  private boolean haveRoom() {
+  /** Whether there are earlier attempts, and the stream has grown enough to hold their events. */
+  private boolean mayBeStored() {
     if (earlier.isEmpty() || events.isEmpty()) {
       return false;
     }
@@ -65,7 +70,7 @@ record EarlierAttempts(
     return baseVersion().orElse(earlier.afterVersion()) + events.size();
   }
 
-  private StreamState.Decision compareTo(long end, StreamReply.ToAppend otherwise) {
+  private StreamState.Decision compareEndingAt(long end, StreamReply.ToAppend otherwise) {
     return end > stream.deletedTo()
         ? new StreamState.Compare(Math.max(end - events.size(), stream.deletedTo()) + 1, otherwise)
         : untraceable();

@@ -15,12 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the last event of a stream that matches a query, as far as its memory reaches. It knows the
- * last version of each type and tag, and all types and tags of the most recent events. Not
- * thread-safe.
+ * Checks the condition "no event matches this query" in memory, as far as it can. Not thread-safe.
  *
- * <p>Both parts begin empty at some version, grow with each new event, and are limited. {@link
- * EventSearch} finds older events, and what it sees extends the first part.
+ * <p>It knows the last version of each <em>name</em>, which is a type or a tag. If type T last
+ * occurred at version 90 and tag x at 40, no event above 40 has both. It also knows the most recent
+ * events, among which it can {@link #find} a match. Both memories begin empty and are limited.
+ * {@link EventSearch} reads older events, and adds the names that it sees.
  */
 final class EventIndex {
   /**
@@ -34,9 +34,9 @@ final class EventIndex {
   /** A type or a tag. */
   record Name(boolean isTag, String text) {
     static void forEach(String type, Set<String> tags, Consumer<Name> action) {
-      action.accept(new Name(false, type));
+      action.accept(new Name(/* isTag= */ false, type));
       for (String tag : tags) {
-        action.accept(new Name(true, tag));
+        action.accept(new Name(/* isTag= */ true, tag));
       }
     }
   }
@@ -64,7 +64,7 @@ final class EventIndex {
 
   private long version;
 
-  /** Whether names outlast the recent events. Decisions that have just read do not need that. */
+  /** Names are dropped with the recent events, until some condition has reached further back. */
   private boolean keepsOldNames;
 
   /**
@@ -81,16 +81,16 @@ final class EventIndex {
   /** Adds the stream's next event. */
   void add(EventData event) {
     version++;
-    recent[slot(version)] = Entry.of(version, event);
-    Name.forEach(event.type(), event.tags(), name -> add(name, version));
+    recent[indexOf(version)] = Entry.of(version, event);
+    Name.forEach(event.type(), event.tags(), name -> noteLastVersion(name, version));
   }
 
-  private int slot(long eventVersion) {
+  private int indexOf(long eventVersion) {
     return (int) (eventVersion % recent.length);
   }
 
   /** Call this in the order of versions. */
-  private void add(Name name, long lastVersion) {
+  private void noteLastVersion(Name name, long lastVersion) {
     lastVersions.remove(name);
     lastVersions.put(name, lastVersion);
     for (Iterator<Long> oldest = lastVersions.values().iterator(); oldest.hasNext(); ) {
@@ -118,8 +118,8 @@ final class EventIndex {
     Collections.reverse(older);
     lastVersions.clear();
     namesAbove = search.namesAbove();
-    older.forEach(name -> add(name, search.names().getOrDefault(name, 0L)));
-    newer.forEach(this::add);
+    older.forEach(name -> noteLastVersion(name, search.names().getOrDefault(name, 0L)));
+    newer.forEach(this::noteLastVersion);
   }
 
   /** All events above this version are known. */
@@ -139,11 +139,11 @@ final class EventIndex {
   private long lastPossible(EventQuery.Item item) {
     long ofTypes = item.types().isEmpty() ? version : 0;
     for (String type : item.types()) {
-      ofTypes = Math.max(ofTypes, lastPossible(new Name(false, type)));
+      ofTypes = Math.max(ofTypes, lastPossible(new Name(/* isTag= */ false, type)));
     }
     long last = ofTypes;
     for (String tag : item.tags()) {
-      last = Math.min(last, lastPossible(new Name(true, tag)));
+      last = Math.min(last, lastPossible(new Name(/* isTag= */ true, tag)));
     }
     return last;
   }
@@ -160,7 +160,7 @@ final class EventIndex {
    */
   Optional<Entry> find(EventQuery query, long above, long to) {
     for (long next = to; next > Math.max(above, eventsAbove()); next--) {
-      Entry entry = recent[slot(next)];
+      Entry entry = recent[indexOf(next)];
       if (entry != null && query.matches(entry.type(), entry.tags())) {
         return Optional.of(entry);
       }

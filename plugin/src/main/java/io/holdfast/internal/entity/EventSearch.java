@@ -97,12 +97,10 @@ public final class EventSearch {
     return isFull || found != null ? namesAbove : above;
   }
 
-  /** The version above which to search. */
   long above() {
     return above;
   }
 
-  /** The version at which to begin. */
   long to() {
     return to;
   }

@@ -49,9 +49,7 @@ public record EventStoreSettings(
     Duration keyCacheTime,
     Duration journalTimeout,
     boolean failsOver) {
-  /**
-   * Room in a message for parts that are not counted: paths, field names and the sharding envelope.
-   */
+  /** Room in a message for paths, field names and the sharding envelope, which are not counted. */
   private static final int MESSAGE_OVERHEAD = 16 << 10;
 
   /**
@@ -64,26 +62,19 @@ public record EventStoreSettings(
     return of(system.settings().config());
   }
 
-  /**
-   * The settings of the store {@code holdfast} in a configuration that includes {@code
-   * reference.conf}.
-   */
+  /** The settings of the store {@code holdfast}. The root must include {@code reference.conf}. */
   public static EventStoreSettings of(Config root) {
     return of(root, Section.DEFAULT_STORE);
   }
 
-  /**
-   * The settings of a store.
-   *
-   * @param store the path of its sections
-   */
+  /** The settings of the store whose sections have this path. */
   public static EventStoreSettings of(Config root, String store) {
-    return of(root, store, false);
+    return of(root, store, /* ofActors= */ false);
   }
 
   /** For reads of persistent actors: ids may have 32 KiB, and no append must fit the journal. */
   public static EventStoreSettings ofActors(Config root, String store) {
-    return of(root, store, true);
+    return of(root, store, /* ofActors= */ true);
   }
 
   private static EventStoreSettings of(Config root, String store, boolean ofActors) {
@@ -126,10 +117,7 @@ public record EventStoreSettings(
         section.flag("failover"));
   }
 
-  /**
-   * A copy of the store's sections has the same entity type. The path makes it unique, so that two
-   * stores do not share entities.
-   */
+  /** Adds the store's path, so that two stores with copied sections do not share entities. */
   private static String entityType(Section section, String store) {
     String name = section.text("entity-type");
     if (name.isBlank()) {

@@ -28,7 +28,7 @@ public final class PartAnswers {
     Map<String, StreamReply.ToAppend> partlyStored = new LinkedHashMap<>();
     Map<String, StreamReply.ToAppend> refused = new LinkedHashMap<>();
     boolean allStored = true;
-    boolean isMissing = false;
+    boolean isAnyCertainlyMissing = false;
     for (Part part : parts) {
       StreamReply.ToPrepare answer = requireNonNull(answers.get(part.streamId()));
       if (answer instanceof StreamReply.AlreadyAppended already) {
@@ -36,14 +36,14 @@ public final class PartAnswers {
         partlyStored.put(part.streamId(), partlyStored(part, already));
       } else if (!part.events().isEmpty()) {
         allStored = false;
-        isMissing |= !isTransient(answer);
+        isAnyCertainlyMissing |= !isTransient(answer);
       }
       if (answer instanceof StreamReply.ToAppend refusal
           && !(answer instanceof StreamReply.AlreadyAppended)) {
         refused.put(part.streamId(), refusal);
       }
     }
-    if (!allStored && !isMissing) {
+    if (!allStored && !isAnyCertainlyMissing) {
       // No stream has said that its events are missing, so an earlier attempt may have stored them
       // all. Then the answer must not be a conflict.
       refused.values().removeIf(refusal -> !isTransient(refusal));
@@ -72,10 +72,7 @@ public final class PartAnswers {
             .formatted(version));
   }
 
-  /**
-   * Only the refusals of one kind, so that the caller knows what to do. Trying again as it is helps
-   * only against the last two kinds.
-   */
+  /** Keeps only the refusals of the most final kind, so that the caller knows if a retry helps. */
   private static Map<String, StreamReply.ToAppend> mostCertain(
       Map<String, StreamReply.ToAppend> refused) {
     for (Class<?> kind :

@@ -49,7 +49,7 @@ final class PendingCommands {
   private final String section;
   private long bytes;
 
-  /** Whether the last request found the stream taken. Two live owners must not fight for ever. */
+  /** Whether the commands are having their second chance; see {@link #decideAnew}. */
   private boolean isTakingBack;
 
   /**
@@ -61,10 +61,7 @@ final class PendingCommands {
     this.section = section;
   }
 
-  /**
-   * Adds the command, or returns why there is no room. A command that waits alone may have any
-   * size.
-   */
+  /** Adds the command, or returns why there is no room. A single command may have any size. */
   Optional<String> offer(Pending command) {
     if (queue.size() + deferred.size() >= maxAppends) {
       return Optional.of(
@@ -133,8 +130,9 @@ final class PendingCommands {
   }
 
   /**
-   * Puts back the commands of a request that found the stream taken. An attempt ends when its
-   * sender stops waiting. Any other command gets one more chance, and then the refusal.
+   * Queues commands again after another node has taken the stream. Two live owners could take it
+   * from each other for ever, so a command without a stamp is refused the second time in a row. An
+   * attempt needs no such limit: it ends when its sender stops waiting.
    */
   void decideAnew(List<Pending> withdrawn, StreamReply.ToWrite refusal) {
     Deque<Pending> kept = new ArrayDeque<>();

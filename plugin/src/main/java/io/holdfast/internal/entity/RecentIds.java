@@ -6,10 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/**
- * The ids of a stream's most recent events, as far back as the {@link Window} reaches. Not
- * thread-safe.
- */
+/** The ids of a stream's events within the {@link Window}, to find retries. Not thread-safe. */
 final class RecentIds {
   /**
    * How far back a stream knows the ids of its events.

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The streams of a cluster. It asks their entities, or else Cassandra. */
 public final class ShardedStreams implements Streams {
-  /** How often a stream is asked for what it knows, within the time for reads. */
-  private static final int QUESTIONS = 3;
+  /** The attempts of a query that share the read timeout. */
+  private static final int QUERY_ATTEMPTS = 3;
 
   /** See {@link TransactionAccess#maxSilence}. */
   private static final Duration LEAST_SILENCE = Duration.ofMillis(400);
@@ -61,7 +61,7 @@ public final class ShardedStreams implements Streams {
   private final StreamReader reader;
   private final SubjectKeyStore subjectKeys;
   private final InstantSource machineClock;
-  private final Duration appendTimeout;
+  private final Duration attemptTimeout;
   private final Duration readTimeout;
 
   /**
@@ -79,7 +79,7 @@ public final class ShardedStreams implements Streams {
     this.reader = new StreamReader(streams.system(), settings.store(), access::untilEnd);
     this.subjectKeys = new SubjectKeyStorage(streams.system(), settings.store());
     this.machineClock = machineClock;
-    this.appendTimeout = settings.appendTryTimeout();
+    this.attemptTimeout = settings.appendTryTimeout();
     this.readTimeout = settings.readTimeout();
   }
 
@@ -101,12 +101,12 @@ public final class ShardedStreams implements Streams {
         new StreamRequests.Write(
             call,
             events.size(),
-            !events.isEmpty(),
+            /* writes= */ !events.isEmpty(),
             PendingAppend.createsStream(events, expectedVersion)
                 ? AttemptSender.Wanted.ANY_OR_FIRST
                 : AttemptSender.Wanted.ANY,
             ticket -> call.addUnanswered(streamId, ticket)),
-        appendTimeout);
+        attemptTimeout);
   }
 
   private OptionalLong drawnNow(boolean freshIds) {
@@ -116,22 +116,23 @@ public final class ShardedStreams implements Streams {
   @Override
   public CompletionStage<Map<String, StreamReply.ToAppend>> appendAll(
       List<Part> parts, UUID transaction, boolean freshIds, Call call) {
-    TransactionAccess reached = new TransactionAccess(drawnNow(freshIds), call);
+    TransactionAccess transactionAccess = new TransactionAccess(drawnNow(freshIds), call);
     return afterStart()
         .thenCompose(
-            done -> new StreamTransaction(reached, parts, transaction, appendTimeout).run())
-        .thenCompose(reached::unlessRerouted);
+            done ->
+                new StreamTransaction(transactionAccess, parts, transaction, attemptTimeout).run())
+        .thenCompose(transactionAccess::unlessRerouted);
   }
 
   /**
-   * A transaction asks its streams once, for a third of its time. It spends the rest on waiting for
-   * tables that are being created. Never fails.
+   * Waits for tables that are being created. A transaction asks its streams only once, for a third
+   * of its timeout, so it can spend the other two thirds here. Never fails.
    */
   private CompletionStage<Void> afterStart() {
     return storage.unfinishedStart().isEmpty()
         ? CompletableFuture.completedFuture(null)
         : Stages.within(
-                appendTimeout.multipliedBy(2), Stages.unwrapped(storage.connect()), late -> late)
+                attemptTimeout.multipliedBy(2), Stages.unwrapped(storage.connect()), late -> late)
             .handle((tables, failure) -> null);
   }
 
@@ -169,7 +170,7 @@ public final class ShardedStreams implements Streams {
               new StreamRequests.Write(
                   call,
                   part.events().size(),
-                  false,
+                  /* writes= */ false,
                   AttemptSender.Wanted.ANY,
                   ticket -> tickets.put(part.streamId(), ticket),
                   maxSilence(),
@@ -186,9 +187,9 @@ public final class ShardedStreams implements Streams {
     }
 
     /**
-     * A prepared stream holds up the hand-off of its shard, behind which the next part may wait. So
-     * the transaction gives way to a silent shard. It allows for a slow node by the time that it
-     * has needed so far, which includes an answer of each stream.
+     * How long the next part waits for a silent shard. A prepared stream holds up the hand-off of
+     * its shard, and the next part may wait for just that hand-off. So from the second part on, the
+     * wait is limited. The limit grows with the time spent so far, to allow for a slow node.
      */
     private @Nullable Duration maxSilence() {
       return prepared.isEmpty() ? null : LEAST_SILENCE.plusNanos(System.nanoTime() - beganNanos);
@@ -198,17 +199,16 @@ public final class ShardedStreams implements Streams {
     private void release(UUID transaction, Object reply) {
       if (reply instanceof StreamReply.Prepared waits && waits.stream() != null) {
         ActorRef<StreamCommand> stream = waits.stream();
+        ActorRef<StreamReply.ToAppend> nobody = streams.system().ignoreRef();
         var unused =
-            decide(transaction, false)
-                .thenAccept(
-                    committed ->
-                        stream.tell(
-                            new StreamCommand.EndTransaction(
-                                transaction, committed, streams.system().ignoreRef())));
+            decide(transaction, /* commit= */ false)
+                .thenApply(
+                    committed -> new StreamCommand.EndTransaction(transaction, committed, nobody))
+                .thenAccept(stream::tell);
       }
     }
 
-    /** The caller retries a transaction that has failed, but not one that was refused. */
+    /** Turns a refusal that a moved stream has caused into a failure, which the caller retries. */
     CompletionStage<Map<String, StreamReply.ToAppend>> unlessRerouted(
         Map<String, StreamReply.ToAppend> replies) {
       ReroutedException failure = rerouted;
@@ -219,9 +219,9 @@ public final class ShardedStreams implements Streams {
     }
 
     /**
-     * A call that has ended aborts instead, because a read may have missed a part since. If it ends
-     * later, all parts are stored by then. A linearizable read that finds one waits for the
-     * decision, or makes it.
+     * Aborts instead of committing if the caller has had its timeout: it may since have read a
+     * stream without the events, which must not appear later. A timeout after this check does no
+     * harm. All parts are stored, so a linearizable read waits for the decision, or makes it.
      */
     @Override
     public CompletionStage<Boolean> decide(UUID transaction, boolean commit) {
@@ -245,7 +245,7 @@ public final class ShardedStreams implements Streams {
           stream,
           StreamReply.ToAppend.class,
           replyTo -> new StreamCommand.EndTransaction(transaction, committed, replyTo),
-          appendTimeout);
+          attemptTimeout);
     }
   }
 
@@ -256,15 +256,14 @@ public final class ShardedStreams implements Streams {
         streamId,
         StreamReply.ToChange.class,
         replyTo -> new StreamCommand.Change(change, expectedVersion, replyTo),
-        // A change leaves no id. With an old ticket, a retry would take an older change for its
-        // own.
+        // A change leaves no id: with an old ticket, a retry could take another change for its own.
         new StreamRequests.Write(
             call,
-            0,
-            true,
+            /* events= */ 0,
+            /* writes= */ true,
             AttemptSender.Wanted.FRESH,
             ticket -> call.addUnanswered(streamId, ticket)),
-        appendTimeout);
+        attemptTimeout);
   }
 
   @Override
@@ -276,7 +275,7 @@ public final class ShardedStreams implements Streams {
   @Override
   public CompletionStage<SizedQuery.Answer> sizedInfo(
       String streamId, ReadConsistency consistency, Duration timeLeft) {
-    Duration share = readTimeout.dividedBy(QUESTIONS);
+    Duration share = readTimeout.dividedBy(QUERY_ATTEMPTS);
     long began = System.nanoTime();
     CompletableFuture<SizedQuery.Answer> answer =
         requests.query(streamId, consistency, timeLeft.compareTo(share) < 0 ? timeLeft : share);

@@ -34,9 +34,7 @@ final class StoredEvents {
   private final String streamId;
   private final StreamEntity.Environment environment;
 
-  /**
-   * A bound for the sizes of the events, by which reads choose their pages. Only the actor sets it.
-   */
+  /** Bounds the sizes of the events, so that reads can choose their pages. The actor sets it. */
   private volatile SizeBound sizes = SizeBound.NONE;
 
   StoredEvents(String streamId, StreamEntity.Environment environment) {
@@ -94,7 +92,7 @@ final class StoredEvents {
     int count = append.events().size();
     long last = Math.min(compare.fromVersion() + count - 1, version);
     readPage(
-            StreamReader.Range.of(compare.fromVersion(), last, false),
+            StreamReader.Range.of(compare.fromVersion(), last, /* reverse= */ false),
             count,
             // If the events are the same, they were written as one batch.
             2L * environment.settings().limits().maxBatchBytes())
@@ -163,22 +161,17 @@ final class StoredEvents {
     EventStoreSettings settings = environment.settings();
     long now = environment.clock().millis();
     return readPage(
-            StreamReader.Range.of(from, to, true),
+            StreamReader.Range.of(from, to, /* reverse= */ true),
             settings.recentIds().events(),
             settings.readBytes().page())
         .thenCompose(
             page -> {
               for (VersionedEvent event : page.events()) {
-                if (settings
-                    .recentIds()
-                    .excludes(version - event.version(), event.event().timestampMillis(), now)) {
+                long millis = event.event().timestampMillis();
+                if (settings.recentIds().excludes(version - event.version(), millis, now)) {
                   return oldestFirst(youngestFirst);
                 }
-                youngestFirst.add(
-                    new KnownId(
-                        event.event().data().id(),
-                        event.version(),
-                        event.event().timestampMillis()));
+                youngestFirst.add(new KnownId(event.event().data().id(), event.version(), millis));
               }
               return page.continueFrom().isPresent()
                   ? readRecent(youngestFirst, from, page.continueFrom().getAsLong(), version)
@@ -196,14 +189,11 @@ final class StoredEvents {
     static final Expired NONE = new Expired(0, false);
   }
 
-  /**
-   * Finds expired events in one page. Events beyond it are found the next time, because nobody
-   * waits for them.
-   */
+  /** Finds the expired events in one page. Nobody waits for the rest, so the next call finds it. */
   CompletionStage<Expired> expired(StreamReply.Info info) {
     long oldest = KeptEvents.oldestMillis(info.metadata(), environment.clock().instant());
     return readPage(
-            StreamReader.Range.of(info.deletedTo() + 1, info.version(), false),
+            StreamReader.Range.of(info.deletedTo() + 1, info.version(), /* reverse= */ false),
             environment.reader().pageSize(),
             environment.settings().readBytes().page())
         .thenApply(

@@ -40,10 +40,10 @@ import org.slf4j.LoggerFactory;
 final class StreamAccess {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
-  /** A command is several calls, between which it reads and decides. */
+  /** Calls have ceased after this pause. A shorter one may lie between two calls of a command. */
   private static final Duration QUIET = Duration.ofMillis(500);
 
-  private static final long LAST_CALLS = Duration.ofSeconds(3).toNanos();
+  private static final long MAX_SHUTDOWN_WAIT_NANOS = Duration.ofSeconds(3).toNanos();
   private static final String SHUTS_DOWN =
       "this actor system shuts down, and has given up its streams";
 
@@ -128,7 +128,7 @@ final class StreamAccess {
   }
 
   /** Checks both waits: first for the cluster, then for a host of streams. */
-  private void look(long beganNanos, long joinedNanos) {
+  private void refuseIfOverdue(long beganNanos, long joinedNanos) {
     if (!hasJoined() && isOver(beganNanos)) {
       isOutside = true;
       refuse(
@@ -183,7 +183,7 @@ final class StreamAccess {
     decided.complete(null);
   }
 
-  /** Without another host, sharding would buffer messages and drop them when it ends. */
+  /** Begins the shutdown. Without another host, access ends now: sharding would drop messages. */
   private synchronized void leave() {
     reason = SHUTS_DOWN;
     isLeaving = true;
@@ -193,7 +193,9 @@ final class StreamAccess {
   }
 
   private CompletionStage<Done> endWhenQuiet(CallQueue calls, long beganNanos) {
-    if (isOpen() && !calls.isQuietFor(QUIET) && System.nanoTime() - beganNanos < LAST_CALLS) {
+    if (isOpen()
+        && !calls.isQuietFor(QUIET)
+        && System.nanoTime() - beganNanos < MAX_SHUTDOWN_WAIT_NANOS) {
       return Clocks.system().pause(LOOK_INTERVAL).thenCompose(x -> endWhenQuiet(calls, beganNanos));
     }
     end();
@@ -231,9 +233,7 @@ final class StreamAccess {
     return decided;
   }
 
-  /**
-   * Lets requests wait again after the node has joined, because the coordinator will answer soon.
-   */
+  /** Lets requests wait again once the node has joined: the coordinator will answer soon. */
   private synchronized void waitAgain() {
     if (isOutside && state == State.WAITING) {
       isOutside = false;
@@ -263,8 +263,8 @@ final class StreamAccess {
     private final TimerScheduler<Object> timers;
     private final ActorRef region;
     private final ActorRef self = Adapter.toClassic(getContext().getSelf());
-    private final long began = System.nanoTime();
-    private long joined = began;
+    private final long beganNanos = System.nanoTime();
+    private long joinedNanos = beganNanos;
 
     RegionWatch(ActorContext<Object> context, TimerScheduler<Object> timers, ActorRef region) {
       super(context);
@@ -287,9 +287,9 @@ final class StreamAccess {
 
     private Behavior<Object> onLook() {
       if (!hasJoined()) {
-        joined = System.nanoTime();
+        joinedNanos = System.nanoTime();
       }
-      look(began, joined);
+      refuseIfOverdue(beganNanos, joinedNanos);
       region.tell(ShardRegion.getCurrentRegionsInstance(), self);
       return this;
     }

@@ -118,11 +118,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     INSTANCE
   }
 
-  /**
-   * Stored events were read.
-   *
-   * @param next continues with them
-   */
+  /** Stored events were read, and {@code next} continues with them. */
   private record StoredRead(Reading reading, Supplier<StreamPhase> next) {}
 
   /**
@@ -149,7 +145,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /** {@code null} until somebody asks for it. */
   private @Nullable AdvisoryLock lock;
 
-  private StreamPhase phase = new Unloaded(false);
+  private StreamPhase phase = new Unloaded(/* isTaken= */ false);
 
   /** The stream's state after the request in flight has succeeded. */
   private StreamState stream;
@@ -249,9 +245,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (message instanceof StreamCommand.Stop) {
       return onStop();
     } else if (message instanceof Alone) {
-      return enter(new Unloaded(false));
+      return enter(new Unloaded(/* isTaken= */ false));
     } else if (message instanceof LookAgain) {
-      return enter(new Unloaded(true));
+      return enter(new Unloaded(/* isTaken= */ true));
     }
     return message instanceof RequestTimer.Fired ? onTimer() : onWrite(message, null);
   }
@@ -308,12 +304,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
         && group.decide(decision)) {
       timer.start();
     } else {
-      decision
-          .replyTo()
-          .tell(
-              new StreamReply.Unavailable(
-                  "the stream does not wait for transaction %s any more"
-                      .formatted(decision.transaction())));
+      String reason =
+          "the stream does not wait for transaction %s any more".formatted(decision.transaction());
+      decision.replyTo().tell(new StreamReply.Unavailable(reason));
     }
     return this;
   }
@@ -335,9 +328,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private Behavior<Object> enter(StreamPhase reached) {
     phase = reached;
     if ((phase instanceof Owning || phase instanceof Watching) && isRetentionDue()) {
-      phase = retain();
+      phase = startRetention();
     }
-    while (isWaiting()
+    while (hasWork()
         && !(phase instanceof Busy || phase instanceof Following || phase instanceof CutOff)) {
       phase = next();
     }
@@ -345,14 +338,14 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return stopping && isAtRest && !pending.isDeferring() ? Behaviors.stopped() : this;
   }
 
-  private boolean isWaiting() {
+  private boolean hasWork() {
     return !pending.isEmpty() || !questions.isEmpty();
   }
 
   private boolean isRetentionDue() {
     return !stopping
         && retention.isDue(acknowledged, environment.clock().instant())
-        && !(isWaiting() && retention.takeTurnForCommands());
+        && !(hasWork() && retention.takeTurnForCommands());
   }
 
   /** Starts the next piece of work of an idle actor. */
@@ -381,7 +374,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (verdict == Admission.Verdict.RETURN) {
       requireNonNull(pending.poll())
           .answer(new AttemptReply.Returned(admission.ticket(acknowledged)));
-      return new Owning(false);
+      return new Owning(/* hasLookedAhead= */ false);
     } else if (verdict == Admission.Verdict.CREATE_STREAM) {
       return send(ChangeInFlight.creation(stream));
     } else if (first != null && !hasLookedAhead && environment.local().isCutOff()) {
@@ -394,8 +387,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return append();
   }
 
+  /** Confirms the ownership before the next command is decided, by sending an empty group. */
   private Writing lookAhead() {
-    return new Writing(send(group(append -> false)).request(), true);
+    return new Writing(send(group(append -> false)).request(), /* looksAhead= */ true);
   }
 
   private Admission.Verdict admit(PendingCommands.Pending command) {
@@ -478,7 +472,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     ONE_OWNER.require(phase instanceof Owning, "only an idle owner writes", streamId);
     begin();
     request.send(journal);
-    return new Writing(request, false);
+    return new Writing(request, /* looksAhead= */ false);
   }
 
   /** Continues with stored events when they have been read, unless the actor gave up waiting. */
@@ -513,16 +507,16 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   /** Deletes events that the stream's metadata no longer keeps. */
-  private StreamPhase retain() {
+  private StreamPhase startRetention() {
     retention.searchBegins(environment.clock().instant());
     return acknowledged.metadata().maxAge().isEmpty()
-        ? retain(Expired.NONE)
+        ? deleteUnkept(Expired.NONE)
         : read(
             storedEvents.expired(acknowledged),
-            (expired, failure) -> retain(expired == null ? Expired.NONE : expired));
+            (expired, failure) -> deleteUnkept(expired == null ? Expired.NONE : expired));
   }
 
-  private StreamPhase retain(Expired expired) {
+  private StreamPhase deleteUnkept(Expired expired) {
     long deleteTo = Math.max(Retention.deletableTo(acknowledged), expired.to());
     if (deleteTo <= acknowledged.deletedTo()) {
       return phase;
@@ -544,7 +538,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (phase instanceof Writing writing) {
       if (answer instanceof OwnerAnswer.Rejected rejected) {
         writing.request().fail(new StreamReply.Rejected(StreamJournal.reason(rejected.cause())));
-        return new Unloaded(false);
+        return new Unloaded(/* isTaken= */ false);
       } else if (answer instanceof OwnerAnswer.Appended appended) {
         storedEvents.setSizes(storedEvents.sizes().then(appended.sizes()));
       }
@@ -552,7 +546,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     }
     return answer instanceof OwnerAnswer.Seen seen
         ? afterLoading(seen.state(), new Watching())
-        : afterLoading((OwnerAnswer.State) answer, new Owning(false));
+        : afterLoading((OwnerAnswer.State) answer, new Owning(/* hasLookedAhead= */ false));
   }
 
   private StreamPhase afterWrite(Writing writing) {
@@ -568,7 +562,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (request instanceof ChangeInFlight
         && Admission.deletes(stream.info())
         && !Admission.deletes(acknowledged)) {
-      admission.beginTerm(false); // Callers need brief tickets from now on.
+      admission.beginTerm(/* isStreamBlank= */ false); // Callers need brief tickets from now on.
     }
     pending.endContest();
     acknowledge();
@@ -580,7 +574,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     try {
       properties = StreamProperties.of(found.properties());
     } catch (IllegalArgumentException unreadable) {
-      return afterFailure(unreadable, false);
+      return afterFailure(unreadable, /* nothingStored= */ false);
     }
     stream =
         new StreamState(
@@ -645,7 +639,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     }
     phase = new Unloaded(isTaken);
     boolean isAborted = nothingStored && request instanceof AppendGroup group && group.isPrepared();
-    return isAborted && !isWaiting() ? look() : phase;
+    return isAborted && !hasWork() ? look() : phase;
   }
 
   private void refuseWaiting(StreamReply.ToAny refusal) {
@@ -660,7 +654,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     String reason =
         "the journal gave no answer within %s s"
             .formatted(environment.settings().journalTimeout().toSeconds());
-    return enter(afterFailure(new IllegalStateException(reason), false));
+    return enter(afterFailure(new IllegalStateException(reason), /* nothingStored= */ false));
   }
 
   /** Commands that were accepted are still written. The shard delivers no more of them. */

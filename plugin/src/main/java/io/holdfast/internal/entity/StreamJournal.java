@@ -35,7 +35,7 @@ final class StreamJournal {
   private final String streamId;
 
   /** Distinguishes answers to the current request from answers to earlier ones. */
-  private int attempt;
+  private int currentCorrelation;
 
   /** Completes when the current request gives up its place among those of the node. */
   private CompletableFuture<Done> turn = CompletableFuture.completedFuture(Done.done());
@@ -66,10 +66,7 @@ final class StreamJournal {
     send(new OwnerRequest.Change(streamId, begin(), effect.deleteTo(), properties, self), 0);
   }
 
-  /**
-   * Checks that the stream has not changed. Success means that this was true at some moment after
-   * the call.
-   */
+  /** Checks that the stream was still unchanged at some moment after this call. */
   void confirm() {
     send(new OwnerRequest.Confirm(streamId, begin(), self), 0);
   }
@@ -88,7 +85,7 @@ final class StreamJournal {
    */
   void takePart(long version, List<RecordedEvent> events, TransactionPart part, Duration patience) {
     int correlation = begin();
-    CompletableFuture<Done> mine = turn;
+    CompletableFuture<Done> ownTurn = turn;
     send(
         new OwnerRequest.TakePart(
             streamId,
@@ -97,7 +94,7 @@ final class StreamJournal {
             events,
             requireNonNull(part.transaction(), "transaction"),
             () -> {
-              mine.complete(Done.done()); // The transaction's other streams may need the place.
+              ownTurn.complete(Done.done()); // The transaction's other streams may need the place.
               return part.prepared(patience);
             },
             self),
@@ -115,21 +112,21 @@ final class StreamJournal {
   /** Returns the correlation number of a new request. */
   private int begin() {
     turn = new CompletableFuture<>();
-    return ++attempt;
+    return ++currentCorrelation;
   }
 
   private void send(OwnerRequest request, long bytes) {
-    CompletableFuture<Done> mine = turn;
+    CompletableFuture<Done> ownTurn = turn;
     environment
         .turns()
         .run(
             bytes,
             environment.settings().turnTimeout(),
             () -> {
-              if (!mine.isDone()) {
+              if (!ownTurn.isDone()) {
                 environment.journal().tell(request, self);
               }
-              return mine;
+              return ownTurn;
             },
             refusal -> {
               self.tell(new OwnerAnswer.Failed(request.correlation(), failure(refusal)), self);
@@ -145,13 +142,13 @@ final class StreamJournal {
 
   /** Stops waiting for the answer to the current request. The answer will be ignored. */
   void abandon() {
-    attempt++;
+    currentCorrelation++;
     turn.complete(Done.done());
   }
 
   /** Whether this is the answer to the current request, which then ends. */
   boolean isEndedBy(OwnerAnswer answer) {
-    if (answer.correlation() != attempt) {
+    if (answer.correlation() != currentCorrelation) {
       return false;
     }
     abandon();

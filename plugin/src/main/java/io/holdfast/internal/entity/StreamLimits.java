@@ -66,9 +66,7 @@ public record StreamLimits(
   /** The object that contains the entries is one more level. */
   private static final int MAX_METADATA_LEVELS = 1 + StoredJson.MAX_METADATA_NESTING;
 
-  /**
-   * Checks how many streams an append to several of them names, and whether each is another one.
-   */
+  /** Checks the number of a transaction's streams, and that none is named twice. */
   public static Optional<String> checkStreams(List<String> streamIds) {
     if (streamIds.isEmpty() || streamIds.size() > AppendToStreams.MAX_STREAMS) {
       return Optional.of(

@@ -14,7 +14,9 @@ import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.AttemptSender;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.attempt.Doubts;
+import io.holdfast.internal.attempt.Stamp;
 import io.holdfast.internal.attempt.Ticket;
+import io.holdfast.internal.attempt.Unanswered;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.failover.OpenRequests.Request;
@@ -26,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -147,7 +150,7 @@ final class StreamRequests {
         Object.class,
         () -> {
           Request request = failover.requests().open(streamId, failover.routeOf(streamId));
-          send(request, () -> ask(request, message, null, timeout), request::answer);
+          send(request, () -> askOnRoute(request, message, null, timeout), request::answer);
           return request.reply();
         });
   }
@@ -195,24 +198,20 @@ final class StreamRequests {
       Write write,
       Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    boolean mayNeedNoTicket = failover.hasStrangers();
+    boolean mayReachEarlierRelease = failover.hasStrangers();
     Request request = failover.requests().open(streamId, failover.routeOf(streamId));
+    BiConsumer<AttemptSender.Entry, Stamp> sendStamped =
+        (sent, stamp) -> {
+          Function<ActorRef<Object>, Object> message =
+              replyTo -> new Attempt(command.apply(replyTo.narrow()), stamp);
+          send(
+              request,
+              () -> askOnRoute(request, message, write.maxSilence(), timeLeft(deadline)),
+              reply -> onReply(request, sent, write, reply));
+        };
+    Unanswered earlier = write.call().unanswered(streamId);
     AttemptSender.Entry entry =
-        attempts.open(
-            streamId,
-            write.call().unanswered(streamId),
-            write.ticket(),
-            write.writes(),
-            (sent, stamp) ->
-                send(
-                    request,
-                    () ->
-                        ask(
-                            request,
-                            replyTo -> new Attempt(command.apply(replyTo.narrow()), stamp),
-                            write.maxSilence(),
-                            timeLeft(deadline)),
-                    reply -> onReply(request, sent, write, reply)));
+        attempts.open(streamId, earlier, write.ticket(), write.writes(), sendStamped);
     if (!entry.wasSent()) {
       clocks.onTimeout(request.reply(), timeout, () -> request.fail(new TimeoutException()));
     }
@@ -229,7 +228,7 @@ final class StreamRequests {
               if (isUnanswered || reply instanceof StreamReply.Prepared) {
                 ticket.ifPresent(write.mayAct());
               }
-              if (isUnanswered && mayNeedNoTicket) {
+              if (isUnanswered && mayReachEarlierRelease) {
                 write.call().addEarlierRelease();
               }
             });
@@ -253,7 +252,12 @@ final class StreamRequests {
         replyTo ->
             new StreamCommand.AppendBatch(
                 List.of(), ExpectedVersion.any(), OptionalLong.of(0), replyTo),
-        new Write(new Call(), 0, false, AttemptSender.Wanted.ANY, ticket -> {}),
+        new Write(
+            new Call(),
+            /* events= */ 0,
+            /* writes= */ false,
+            AttemptSender.Wanted.ANY,
+            ticket -> {}),
         timeout);
   }
 
@@ -297,7 +301,7 @@ final class StreamRequests {
                         : completedFuture(type.cast(new StreamReply.Unavailable(access.reason()))));
   }
 
-  private Future<Object> ask(
+  private Future<Object> askOnRoute(
       Request request,
       Function<ActorRef<Object>, Object> message,
       @Nullable Duration maxSilence,
@@ -329,10 +333,8 @@ final class StreamRequests {
       asked = question.get();
     } catch (RuntimeException ended) {
       // An actor system without its scheduler cannot ask.
-      SharedThreads.workers()
-          .execute(
-              () ->
-                  request.answer(new StreamReply.Unavailable(String.valueOf(ended.getMessage()))));
+      StreamReply refusal = new StreamReply.Unavailable(String.valueOf(ended.getMessage()));
+      SharedThreads.workers().execute(() -> request.answer(refusal));
       return;
     }
     asked.onComplete(

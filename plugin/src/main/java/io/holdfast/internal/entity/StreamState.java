@@ -104,10 +104,7 @@ public final class StreamState {
     return version > deletedTo;
   }
 
-  /**
-   * The first version that the metadata keeps, whether storage has deleted the earlier events yet
-   * or not.
-   */
+  /** The first version that the metadata keeps, even if storage still has earlier events. */
   private long firstKept() {
     return KeptEvents.firstVersion(info());
   }
@@ -189,7 +186,7 @@ public final class StreamState {
       return new Refuse(new StreamReply.Closed());
     }
     return expected instanceof ExpectedVersion.NoneMatching condition
-        ? decide(condition, searched)
+        ? decideCondition(condition, searched)
         : APPEND;
   }
 
@@ -203,17 +200,18 @@ public final class StreamState {
     return isClosedFor(events) ? new StreamReply.Closed() : unexpected(expected);
   }
 
-  /** Decides an append that no event may match. */
-  private Decision decide(ExpectedVersion.NoneMatching condition, EventSearch.Result searched) {
+  /** Looks for a matching event: in an earlier search, then in the index, and last in storage. */
+  private Decision decideCondition(
+      ExpectedVersion.NoneMatching condition, EventSearch.Result searched) {
     if (condition.afterVersion() > version) {
       return conflict(condition, "the stream has no event %s".formatted(condition.afterVersion()));
     }
-    long unseen = Math.max(condition.afterVersion(), firstKept() - 1);
-    if (searched.last() != null && searched.last().version() > unseen) {
+    long ignoredTo = Math.max(condition.afterVersion(), firstKept() - 1);
+    if (searched.last() != null && searched.last().version() > ignoredTo) {
       return conflict(condition, searched.last());
     }
     EventIndex known = index();
-    long above = Math.max(unseen, searched.to());
+    long above = Math.max(ignoredTo, searched.to());
     known.askedAbove(above);
     long to = known.lastPossible(condition.query());
     Optional<EventIndex.Entry> match = known.find(condition.query(), above, to);
@@ -269,6 +267,7 @@ public final class StreamState {
     return first <= version ? OptionalLong.of(first) : OptionalLong.empty();
   }
 
+  /** Decides an append of which an id is among the recent ones: it is a retry or a conflict. */
   private Optional<Decision> findDuplicate(List<EventData> events, ExpectedVersion expected) {
     for (int i = 0; i < events.size(); i++) {
       String id = events.get(i).id();
@@ -279,9 +278,9 @@ public final class StreamState {
                 ? new StreamReply.Closed()
                 : Duplicates.standsAt(id, stored.getAsLong(), expected, version);
         long first = stored.getAsLong() - i;
-        boolean anywhere = !(expected instanceof ExpectedVersion.Exactly);
+        boolean mayStandAnywhere = !(expected instanceof ExpectedVersion.Exactly);
         return Optional.of(
-            anywhere && first >= 1
+            mayStandAnywhere && first >= 1
                 ? new Compare(Math.max(first, firstKept()), refusal)
                 : new Refuse(refusal));
       }
@@ -309,9 +308,7 @@ public final class StreamState {
     }
   }
 
-  /**
-   * Returns the refusal of a change whose expectations are not met, or empty if the change is made.
-   */
+  /** The refusal of a change whose expectations are not met; empty if the change is made. */
   public Optional<StreamReply.ToChange> refuseChange(
       StreamChange change, ExpectedVersion expected) {
     if (!isAsExpected(expected)) {

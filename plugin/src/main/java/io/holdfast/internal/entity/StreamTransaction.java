@@ -65,57 +65,56 @@ final class StreamTransaction {
         ActorRef<StreamCommand> stream, UUID transaction, boolean committed);
   }
 
-  /** The shortest timeout of a request. */
-  private static final Duration SHORTEST = Duration.ofMillis(1);
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   private final Access access;
   private final List<Part> parts;
   private final UUID id;
-  private final Duration patience;
+  private final Duration prepareTimeout;
   private final Map<Part, ActorRef<StreamCommand>> prepared = new LinkedHashMap<>();
 
-  /** When the first stream was prepared. */
   private long firstPreparedNanos;
 
   /**
    * @param id of no other transaction
-   * @param patience how long to wait for the first stream, and then for all others together. The
-   *     first one waits no longer for the decision
+   * @param prepareTimeout how long to wait for the first stream, and then for all others together.
+   *     The first one waits no longer for the decision
    */
-  StreamTransaction(Access access, List<Part> parts, UUID id, Duration patience) {
+  StreamTransaction(Access access, List<Part> parts, UUID id, Duration prepareTimeout) {
     this.access = access;
     this.id = id;
-    this.patience = patience;
+    this.prepareTimeout = prepareTimeout;
     this.parts = new ArrayList<>(parts);
     this.parts.sort(Comparator.comparing(Part::streamId));
   }
 
   /** See {@link Streams#appendAll}. */
   CompletionStage<Map<String, StreamReply.ToAppend>> run() {
-    return ask()
+    return askAll()
         .thenCompose(
-            answers -> mayBeOutdated(answers) ? ask() : CompletableFuture.completedFuture(answers))
+            answers ->
+                mayBeOutdated(answers) ? askAll() : CompletableFuture.completedFuture(answers))
         .thenCompose(
             answers ->
                 PartAnswers.result(parts, answers)
                     .<CompletionStage<Map<String, StreamReply.ToAppend>>>map(
                         CompletableFuture::completedFuture)
-                    .orElseGet(() -> prepare(0)));
+                    .orElseGet(() -> prepareFrom(0)));
   }
 
   /** Whether each part fits now. */
-  private CompletionStage<Map<String, StreamReply.ToPrepare>> ask() {
+  private CompletionStage<Map<String, StreamReply.ToPrepare>> askAll() {
     Map<String, CompletionStage<StreamReply.ToPrepare>> asked = new LinkedHashMap<>();
     for (Part part : parts) {
-      asked.put(part.streamId(), prepare(part, Optional.empty(), patience));
+      asked.put(part.streamId(), prepare(part, Optional.empty(), prepareTimeout));
     }
     return all(asked);
   }
 
   /**
-   * Whether the streams may have answered while another transaction with the same events was
-   * committed. All of its streams were prepared before, so they know the events when they are asked
-   * again.
+   * Whether another transaction with the same events may have been committed between two answers,
+   * so that only some streams report them. It had prepared all its streams before its commit, so
+   * they all report the events when they are asked again.
    */
   private boolean mayBeOutdated(Map<String, StreamReply.ToPrepare> answers) {
     boolean isSuspected = false;
@@ -139,7 +138,7 @@ final class StreamTransaction {
   }
 
   /** Prepares the parts from that one on, and decides. */
-  private CompletionStage<Map<String, StreamReply.ToAppend>> prepare(int next) {
+  private CompletionStage<Map<String, StreamReply.ToAppend>> prepareFrom(int next) {
     if (next == parts.size()) {
       return commit();
     }
@@ -152,7 +151,7 @@ final class StreamTransaction {
                   firstPreparedNanos = System.nanoTime();
                 }
                 prepared.put(part, waits.stream());
-                return prepare(next + 1);
+                return prepareFrom(next + 1);
               }
               return abort().thenCompose(aborted -> refused(part, reply));
             });
@@ -160,10 +159,10 @@ final class StreamTransaction {
 
   private Duration timeLeft() {
     if (prepared.isEmpty()) {
-      return patience;
+      return prepareTimeout;
     }
-    Duration left = patience.minusNanos(System.nanoTime() - firstPreparedNanos);
-    return left.compareTo(SHORTEST) < 0 ? SHORTEST : left;
+    Duration left = prepareTimeout.minusNanos(System.nanoTime() - firstPreparedNanos);
+    return left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
   }
 
   /** The result if a stream could not be prepared, after the transaction was aborted. */
@@ -171,7 +170,7 @@ final class StreamTransaction {
       Part part, StreamReply.ToPrepare reply) {
     Map<String, StreamReply.ToAppend> refused = Map.of(part.streamId(), refusal(reply));
     return suggestsAnother(part, reply)
-        ? ask().thenApply(answers -> PartAnswers.result(parts, answers).orElse(refused))
+        ? askAll().thenApply(answers -> PartAnswers.result(parts, answers).orElse(refused))
         : CompletableFuture.completedFuture(refused);
   }
 
@@ -208,30 +207,32 @@ final class StreamTransaction {
     return prepared.isEmpty()
         ? CompletableFuture.completedFuture(null)
         : access
-            .decide(id, false)
+            .decide(id, /* commit= */ false)
             .handle(
                 (committed, failure) -> {
                   if (failure == null) {
-                    var unused = tell(false);
+                    var unused = tell(/* committed= */ false);
                   }
                   return null;
                 });
   }
 
-  /** Storage retries the commit. If it fails nevertheless, an abort tells whether it was stored. */
   private CompletionStage<Map<String, StreamReply.ToAppend>> commit() {
     return access
-        .decide(id, true)
+        .decide(id, /* commit= */ true)
         .handle(
             (committed, failure) ->
                 failure == null
                     ? end(committed, this::abortedByStream)
-                    : access
-                        .decide(id, false)
-                        .thenCompose(
-                            stored ->
-                                end(stored, () -> "its commit has failed: " + cause(failure))))
+                    : afterFailedCommit(failure))
         .thenCompose(ended -> ended);
+  }
+
+  /** Only the first decision counts, so an abort tells whether the commit was stored after all. */
+  private CompletionStage<Map<String, StreamReply.ToAppend>> afterFailedCommit(Throwable failure) {
+    return access
+        .decide(id, /* commit= */ false)
+        .thenCompose(committed -> end(committed, () -> "its commit has failed: " + cause(failure)));
   }
 
   private String abortedByStream() {
@@ -239,7 +240,7 @@ final class StreamTransaction {
         Locale.ROOT,
         "one of them has moved, or has waited too long: the commit came after %,d ms, and a stream waits %,d ms",
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstPreparedNanos),
-        patience.toMillis());
+        prepareTimeout.toMillis());
   }
 
   private CompletionStage<Map<String, StreamReply.ToAppend>> end(
@@ -262,10 +263,7 @@ final class StreamTransaction {
         : String.valueOf(cause.getMessage());
   }
 
-  /**
-   * Tells the decision, and returns the answers of the streams with events. The others have nothing
-   * to log.
-   */
+  /** Tells all streams the decision. Waits only for those with events, which must log them. */
   private CompletionStage<Map<String, StreamReply.ToAppend>> tell(boolean committed) {
     Map<String, CompletionStage<StreamReply.ToAppend>> told = new LinkedHashMap<>();
     prepared.forEach(

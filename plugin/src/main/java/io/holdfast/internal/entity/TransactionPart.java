@@ -25,7 +25,7 @@ final class TransactionPart {
   private volatile boolean prepared;
 
   /** Gets an answer when this stream has acted on the decision. */
-  private @Nullable ActorRef<StreamReply.ToAppend> teller;
+  private @Nullable ActorRef<StreamReply.ToAppend> decisionReplyTo;
 
   /**
    * @param stream gets the decision
@@ -50,13 +50,13 @@ final class TransactionPart {
    * @param nowNanos the present {@link System#nanoTime}
    */
   boolean isStale(Duration patience, long nowNanos) {
-    long longest = transaction == null ? patience.toNanos() : patience.toNanos() / 4 * 3;
-    return nowNanos - arrivedNanos > longest;
+    long maxWaitNanos = transaction == null ? patience.toNanos() : patience.toNanos() / 4 * 3;
+    return nowNanos - arrivedNanos > maxWaitNanos;
   }
 
   /** Whether the stream has said that it is prepared, or has heard a decision. */
   boolean hasBegun() {
-    return prepared || teller != null;
+    return prepared || decisionReplyTo != null;
   }
 
   /** Answers that the events could be appended. */
@@ -81,15 +81,15 @@ final class TransactionPart {
     if (!decision.transaction().equals(transaction)) {
       return false;
     }
-    teller = decision.replyTo();
+    decisionReplyTo = decision.replyTo();
     committed.complete(decision.committed());
     return true;
   }
 
   /** Answers whoever waits for this part, if anybody does. */
   void end(StreamReply.ToAppend reply) {
-    if (teller != null) {
-      teller.tell(reply);
+    if (decisionReplyTo != null) {
+      decisionReplyTo.tell(reply);
     } else if (!prepared) {
       replyTo.tell(reply);
     }

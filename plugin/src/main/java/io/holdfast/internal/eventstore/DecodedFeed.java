@@ -23,9 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/**
- * Reads and searches the feed, and decodes its events. Its methods are those of {@link EventStore}.
- */
+/** Implements the reads and searches of the feed for {@link EventStore}, and decodes its events. */
 record DecodedFeed(
     Streams streams,
     DecodedSources sources,

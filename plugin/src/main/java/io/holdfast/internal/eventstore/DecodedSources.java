@@ -46,9 +46,7 @@ record DecodedSources(EventCodec codec) {
                     ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider())));
   }
 
-  /**
-   * @param decode decodes an item
-   */
+  /** The second step: turns each item into any number of events. */
   static <I, O> Source<O, NotUsed> decode(
       Source<Ready<I>, NotUsed> items, BiFunction<EventCodec, I, List<O>> decode) {
     return items.via(

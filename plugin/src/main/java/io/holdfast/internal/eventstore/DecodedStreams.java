@@ -29,13 +29,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/**
- * Reads the events of single streams, and decodes them. Its methods are those of {@link
- * EventStore}.
- */
+/** Implements the reads of single streams for {@link EventStore}, and decodes their events. */
 record DecodedStreams(
     Streams streams,
     StreamInfos infos,
@@ -63,15 +61,7 @@ record DecodedStreams(
           TypeSelection types = new TypeSelection(typeChanges, options.query());
           return infos
               .sized(streamId, options.consistency())
-              .thenCompose(
-                  found ->
-                      readPage(
-                          streamId,
-                          found.info(),
-                          range(options, types, found),
-                          options,
-                          pageBytes,
-                          types))
+              .thenCompose(found -> readPage(streamId, found, options, pageBytes, types))
               .exceptionally(
                   failure -> {
                     throw readFailure(streamId, failure);
@@ -81,18 +71,18 @@ record DecodedStreams(
 
   private CompletionStage<ReadStreamResult> readPage(
       String streamId,
-      StreamReply.Info before,
-      StreamReader.Range range,
+      StreamInfos.Sized before,
       ReadStreamOptions options,
       long pageBytes,
       TypeSelection types) {
+    StreamReader.Range range = range(options, types, before);
     int maxEvents =
         Math.min(options.limit().orElse(settings.maxReadEvents()), settings.maxReadEvents());
     return pages
         .read(streamId, range, maxEvents, pageBytes, types, codec)
         .thenCompose(
             page -> {
-              StreamInfo info = StreamInfos.described(streamId, afterRead(before, page));
+              StreamInfo info = StreamInfos.described(streamId, afterRead(before.info(), page));
               return codec
                   .toDecode(page.events())
                   .thenApply(ready -> readResult(ready, types, range, page, info));
@@ -140,23 +130,19 @@ record DecodedStreams(
   Source<StreamDomainEvent<?>, NotUsed> streamEvents(String streamId, ReadStreamOptions options) {
     requireNonNull(streamId, "streamId");
     requireNonNull(options, "options");
-    // A limit below 1 is rejected with the range, for which take(0) would not ask.
+    // Use at least 1: take(0) would end the source before checkRead can reject that limit.
     long limit =
         options.limit().isPresent() ? Math.max(1, options.limit().getAsInt()) : Long.MAX_VALUE;
     TypeSelection types = new TypeSelection(typeChanges, options.query());
+    Supplier<CompletionStage<StreamReader.Range>> findRange =
+        () -> {
+          checkRead(streamId, options);
+          return infos
+              .sized(streamId, options.consistency())
+              .thenApply(found -> range(options, types, found).first(limit));
+        };
     Source<VersionedEvent, NotUsed> events =
-        streams
-            .stored()
-            .read(
-                streamId,
-                () ->
-                    checked(
-                        () -> {
-                          checkRead(streamId, options);
-                          return infos
-                              .sized(streamId, options.consistency())
-                              .thenApply(found -> range(options, types, found).first(limit));
-                        }));
+        streams.stored().read(streamId, () -> checked(findRange));
     if (!types.isWider()) {
       return decoded(streamId, types, sources.withKeys(events.take(limit), event -> event));
     }

@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -36,13 +37,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends appends, and recognizes a retry whose payloads have other bytes than the stored ones. A
- * stream has neither keys nor classes, so it answers with a conflict. The caller's node then
- * compares the {@linkplain PayloadMeaning meanings}, and sends the append again with the stored
- * bytes of the payloads that are the same. The stream still decides whether the append was stored.
+ * Sends appends, and recognizes a retry whose payloads have other bytes than the stored ones, as
+ * when a set was serialized in another order. A stream has neither keys nor classes, so it answers
+ * with a conflict. The caller's node then compares the {@linkplain PayloadMeaning meanings}, and
+ * sends the append again with the stored bytes of the payloads that are the same. The stream still
+ * decides whether the append was stored.
  */
 record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
-  /** A larger append is compared in several rounds. Each replaces a payload, so they end. */
+  /** A larger append is compared and sent again for as long as that replaces a payload. */
   private static final int PAGE_BYTES = 1 << 20;
 
   /** One try of a transaction, and the answers to it. */
@@ -59,7 +61,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
     return sent.thenCompose(
         reply ->
             reply instanceof StreamReply.Conflict
-                ? then(
+                ? afterComparison(
                     withStoredBytes(streamId, events, reply),
                     again -> again.equals(events) ? sent : append(streamId, again, expected, false),
                     RepeatedAppends::notCompared)
@@ -79,22 +81,21 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
     return sent.thenCompose(
         tried ->
             tried.replies().values().stream().anyMatch(StreamReply.Conflict.class::isInstance)
-                ? then(
+                ? afterComparison(
                     withStoredBytes(parts, tried.replies()),
-                    again -> again.equals(parts) ? sent : appendAll(again, false),
-                    failure ->
-                        new Try(
-                            transaction,
-                            Map.of(
-                                DamageException.in(failure)
-                                    .flatMap(DamageException::persistenceId)
-                                    .orElse(parts.get(0).streamId()),
-                                notCompared(failure))))
+                    again -> again.equals(parts) ? sent : appendAll(again, /* freshIds= */ false),
+                    failure -> new Try(transaction, partsNotCompared(parts, failure)))
                 : sent);
   }
 
+  private static Map<String, StreamReply.ToAppend> partsNotCompared(
+      List<Part> parts, Throwable failure) {
+    Optional<String> damaged = DamageException.in(failure).flatMap(DamageException::persistenceId);
+    return Map.of(damaged.orElse(parts.get(0).streamId()), notCompared(failure));
+  }
+
   /** A comparison that fails must not end in a conflict, because the events may be stored. */
-  private static <T, R> CompletionStage<R> then(
+  private static <T, R> CompletionStage<R> afterComparison(
       CompletionStage<T> compared,
       Function<T, CompletionStage<R>> next,
       Function<Throwable, R> failed) {
@@ -129,7 +130,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
       return completedFuture(events);
     }
     long to = Math.min(conflict.actualVersion(), differs.version() + events.size() - 1);
-    StreamReader.Range range = StreamReader.Range.of(differs.version(), to, false);
+    StreamReader.Range range = StreamReader.Range.of(differs.version(), to, /* reverse= */ false);
     return streams
         .stored()
         .readPage(streamId, range, events.size(), PAGE_BYTES)

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of the answer
  */
 final class RetryUntilCertain<R extends StreamReply> {
+  private static final String NOT_REACHED =
+      "the request was not sent, because this node has not reached the cluster's streams ";
 
   /**
    * The last answer.
@@ -39,7 +41,7 @@ final class RetryUntilCertain<R extends StreamReply> {
   private final String streamId;
   private final Request<R> request;
   private final Function<StreamReply.Unknown, R> unknown;
-  private final RetryWindow attempts;
+  private final RetryWindow window;
   private final Clocks clocks;
   private final Moment began;
   private final Call call = new Call();
@@ -49,12 +51,12 @@ final class RetryUntilCertain<R extends StreamReply> {
       String streamId,
       Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
-      RetryWindow attempts) {
+      RetryWindow window) {
     this.streamId = streamId;
     this.request = request;
     this.unknown = unknown;
-    this.attempts = attempts;
-    this.clocks = attempts.clocks();
+    this.window = window;
+    this.clocks = window.clocks();
     this.began = clocks.now();
   }
 
@@ -69,15 +71,15 @@ final class RetryUntilCertain<R extends StreamReply> {
       Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
       Function<StreamReply.ToAny, R> unsent,
-      RetryWindow attempts) {
-    Moment called = attempts.clocks().now();
-    return attempts
+      RetryWindow window) {
+    Moment called = window.clocks().now();
+    return window
         .streams()
         .calls()
         .run(
             bytes,
-            attempts.timeout(),
-            () -> begin(streamId, request, unknown, unsent, attempts.since(called)),
+            window.timeout(),
+            () -> begin(streamId, request, unknown, unsent, window.since(called)),
             refusal -> new Answer<>(unsent.apply(refusal), new Call()));
   }
 
@@ -86,12 +88,12 @@ final class RetryUntilCertain<R extends StreamReply> {
       Request<R> request,
       Function<StreamReply.Unknown, R> unknown,
       Function<StreamReply.ToAny, R> unsent,
-      RetryWindow attempts) {
-    RetryUntilCertain<R> asking = new RetryUntilCertain<>(streamId, request, unknown, attempts);
-    if (attempts.limit() == null) {
+      RetryWindow window) {
+    RetryUntilCertain<R> asking = new RetryUntilCertain<>(streamId, request, unknown, window);
+    if (window.limit() == null) {
       asking.send(1);
     } else {
-      asking.sendInTime(unsent, attempts.limit().toMillis());
+      asking.sendInTime(unsent, window.limit().toMillis());
     }
     return asking.result;
   }
@@ -101,22 +103,17 @@ final class RetryUntilCertain<R extends StreamReply> {
    * latest. If the request still waits then, it is never sent.
    */
   private void sendInTime(Function<StreamReply.ToAny, R> unsent, long limitMillis) {
-    CompletableFuture<Void> sending = attempts.streams().reachable().toCompletableFuture().copy();
+    CompletableFuture<Void> sending = window.streams().reachable().toCompletableFuture().copy();
     clocks.onTimeout(
         result,
-        attempts.timeout(),
+        window.timeout(),
         () -> {
+          String within = String.format(Locale.ROOT, "within %,d ms", limitMillis);
+          boolean isUnsent = sending.cancel(false);
           R late =
-              sending.cancel(false)
-                  ? unsent.apply(
-                      new StreamReply.Unavailable(
-                          String.format(
-                              Locale.ROOT,
-                              "the request was not sent, because this node has not reached the cluster's streams within %,d ms",
-                              limitMillis)))
-                  : unknown.apply(
-                      new StreamReply.Unknown(
-                          String.format(Locale.ROOT, "no answer came within %,d ms", limitMillis)));
+              isUnsent
+                  ? unsent.apply(new StreamReply.Unavailable(NOT_REACHED + within))
+                  : unknown.apply(new StreamReply.Unknown("no answer came " + within));
           call.end();
           result.complete(new Answer<>(late, call));
         });
@@ -145,6 +142,7 @@ final class RetryUntilCertain<R extends StreamReply> {
       return;
     }
     if (reply != null && !(reply instanceof StreamReply.Unknown)) {
+      // Such a refusal of a retry says nothing about the earlier attempts, so the retries go on.
       boolean transientRefusal =
           reply instanceof StreamReply.Unavailable || reply instanceof StreamReply.Overloaded;
       if (!repeated || !transientRefusal) {
@@ -158,13 +156,13 @@ final class RetryUntilCertain<R extends StreamReply> {
         return;
       }
     }
-    Duration jittered = Backoff.OF_WRITES.jittered(attempt);
-    boolean over = clocks.remaining(attempts.timeout(), began).compareTo(jittered) <= 0;
-    if (over || call.isUntraceable() || attempts.streams().hasEnded()) {
+    Duration backoff = Backoff.OF_WRITES.jittered(attempt);
+    boolean isTimeOver = clocks.remaining(window.timeout(), began).compareTo(backoff) <= 0;
+    if (isTimeOver || call.isUntraceable() || window.streams().hasEnded()) {
       result.complete(new Answer<>(unknown.apply(reason(reply, failure)), call));
       return;
     }
-    clocks.pause(jittered).thenRun(() -> send(attempt + 1));
+    clocks.pause(backoff).thenRun(() -> send(attempt + 1));
   }
 
   private StreamReply.Unknown reason(@Nullable R reply, @Nullable Throwable failure) {

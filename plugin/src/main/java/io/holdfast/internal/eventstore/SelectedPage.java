@@ -20,6 +20,8 @@ final class SelectedPage {
   /** Reads grow to this number of events while they return unwanted ones. */
   private static final int MAX_GROWTH = 1_000;
 
+  private static final int GROWTH_FACTOR = 8;
+
   private final String streamId;
   private final TypeSelection types;
   private final EventCodec codec;
@@ -29,7 +31,7 @@ final class SelectedPage {
 
   private final List<VersionedEvent> events = new ArrayList<>();
   private long bytes;
-  private long goneTo;
+  private long deletedTo;
 
   /**
    * @param maxBytes no further read begins when the events have this size
@@ -63,7 +65,7 @@ final class SelectedPage {
   }
 
   private CompletionStage<Page> add(EventCodec ready, Page page, Range range, int count) {
-    goneTo = Math.max(goneTo, page.goneTo());
+    deletedTo = Math.max(deletedTo, page.goneTo());
     boolean hasUnwanted = false;
     for (VersionedEvent event : page.events()) {
       if (events.size() == limit) {
@@ -90,11 +92,11 @@ final class SelectedPage {
             range.oldestMillis(),
             range.filter(),
             range.sizes());
-    return read(rest, count >= MAX_GROWTH ? count : Math.min(MAX_GROWTH, 8 * count));
+    return read(rest, count >= MAX_GROWTH ? count : Math.min(MAX_GROWTH, GROWTH_FACTOR * count));
   }
 
   private CompletionStage<Page> result(OptionalLong continueFrom) {
-    events.removeIf(event -> event.version() <= goneTo);
-    return completedFuture(new Page(events, continueFrom, goneTo));
+    events.removeIf(event -> event.version() <= deletedTo);
+    return completedFuture(new Page(events, continueFrom, deletedTo));
   }
 }

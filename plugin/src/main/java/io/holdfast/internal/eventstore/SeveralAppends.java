@@ -38,18 +38,18 @@ record SeveralAppends(StreamAppends appends) {
         ALL_STREAMS,
         input.batches().stream().<NewEvent<?>>flatMap(batch -> batch.events().stream()).toList(),
         ready -> new SeveralAppends(ready).append(input, began),
-        refused ->
-            ended(
-                refused(
-                    List.of((AppendOutcome.Refused) AppendOutcome.of(ofItsStream(input, refused)))),
-                began));
+        refused -> unsent(withStreamId(input, refused), began));
+  }
+
+  private AppendAllOutcome unsent(EventStoreException reason, long began) {
+    return ended(refused(List.of((AppendOutcome.Refused) AppendOutcome.of(reason))), began);
   }
 
   /**
    * The payloads of all streams are serialized together, so a rejection does not name a stream.
    * Encoding them stream by stream finds it. The result is never sent, because it is not encrypted.
    */
-  private EventStoreException ofItsStream(AppendToStreams input, EventStoreException refused) {
+  private EventStoreException withStreamId(AppendToStreams input, EventStoreException refused) {
     if (refused instanceof RejectedException) {
       try {
         var unused = parts(input);
@@ -65,15 +65,15 @@ record SeveralAppends(StreamAppends appends) {
     try {
       parts = parts(input);
     } catch (EventStoreException rejected) {
-      return CompletableFuture.completedFuture(
-          ended(refused(List.of((AppendOutcome.Refused) AppendOutcome.of(rejected))), began));
+      return CompletableFuture.completedFuture(unsent(rejected, began));
     }
-    boolean ownIds =
+    boolean generatedIds =
         input.batches().stream()
             .flatMap(batch -> batch.events().stream())
             .allMatch(event -> event.id() == null);
-    Try none = new Try(UUID.randomUUID(), Map.of());
-    AtomicReference<Try> last = new AtomicReference<>(none);
+    // The retry loop sees one summary for all streams. Their own replies are kept here.
+    Try notTried = new Try(UUID.randomUUID(), Map.of());
+    AtomicReference<Try> lastTry = new AtomicReference<>(notTried);
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             parts.get(0).streamId(),
             parts.stream()
@@ -82,10 +82,10 @@ record SeveralAppends(StreamAppends appends) {
                 .sum(),
             (call, repeated) ->
                 new RepeatedAppends(appends.attempts().streams(), appends.codec(), call)
-                    .appendAll(parts, ownIds && !repeated)
+                    .appendAll(parts, generatedIds && !repeated)
                     .thenApply(
                         tried -> {
-                          last.set(tried);
+                          lastTry.set(tried);
                           return summary(tried.replies());
                         }),
             unknown -> unknown,
@@ -93,11 +93,15 @@ record SeveralAppends(StreamAppends appends) {
             appends.attempts())
         .thenApply(
             answer -> {
-              Try ended = requireNonNull(last.get());
-              boolean isOfAll = answer.reply() instanceof StreamReply.Unknown || ended.equals(none);
+              Try ended = requireNonNull(lastTry.get());
+              boolean hasOnlySummary =
+                  answer.reply() instanceof StreamReply.Unknown || ended.equals(notTried);
               Map<String, StreamReply.ToAppend> replies =
-                  isOfAll ? Map.of(parts.get(0).streamId(), answer.reply()) : ended.replies();
-              return ended(outcome(input, parts, ended.transaction(), ownIds, replies), began);
+                  hasOnlySummary
+                      ? Map.of(parts.get(0).streamId(), answer.reply())
+                      : ended.replies();
+              return ended(
+                  outcome(input, parts, ended.transaction(), generatedIds, replies), began);
             });
   }
 
@@ -144,7 +148,7 @@ record SeveralAppends(StreamAppends appends) {
       AppendToStreams input,
       List<Part> parts,
       UUID transaction,
-      boolean ownIds,
+      boolean generatedIds,
       Map<String, StreamReply.ToAppend> replies) {
     Map<String, AppendOutcome.Stored> stored = new LinkedHashMap<>();
     List<AppendOutcome.Refused> refused = new ArrayList<>();
@@ -162,7 +166,7 @@ record SeveralAppends(StreamAppends appends) {
                   input.batches().get(i).events(),
                   part.events(),
                   transaction,
-                  ownIds,
+                  generatedIds,
                   reply)
               : AppendOutcome.of(Refusals.of(part.streamId(), reply));
       if (outcome instanceof AppendOutcome.Stored done) {

@@ -76,25 +76,30 @@ final class SnapshotFields {
     }
   }
 
-  /** A field of a class of which no object in the JSON has all fields. */
+  /**
+   * Looks for a lost field. For each class in the state, some object in the JSON must have the
+   * names of all its fields. If none has, this returns a field of that class for the message.
+   */
   private static Optional<Field> missing(
       EventSerializer serializer, String type, SerializedPayload stored, TypedPayload read) {
     Map<Class<?>, List<Field>> byClass = new LinkedHashMap<>();
     var unused =
         ObjectFields.reachable(
-            read.payload(), found -> byClass.computeIfAbsent(found, SnapshotFields::expected));
+            read.payload(),
+            found -> byClass.computeIfAbsent(found, SnapshotFields::expectedFields));
     List<List<Field>> classes = byClass.values().stream().filter(all -> !all.isEmpty()).toList();
     SerializedPayload plain = classes.isEmpty() ? null : serializer.unwrap(type, stored);
     if (plain == null || !plain.isJson()) {
       return Optional.empty();
     }
-    Set<Set<String>> objects = new HashSet<>();
-    addNames(StoredJson.tree(plain.bytes()), objects);
+    Set<Set<String>> namesByObject = new HashSet<>();
+    addNames(StoredJson.tree(plain.bytes()), namesByObject);
     for (List<Field> fields : classes) {
       List<String> names = fields.stream().map(SnapshotFields::name).toList();
-      if (objects.stream().noneMatch(object -> object.containsAll(names))) {
+      if (namesByObject.stream().noneMatch(object -> object.containsAll(names))) {
         return fields.stream()
-            .filter(field -> objects.stream().noneMatch(object -> object.contains(name(field))))
+            .filter(
+                field -> namesByObject.stream().noneMatch(object -> object.contains(name(field))))
             .findFirst()
             .or(() -> Optional.of(fields.get(0)));
       }
@@ -102,7 +107,7 @@ final class SnapshotFields {
     return Optional.empty();
   }
 
-  private static List<Field> expected(Class<?> type) {
+  private static List<Field> expectedFields(Class<?> type) {
     boolean hasOwnForm =
         Enum.class.isAssignableFrom(type)
             || Iterable.class.isAssignableFrom(type)
@@ -121,12 +126,12 @@ final class SnapshotFields {
     return plainName(given == null || given.value().isEmpty() ? field.getName() : given.value());
   }
 
-  private static void addNames(JsonNode node, Set<Set<String>> objects) {
+  private static void addNames(JsonNode node, Set<Set<String>> namesByObject) {
     if (node.isObject()) {
       Set<String> names = new HashSet<>();
       node.fieldNames().forEachRemaining(name -> names.add(plainName(name)));
-      objects.add(names);
+      namesByObject.add(names);
     }
-    node.forEach(child -> addNames(child, objects));
+    node.forEach(child -> addNames(child, namesByObject));
   }
 }

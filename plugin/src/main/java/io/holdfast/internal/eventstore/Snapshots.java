@@ -54,7 +54,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
   }
 
   private CompletionStage<SerializedSnapshot> serialize(StreamSnapshot<?> snapshot) {
-    return taken(
+    return orRejected(
         snapshot,
         () -> {
           Object state = snapshot.state();
@@ -69,7 +69,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
                                   .formatted(state.getClass().getName())));
           return serializerFor(snapshot, new TypedPayload(type, state))
               .thenApply(
-                  serializer -> taken(snapshot, () -> serialize(snapshot, type, serializer)));
+                  serializer -> orRejected(snapshot, () -> serialize(snapshot, type, serializer)));
         });
   }
 
@@ -100,7 +100,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
   }
 
   /** The result of a call to the serializer, which must not lose any field of the state. */
-  private static <T> T taken(StreamSnapshot<?> snapshot, Callable<T> call) {
+  private static <T> T orRejected(StreamSnapshot<?> snapshot, Callable<T> call) {
     try {
       return ErrorsAsExceptions.call(() -> StrictWrites.during(call));
     } catch (Exception e) { // a serializer may throw any exception
@@ -118,21 +118,19 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
     return checked(
         () -> {
           reject(streamId, limits.checkStreamId(streamId));
-          return stream.exists()
-              ? streams
-                  .readSnapshot(
-                      new SerializedSnapshot.Key(
-                          streamId, stream.firstVersion(), name, schemaVersion))
-                  .thenCompose(
-                      found ->
-                          found.isPresent()
-                              ? deserialize(found.get())
-                              : completedFuture(Optional.<StreamSnapshot<?>>empty()))
-                  .exceptionally(
-                      failure -> {
-                        throw readFailure(streamId, failure);
-                      })
-              : completedFuture(Optional.empty());
+          if (!stream.exists()) {
+            return completedFuture(Optional.empty());
+          }
+          var key =
+              new SerializedSnapshot.Key(streamId, stream.firstVersion(), name, schemaVersion);
+          return streams
+              .readSnapshot(key)
+              .thenCompose(
+                  found -> found.map(this::deserialize).orElse(completedFuture(Optional.empty())))
+              .exceptionally(
+                  failure -> {
+                    throw readFailure(streamId, failure);
+                  });
         });
   }
 

@@ -41,7 +41,10 @@ public final class StoreBuilder implements EventStoreBuilder {
 
   private final Function<String, EventStoreSettings> settings;
   private final Start start;
-  private final @Nullable ActorSystem<?> measured;
+
+  /** {@code null} for a store in memory. */
+  private final @Nullable ActorSystem<?> system;
+
   private String config = Section.DEFAULT_STORE;
   private EventSerializer serializer = JsonEventSerializer.create();
   private IdGenerator idGenerator = IdGenerator.randomUuid();
@@ -52,12 +55,10 @@ public final class StoreBuilder implements EventStoreBuilder {
       (type, payload) -> Optional.empty();
 
   private StoreBuilder(
-      Function<String, EventStoreSettings> settings,
-      Start start,
-      @Nullable ActorSystem<?> measured) {
+      Function<String, EventStoreSettings> settings, Start start, @Nullable ActorSystem<?> system) {
     this.settings = settings;
     this.start = start;
-    this.measured = measured;
+    this.system = system;
   }
 
   /** See {@link EventStore#builder}. */
@@ -88,7 +89,7 @@ public final class StoreBuilder implements EventStoreBuilder {
     requireNonNull(streams, "streams");
     return new StoreBuilder(
         config -> settings,
-        (all, given) -> {
+        (parsed, given) -> {
           InstantSource clock = given == null ? InstantSource.system() : given;
           return new Hosted(streams.apply(clock), Clocks.of(clock));
         },
@@ -98,20 +99,20 @@ public final class StoreBuilder implements EventStoreBuilder {
   /** See {@link io.holdfast.eventstore.ActorEvents}. */
   public static EventStore ofActors(
       ActorSystem<?> system, String config, BiFunction<Object, String, List<?>> adapter) {
-    EventStoreSettings all = EventStoreSettings.ofActors(system.settings().config(), config);
+    EventStoreSettings parsed = EventStoreSettings.ofActors(system.settings().config(), config);
     return new StreamEventStore(
         config,
         new ActorStreams(system, config, adapter),
         new EventCodec(new ActorPayloads(), IdGenerator.randomUuid()),
         Clocks.of(InstantSource.system(), system.executionContext()),
         null,
-        all);
+        parsed);
   }
 
   @Override
   public StoreBuilder config(String path) {
     requireNonNull(path, "path");
-    if (measured == null) {
+    if (system == null) {
       throw new IllegalStateException(
           "config(\"%s\"): a store in memory has no keyspace; each that is started is another one"
               .formatted(path));
@@ -172,23 +173,23 @@ public final class StoreBuilder implements EventStoreBuilder {
     if (clock != null) {
       check(clock);
     }
-    EventStoreSettings all = settings.apply(config);
-    Hosted hosted = start.start(all, clock);
+    EventStoreSettings parsed = settings.apply(config);
+    Hosted hosted = start.start(parsed, clock);
     return new StreamEventStore(
-        measured == null ? "" : config,
+        system == null ? "" : config,
         hosted.streams(),
-        codec(hosted.streams(), all),
+        codec(hosted.streams(), parsed),
         hosted.clocks(),
-        measured == null ? null : Measurements.get(measured),
-        all);
+        system == null ? null : Measurements.get(system),
+        parsed);
   }
 
-  private EventCodec codec(Streams streams, EventStoreSettings all) {
+  private EventCodec codec(Streams streams, EventStoreSettings parsed) {
     if (masterKey == null) {
       return new EventCodec(serializer, idGenerator);
     }
     WithholdingSerializer plain = new WithholdingSerializer(serializer, subjectOf);
-    SubjectKeys keys = new SubjectKeys(streams, masterKey, all.keyCacheTime());
+    SubjectKeys keys = new SubjectKeys(streams, masterKey, parsed.keyCacheTime());
     return new EventCodec(
         plain,
         idGenerator,
@@ -197,6 +198,6 @@ public final class StoreBuilder implements EventStoreBuilder {
             plain::subjectOf,
             redaction == null ? (type, payload) -> Optional.empty() : redaction,
             keys,
-            all.limits()));
+            parsed.limits()));
   }
 }

@@ -74,14 +74,9 @@ record StreamAppends(
     } catch (EventStoreException rejected) {
       return CompletableFuture.completedFuture(refused.apply(rejected));
     }
-    attempts
-        .clocks()
-        .onTimeout(
-            loading,
-            attempts.timeout(),
-            () ->
-                loading.completeExceptionally(
-                    new TimeoutException("the keys of their subjects were not read in time")));
+    String late = "the keys of their subjects were not read in time";
+    Runnable giveUp = () -> loading.completeExceptionally(new TimeoutException(late));
+    attempts.clocks().onTimeout(loading, attempts.timeout(), giveUp);
     return loading
         .handle(
             (ready, failure) ->
@@ -104,18 +99,19 @@ record StreamAppends(
     } catch (EventStoreException rejected) {
       return CompletableFuture.completedFuture(ended(AppendOutcome.of(rejected), began));
     }
-    boolean ownIds = events.stream().allMatch(event -> event.id() == null);
+    boolean generatedIds = events.stream().allMatch(event -> event.id() == null);
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             streamId,
             data.stream().mapToLong(EventData::sizeInBytes).sum(),
             (call, repeated) ->
                 new RepeatedAppends(attempts.streams(), codec, call)
-                    .append(streamId, data, expectedVersion, ownIds && !repeated),
+                    .append(streamId, data, expectedVersion, generatedIds && !repeated),
             unknown -> unknown,
             unsent -> unsent,
             attempts)
         .thenApply(
-            answer -> ended(outcome(streamId, events, data, null, ownIds, answer.reply()), began));
+            answer ->
+                ended(outcome(streamId, events, data, null, generatedIds, answer.reply()), began));
   }
 
   /**
@@ -128,7 +124,7 @@ record StreamAppends(
       List<? extends NewEvent<?>> events,
       List<EventData> data,
       @Nullable UUID transaction,
-      boolean ownIds,
+      boolean generatedIds,
       StreamReply.ToAppend reply) {
     if (reply instanceof StreamReply.Appended appended) {
       long base = appended.currentVersion() - data.size();
@@ -167,7 +163,7 @@ record StreamAppends(
       }
       long version = recorded.get(recorded.size() - 1).version();
       // No other append can have stored ids that were generated for this one.
-      return ownIds
+      return generatedIds
           ? new AppendOutcome.Appended(recorded, version)
           : new AppendOutcome.AlreadyAppended(recorded, version);
     }

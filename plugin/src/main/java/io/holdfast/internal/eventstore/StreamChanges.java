@@ -24,7 +24,7 @@ import java.util.function.Function;
  * earlier attempt has done.
  */
 final class StreamChanges {
-  private static final String NOT_ASKED =
+  private static final String CANNOT_TELL =
       "an answer is missing, others have changed the stream, and it could not be found out whether this change was made";
 
   private final Streams streams;
@@ -105,7 +105,7 @@ final class StreamChanges {
                             now ->
                                 now instanceof StreamReply.Info found
                                     ? outcome.apply(conflict, found)
-                                    : new StreamReply.Unknown(NOT_ASKED))
+                                    : new StreamReply.Unknown(CANNOT_TELL))
                     : completedFuture(answer.reply()));
   }
 
@@ -115,11 +115,11 @@ final class StreamChanges {
         .thenCompose(
             reply ->
                 reply instanceof StreamReply.Info found
-                    ? setMetadata(streamId, metadata, found.metadataRevision(), began)
+                    ? replaceRevision(streamId, metadata, found.metadataRevision(), began)
                     : completedFuture(refused(reply)));
   }
 
-  private CompletionStage<StreamReply.ToChange> setMetadata(
+  private CompletionStage<StreamReply.ToChange> replaceRevision(
       String streamId, StreamMetadata metadata, long revision, Moment began) {
     StreamChange change = new StreamChange.SetMetadata(metadata, OptionalLong.of(revision));
     return ask(streamId, change, ExpectedVersion.any(), began)
@@ -136,7 +136,7 @@ final class StreamChanges {
             });
   }
 
-  /** After several requests, an earlier one may have made the change that followed the revision. */
+  /** An unanswered attempt can only have made revision + 1. If that is still there, compare it. */
   private CompletionStage<StreamReply.ToChange> afterConflict(
       String streamId,
       StreamMetadata metadata,
@@ -144,7 +144,7 @@ final class StreamChanges {
       StreamReply.ToGetInfo now,
       Moment began) {
     if (!(now instanceof StreamReply.Info found)) {
-      return completedFuture(new StreamReply.Unknown(NOT_ASKED));
+      return completedFuture(new StreamReply.Unknown(CANNOT_TELL));
     } else if (found.metadataRevision() > revision + 1) {
       return completedFuture(
           new StreamReply.Unknown(
@@ -163,22 +163,23 @@ final class StreamChanges {
             new StreamReply.Unavailable("others set the stream's metadata all the time"));
   }
 
+  /** Judges an unanswered deletion by what is gone now. If more is gone, nobody can tell. */
   private static StreamReply.ToChange afterDeletion(
       long lastDeleted, StreamReply.Conflict conflict, StreamReply.Info found) {
     if (conflict.actualVersion() < lastDeleted || found.deletedTo() < lastDeleted) {
       return conflict;
     }
-    return found.deletedTo() == lastDeleted ? found : new StreamReply.Unknown(NOT_ASKED);
+    return found.deletedTo() == lastDeleted ? found : new StreamReply.Unknown(CANNOT_TELL);
   }
 
-  /** A closed stream keeps its version. Only a deletion can end an expectation that it has met. */
+  /** An unanswered attempt may have closed the stream, and a deletion then caused the conflict. */
   private static StreamReply.ToChange afterClose(
       ExpectedVersion expected, StreamReply.Conflict conflict, StreamReply.Info found) {
     boolean mayHaveMet =
         expected instanceof ExpectedVersion.Exactly exactly
             ? exactly.version() == conflict.actualVersion()
             : expected instanceof ExpectedVersion.StreamExists;
-    return found.closed() && mayHaveMet ? new StreamReply.Unknown(NOT_ASKED) : conflict;
+    return found.closed() && mayHaveMet ? new StreamReply.Unknown(CANNOT_TELL) : conflict;
   }
 
   /** The last version that a change deletes if the stream is at {@code version}. */
@@ -221,6 +222,7 @@ final class StreamChanges {
       Function<StreamReply.Unknown, R> unknown,
       Function<StreamReply.ToAny, R> unsent,
       Moment began) {
-    return RetryUntilCertain.ask(streamId, 0, request, unknown, unsent, attempts.since(began));
+    return RetryUntilCertain.ask(
+        streamId, /* bytes= */ 0, request, unknown, unsent, attempts.since(began));
   }
 }

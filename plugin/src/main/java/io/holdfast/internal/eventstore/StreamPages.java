@@ -50,9 +50,8 @@ public final class StreamPages {
     long maxBytes = Math.min(pageBytes, bytes.result());
     BiFunction<Range, Integer, CompletionStage<Page>> pages =
         (rest, count) -> readStored(streamId, rest, count, maxBytes, pageBytes);
-    // With upcasters, storage is asked for more types than the caller wants. Some events are
-    // dropped
-    // after decoding then, so one result may need several pages.
+    // With upcasters, storage is asked for more types than the caller wants. Some events are then
+    // dropped after decoding, so one result may need several pages.
     return types.isWider()
         ? new SelectedPage(streamId, types, codec, limit, maxBytes, pages).read(range)
         : pages.apply(range, limit);

@@ -40,7 +40,7 @@ final class Subscriptions {
    * for this time is the shortest backoff, which even an attempt that fails often exceeds.
    */
   static final RestartSettings BACKOFF =
-      RestartSettings.create(Duration.ofMillis(100), MAX_BACKOFF, 0.2)
+      RestartSettings.create(Duration.ofMillis(100), MAX_BACKOFF, /* randomFactor= */ 0.2)
           .withMaxRestarts(Integer.MAX_VALUE, Duration.ofSeconds(5));
 
   private final Streams streams;
@@ -61,10 +61,10 @@ final class Subscriptions {
     this.infos = infos;
     this.limits = limits;
     this.clock = clock;
-    this.restarts = BACKOFF.withRestartOn(this::mayPass);
+    this.restarts = BACKOFF.withRestartOn(this::isTransient);
   }
 
-  private boolean mayPass(Throwable failure) {
+  private boolean isTransient(Throwable failure) {
     return !FailureKind.of(failure).isFinal() && !streams.hasEnded();
   }
 
@@ -89,7 +89,7 @@ final class Subscriptions {
 
     Source<Ready<VersionedEvent>, NotUsed> events() {
       return RestartSource.onFailuresWithBackoff(
-              restarts.withRestartOn(failure -> begun && mayPass(failure)),
+              restarts.withRestartOn(failure -> begun && isTransient(failure)),
               () -> sources.withKeys(streams.stored().live(streamId, this::next), event -> event))
           .map(
               event -> {
@@ -144,20 +144,23 @@ final class Subscriptions {
   }
 
   /**
-   * @param next where to begin. Is replaced if the feed fails behind its last event, which may be
-   *     far back because of the filter
+   * Follows the feed until it fails.
+   *
+   * @param next where to begin. With a filter, the feed may fail far beyond the last delivered
+   *     event. This then moves to the place of the failure, so that the retry need not read the gap
+   *     again
    */
   private Source<Ready<FeedItem>, NotUsed> subscribedOnce(
       FeedFilter filter, AtomicReference<FeedOffset> next) {
     FeedOffset begin = requireNonNull(next.get());
-    AtomicReference<FeedOffset> read = new AtomicReference<>(begin);
+    AtomicReference<FeedOffset> lastRead = new AtomicReference<>(begin);
     Source<FeedItem, NotUsed> items =
         streams
             .stored()
             .subscribeAll(filter, begin)
             .map(
                 item -> {
-                  read.set(item.offset());
+                  lastRead.set(item.offset());
                   return item;
                 });
     return sources
@@ -165,14 +168,14 @@ final class Subscriptions {
         .mapError(
             FeedInterruptedException.class,
             failure -> {
-              // Events that wait for their keys are lost with the failure, and are read again.
-              next.compareAndSet(read.get(), failure.offset());
+              // Skip ahead only if all events were delivered. Some may still wait for their keys.
+              next.compareAndSet(lastRead.get(), failure.offset());
               return failure;
             })
         .via(
             new RetryNotice<Ready<FeedItem>>(
                 // An attempt that has advanced is not held up.
-                failure -> mayPass(failure) && begin.equals(next.get()),
+                failure -> isTransient(failure) && begin.equals(next.get()),
                 MAX_BACKOFF));
   }
 }

@@ -39,17 +39,12 @@ record TimeLimit(Clocks clocks, @Nullable Duration limit) {
       clocks.onTimeout(
           stage,
           limit,
-          () ->
-              stage
-                  .toCompletableFuture()
-                  .completeExceptionally(
-                      late.apply(
-                          streamId,
-                          String.format(
-                              Locale.ROOT,
-                              "stream '%s' gave no answer within %,d ms",
-                              streamId,
-                              limitMillis))));
+          () -> {
+            String message =
+                String.format(
+                    Locale.ROOT, "stream '%s' gave no answer within %,d ms", streamId, limitMillis);
+            stage.toCompletableFuture().completeExceptionally(late.apply(streamId, message));
+          });
     }
     return stage;
   }

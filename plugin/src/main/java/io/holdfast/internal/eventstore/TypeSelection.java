@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * asked for all that may become a wanted one, and their events are decoded to find out. An upcaster
  * that declares nothing may produce any type. Immutable.
  *
- * <p>An event whose stored type is wanted is selected with all its parts. Of any other event, only
- * the parts with a wanted type are.
+ * <p>An upcaster may split an event into <em>parts</em>, such as Registered into Created and Named.
+ * A reader of the stored type, Registered, gets both. A reader of Named gets only that part.
  */
 public final class TypeSelection {
   /** The advice for an event that may or may not be wanted. */
@@ -46,8 +46,8 @@ public final class TypeSelection {
     this.changes = changes;
     this.wanted = wanted;
     boolean isSame = changes.isEmpty() || wanted.isAll();
-    this.declared = isSame ? wanted : widened(changes, wanted, false);
-    this.stored = isSame ? wanted : widened(changes, wanted, true);
+    this.declared = isSame ? wanted : widened(changes, wanted, /* withUndeclared= */ false);
+    this.stored = isSame ? wanted : widened(changes, wanted, /* withUndeclared= */ true);
     this.isWider = !isSame && !stored.equals(wanted);
   }
 
@@ -58,7 +58,7 @@ public final class TypeSelection {
   }
 
   private static EventQuery widened(
-      List<TypeChange> changes, EventQuery query, boolean undeclared) {
+      List<TypeChange> changes, EventQuery query, boolean withUndeclared) {
     return new EventQuery(
         query.items().stream()
             .map(
@@ -66,25 +66,28 @@ public final class TypeSelection {
                     item.types().isEmpty()
                         ? item
                         : new EventQuery.Item(
-                            sources(changes, item.types(), undeclared), item.tags()))
+                            sources(changes, item.types(), withUndeclared), item.tags()))
             .toList());
   }
 
   /** The types, and those that lead to one of them in any number of steps. */
   private static Set<String> sources(
-      List<TypeChange> changes, Set<String> types, boolean undeclared) {
-    Set<String> all = new HashSet<>(types);
+      List<TypeChange> changes, Set<String> types, boolean withUndeclared) {
+    Set<String> sources = new HashSet<>(types);
     int known;
     do {
-      known = all.size();
+      known = sources.size();
       for (TypeChange change : changes) {
-        if (change.produces().map(next -> !Collections.disjoint(next, all)).orElse(undeclared)) {
-          all.add(change.type());
+        if (change
+            .produces()
+            .map(next -> !Collections.disjoint(next, sources))
+            .orElse(withUndeclared)) {
+          sources.add(change.type());
         }
       }
-    } while (all.size() > known);
-    all.remove(""); // No event has it, and no query may.
-    return all;
+    } while (sources.size() > known);
+    sources.remove(""); // No event has it, and no query may.
+    return sources;
   }
 
   /** Whether storage returns events that may not be wanted. */
@@ -116,7 +119,7 @@ public final class TypeSelection {
 
   /** Whether an upcaster takes the event, as far as its type and content type tell. */
   boolean mayChange(EventData event) {
-    int version = EncryptedForms.jsonVersion(event.payload());
+    int version = EncryptedForms.jsonVersion(event.payload()); // 0 if it is not JSON
     for (TypeChange change : changes) {
       if (change.type().equals(event.type())
           && (version == 0 || version == change.schemaVersion())) {

@@ -29,8 +29,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Sends appends with an {@link UpcastCondition}, until they are stored or their conflict is real.
- * If other appends overtake one in every round, it is refused as unavailable. Thread-safe.
+ * Sends appends with an {@link UpcastCondition}. Each <em>round</em> sends the append, and checks
+ * whether a conflict is <em>real</em>: whether an event still matches after upcasting. If none
+ * does, the next round begins. After too many rounds, the append is refused as unavailable.
+ * Thread-safe.
  *
  * @param timeout for all rounds of an append together
  */
@@ -59,9 +61,7 @@ record UpcastAppends(
             || input.checks().values().stream().anyMatch(this::affect));
   }
 
-  /**
-   * @param send appends with a condition, within a time
-   */
+  /** Each round calls {@code send} with its condition and the time that is left. */
   CompletionStage<AppendOutcome> tryAppend(
       String streamId,
       ExpectedVersion expected,
@@ -74,9 +74,7 @@ record UpcastAppends(
         refused -> refused.get(0));
   }
 
-  /**
-   * @param send appends within a time
-   */
+  /** The same for a transaction. */
   CompletionStage<AppendAllOutcome> tryAppendAll(
       AppendToStreams input,
       BiFunction<AppendToStreams, Duration, CompletionStage<AppendAllOutcome>> send) {
@@ -130,14 +128,14 @@ record UpcastAppends(
         Function<O, List<AppendOutcome.Refused>> refusals,
         Function<List<AppendOutcome.Refused>, O> refused) {
       round++;
-      return send.apply(round == 1 ? timeout : left())
+      return send.apply(round == 1 ? timeout : timeLeft())
           .thenCompose(
               outcome -> {
-                List<AppendOutcome.Refused> all = refusals.apply(outcome);
-                if (all.isEmpty() || !(all.get(0) instanceof AppendOutcome.Conflict)) {
+                List<AppendOutcome.Refused> reported = refusals.apply(outcome);
+                if (reported.isEmpty() || !(reported.get(0) instanceof AppendOutcome.Conflict)) {
                   return completedFuture(outcome);
                 }
-                return real(all)
+                return realConflicts(reported)
                     .thenCompose(
                         real ->
                             real.isEmpty()
@@ -146,13 +144,14 @@ record UpcastAppends(
               });
     }
 
-    private Duration left() {
+    private Duration timeLeft() {
       return Duration.ofMillis(Math.max(1, clocks.remaining(timeout, began).toMillis()));
     }
 
     /** The conflicts that stand, or else the first failure of a check. */
-    private CompletionStage<List<AppendOutcome.Refused>> real(List<AppendOutcome.Refused> all) {
-      return Stages.results(all, one -> check(one.exception()))
+    private CompletionStage<List<AppendOutcome.Refused>> realConflicts(
+        List<AppendOutcome.Refused> reported) {
+      return Stages.results(reported, one -> check(one.exception()))
           .thenApply(
               refusals -> {
                 List<AppendOutcome.Refused> real =
@@ -175,18 +174,16 @@ record UpcastAppends(
       CompletableFuture<Optional<EventStoreException>> checked =
           condition
               .check(conflict)
-              .thenApply(real -> real.or(() -> overtaken(streamId)))
+              .thenApply(real -> real.or(() -> refusalIfLastRound(streamId)))
               .exceptionally(failure -> Optional.of(Refusals.readFailure(streamId, failure)))
               .toCompletableFuture();
-      clocks.onTimeout(checked, left(), () -> checked.complete(Optional.of(late(streamId))));
+      clocks.onTimeout(checked, timeLeft(), () -> checked.complete(Optional.of(late(streamId))));
       return checked;
     }
 
-    /**
-     * The refusal after the last round. A round close to the timeout could have an unknown outcome.
-     */
-    private Optional<EventStoreException> overtaken(String streamId) {
-      boolean hasTime = left().compareTo(timeout.dividedBy(2)) > 0;
+    /** Rounds stop after half of the time, because a late one could have an unknown outcome. */
+    private Optional<EventStoreException> refusalIfLastRound(String streamId) {
+      boolean hasTime = timeLeft().compareTo(timeout.dividedBy(2)) > 0;
       if (round < (hasTime ? MAX_ROUNDS : MIN_ROUNDS)) {
         return Optional.empty();
       }

@@ -67,7 +67,7 @@ final class UpcastCondition {
     if (limits.checkExpectedVersion(wide).isEmpty()) {
       return wide;
     } else if (limits.checkExpectedVersion(condition).isPresent()) {
-      return condition;
+      return condition; // It is invalid itself, and will be rejected.
     }
     List<EventQuery.Item> anyType =
         condition.query().items().stream()
@@ -101,7 +101,7 @@ final class UpcastCondition {
                 return completedFuture(Optional.of(restated(conflict)));
               }
               long first = Math.max(checkedTo + 1, KeptEvents.firstVersion(info));
-              return search(first, last, 1, conflict.actualVersion())
+              return search(first, last, /* count= */ 1, conflict.actualVersion())
                   .thenApply(
                       refusal -> {
                         checkedTo = last;
@@ -110,7 +110,7 @@ final class UpcastCondition {
             });
   }
 
-  /** Reads from the last event down. Mostly, the first one that is read matches. */
+  /** Reads backwards. The reported event mostly matches, so the first read asks only for that. */
   private CompletionStage<Optional<EventStoreException>> search(
       long first, long last, int count, long version) {
     if (last < first) {
@@ -119,24 +119,33 @@ final class UpcastCondition {
     long from = count == 1 ? last : first;
     Range range =
         new Range(
-            from, last, true, Long.MIN_VALUE, KeptEvents.filter(types.stored()), SizeBound.NONE);
+            from,
+            last,
+            /* reverse= */ true,
+            Long.MIN_VALUE,
+            KeptEvents.filter(types.stored()),
+            SizeBound.NONE);
     return streams
         .stored()
         .readPage(streamId, range, count, PAGE_BYTES)
         .thenCompose(
             page ->
-                codec
-                    .toDecode(page.events())
+                firstMatch(page.events())
                     .thenCompose(
-                        ready -> {
-                          for (VersionedEvent event : page.events()) {
-                            if (matches(ready, event)) {
-                              return completedFuture(Optional.of(conflict(event, version)));
-                            }
-                          }
-                          return search(
-                              first, page.continueFrom().orElse(from - 1), PAGE_EVENTS, version);
-                        }));
+                        match ->
+                            match.isPresent()
+                                ? completedFuture(Optional.of(conflict(match.get(), version)))
+                                : search(
+                                    first,
+                                    page.continueFrom().orElse(from - 1),
+                                    PAGE_EVENTS,
+                                    version)));
+  }
+
+  private CompletionStage<Optional<VersionedEvent>> firstMatch(List<VersionedEvent> events) {
+    return codec
+        .toDecode(events)
+        .thenApply(ready -> events.stream().filter(event -> matches(ready, event)).findFirst());
   }
 
   private boolean matches(EventCodec ready, VersionedEvent event) {

@@ -103,7 +103,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     ping();
     observe(now);
     if (ticks++ % TICKS_PER_SECOND == 0) {
-      greet();
+      findPeers();
     }
     failover.setStrangers(membership.members().size() > peers.ids().size());
     if (peers.ids().size() > 1) {
@@ -115,7 +115,7 @@ final class FailoverActor extends AbstractActorWithTimers {
         probes.sendDue(now, id -> region.tell(new ShardRegion.StartEntity(id), getSelf()));
       }
     }
-    decide();
+    updateRoutes();
   }
 
   private void ping() {
@@ -145,20 +145,21 @@ final class FailoverActor extends AbstractActorWithTimers {
     }
   }
 
-  private void forget(String id, boolean hasLeft) {
+  private void forget(String id, boolean hasLeftInOrder) {
     if (id.equals(self)) {
       return;
     }
     // A member that restarts quickly may be removed before anybody suspects it.
-    if (!hasLeft && peers.ids().contains(id)) {
-      doubtAll();
+    if (!hasLeftInOrder && peers.ids().contains(id)) {
+      doubtAllShards();
       failover.requests().doubt(request -> true);
     }
     peers.remove(id);
     replaced.remove(id);
   }
 
-  private void doubtAll() {
+  /** Distrusts Cluster Sharding for each shard, until a probe gets through to it. */
+  private void doubtAllShards() {
     if (probes.unconfirmed().isEmpty() && membership.suspects().isEmpty()) {
       reports.clear();
     }
@@ -167,7 +168,7 @@ final class FailoverActor extends AbstractActorWithTimers {
   }
 
   /** Looks for this actor on the other members, with a message that every release can read. */
-  private void greet() {
+  private void findPeers() {
     for (Node node : membership.members()) {
       if (!peers.ids().contains(node.id())) {
         getContext()
@@ -184,11 +185,11 @@ final class FailoverActor extends AbstractActorWithTimers {
         .ifPresent(
             actor -> {
               pings.answered(id);
-              meet(id, actor);
+              addPeer(id, actor);
             });
   }
 
-  private void meet(String id, ActorRef actor) {
+  private void addPeer(String id, ActorRef actor) {
     boolean isMember = membership.members().stream().anyMatch(node -> node.id().equals(id));
     if (isMember && peers.add(id, actor)) {
       ask(id);
@@ -204,7 +205,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     ActorRef asker = getSender();
     ActorRef me = getSelf();
     observe(now);
-    meet(ask.from(), asker);
+    addPeer(ask.from(), asker);
     List<String> reached = membership.reached();
     boolean isReady = isConnected();
     boolean canStandIn =
@@ -247,10 +248,10 @@ final class FailoverActor extends AbstractActorWithTimers {
       peers.setReady(report.from());
     }
     if (report.isDiverting() && !hasDoubted) {
-      doubtAll(); // This node has joined after the loss.
+      doubtAllShards(); // This node has joined after the loss.
     }
     if (isFailingOver() && !report.equals(reports.put(report.from(), report))) {
-      decide();
+      updateRoutes();
     }
   }
 
@@ -260,11 +261,11 @@ final class FailoverActor extends AbstractActorWithTimers {
     }
   }
 
-  private void decide() {
+  private void updateRoutes() {
     RoutingRule.Decision decision = isFailingOver() ? rule.decide(view()) : All.SHARDING;
     if (decision instanceof Divert divert) {
       if (!membership.suspects().isEmpty()) {
-        doubtAll();
+        doubtAllShards();
         membership.suspects().stream().filter(replaced::add).forEach(this::publish);
       }
       failover.route(divert.routes(probes.unconfirmed()));
@@ -299,7 +300,6 @@ final class FailoverActor extends AbstractActorWithTimers {
     OpenRequests requests = failover.requests();
     requests.doubt(request -> !request.route().equals(failover.routeOf(request.streamId())));
     for (Request request : requests.takeDoubted(sentBefore)) {
-
       system.dispatcher().execute(() -> request.fail(new ReroutedException(request.streamId())));
     }
   }

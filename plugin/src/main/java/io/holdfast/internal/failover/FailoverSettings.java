@@ -36,7 +36,7 @@ public record FailoverSettings(
   /** For each shard, the id of an entity that is no stream. */
   Map<String, String> probeIds() {
     Map<String, String> ids = new HashMap<>();
-    // The hash codes of consecutive numbers miss most remainders of a multiple of 31.
+    // Random, because consecutive numbers miss most shards if their count is a multiple of 31.
     SplittableRandom numbers = new SplittableRandom(0);
     while (ids.size() < numberOfShards) {
       String id = "holdfast-probe-" + Long.toHexString(numbers.nextLong());
@@ -50,10 +50,7 @@ public record FailoverSettings(
     return tryTimeout.dividedBy(10);
   }
 
-  /**
-   * Releases without tickets use another name, so that nobody retries early while one hosts
-   * streams.
-   */
+  /** Releases without tickets use another name. So they are no peers, and get no early retries. */
   String actorName() {
     return "holdfast-routes-" + URLEncoder.encode(entityType, UTF_8);
   }

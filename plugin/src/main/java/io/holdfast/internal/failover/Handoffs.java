@@ -148,7 +148,7 @@ public final class Handoffs {
           if (stay != null && stay.region.equals(region)) {
             return stay;
           }
-          // The shard answers. It starts the actor that the request needs anyway.
+          // The first probe. The shard answers it, and starts the actor that is needed anyway.
           region.tell(new ShardingEnvelope<>(streamId, new StartEntity(streamId)), watcher);
           return new ShardStay(region, System.nanoTime());
         });
@@ -171,8 +171,9 @@ public final class Handoffs {
     }
 
     /**
-     * A node that shuts down reports the end of none of its actors. So the region would ask a
-     * coordinator that has moved until its node is removed, seconds after its exit.
+     * Tells the region early that exiting members are gone, and checks the open requests. A node
+     * that shuts down does not report the end of its actors. So the region would otherwise go on
+     * asking the former coordinator for seconds, until that node is removed.
      */
     private void onTick() {
       Cluster cluster = Cluster.get(system);
@@ -195,17 +196,17 @@ public final class Handoffs {
       ShardStay stay = stayOf(request.streamId());
       ShardStay.Step step = stay.next(sent, System.nanoTime());
       if (step == ShardStay.Step.PROBE) {
-        // An actor that only StartEntity has started would never be evicted.
-        String name = failover.settings.shardOf(request.streamId()) + " " + stay.beganNanos;
+        // Probe with Identify: an actor that only StartEntity has started would never be evicted.
+        String stayId = failover.settings.shardOf(request.streamId()) + " " + stay.beganNanos;
         ((ActorRef) stay.region)
-            .tell(new ShardingEnvelope<>(request.streamId(), new Identify(name)), getSelf());
+            .tell(new ShardingEnvelope<>(request.streamId(), new Identify(stayId)), getSelf());
       } else if (step == ShardStay.Step.GIVE_UP) {
         request.sent = null;
         system.dispatcher().execute(() -> request.fail(new ReroutedException(request.streamId())));
       }
     }
 
-    /** Unlike {@code get}, this waits for a stay whose first probe is just being sent. */
+    /** Uses {@code compute} to wait for {@link #stayOf}, which may not have stored the stay yet. */
     private void onFirstAnswer(String shard, ActorRef actor) {
       ShardStay stay = stays.compute(shard, (id, known) -> known);
       if (stay != null) {
@@ -215,13 +216,13 @@ public final class Handoffs {
     }
 
     private void onFurtherAnswer(ActorIdentity answer) {
-      String name = (String) answer.correlationId();
-      String shard = name.substring(0, name.indexOf(' '));
+      String stayId = (String) answer.correlationId();
+      String shard = stayId.substring(0, stayId.indexOf(' '));
       ShardStay stay = stays.get(shard);
       ActorRef actor = answer.getActorRef().orElse(null); // Absent if it has just stopped.
       if (stay != null
           && actor != null
-          && name.equals(shard + " " + stay.beganNanos)
+          && stayId.equals(shard + " " + stay.beganNanos)
           && stay.endsWithAnswerOf(actor.path().address())) {
         stays.remove(shard, stay);
       }

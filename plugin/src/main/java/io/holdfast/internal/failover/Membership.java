@@ -15,10 +15,10 @@ import org.apache.pekko.cluster.MemberStatus;
 
 /** The members of this node's data centre, and those that it suspects. Not thread-safe. */
 final class Membership {
-  private static final long MEMORY = Duration.ofMinutes(1).toNanos();
+  private static final long RETURN_MEMORY_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** The delay of a suspicion for each recent return of the member but the first. */
-  private static final long GRACE = Duration.ofSeconds(2).toNanos();
+  /** A member that keeps coming back is suspected later: by this time for each repeated return. */
+  private static final long GRACE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final Cluster cluster;
   private final Pings pings;
@@ -72,7 +72,7 @@ final class Membership {
     List<Node> found = new ArrayList<>();
     Set<String> suspected = new HashSet<>();
     watched = new HashSet<>();
-    returns.values().forEach(times -> times.removeIf(time -> now - time > MEMORY));
+    returns.values().forEach(times -> times.removeIf(time -> now - time > RETURN_MEMORY_NANOS));
     for (Member member : state.getMembers()) {
       if (member.dataCenter().equals(cluster.selfDataCenter())) {
         Node node = new Node(idOf(member), statusOf(member), member.getRoles(), member.upNumber());
@@ -117,8 +117,9 @@ final class Membership {
       silentSince.remove(node.id());
       return node.status() == Node.Status.DOWN;
     }
-    int repeated = returns.getOrDefault(node.id(), List.of()).size() - 1;
-    return now - silentSince.computeIfAbsent(node.id(), added -> now) >= repeated * GRACE;
+    int repeatedReturns = returns.getOrDefault(node.id(), List.of()).size() - 1;
+    return now - silentSince.computeIfAbsent(node.id(), added -> now)
+        >= repeatedReturns * GRACE_NANOS;
   }
 
   private static Node.Status statusOf(Member member) {

@@ -84,10 +84,7 @@ public final class OpenRequests {
     open.stream().filter(mayBeLost).forEach(request -> request.mayBeLost = true);
   }
 
-  /**
-   * Removes and returns the doubted requests that were sent before this time. The caller fails
-   * them.
-   */
+  /** Removes the doubted requests that were sent before this time, for the caller to fail. */
   List<Request> takeDoubted(long beforeNanos) {
     List<Request> found =
         open.stream()

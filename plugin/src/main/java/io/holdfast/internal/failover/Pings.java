@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Finds silent peers in half the time of Pekko's failure detector, because a wrong verdict costs
+ * Finds silent peers in half the time of Pekko's failure detector, because a false suspicion costs
  * only claims. Time is counted in rounds of pings, so a pause of this node blames nobody. Any
  * answer counts, so a slow peer is not silent. Not thread-safe.
  */

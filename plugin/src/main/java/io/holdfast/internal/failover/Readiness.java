@@ -29,12 +29,12 @@ import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.pattern.Patterns;
 
 /**
- * Finds out whether another node can use the keyspace, and answers the same about this one. It
- * works with and without failover. Thread-safe.
+ * Tells {@link ReadyAllocation} whether a node can use the keyspace, so that no shard goes to one
+ * that cannot. Each node runs an actor that answers this, with or without failover. Thread-safe.
  *
- * <p>A node of an earlier build lacks the actor that answers. Builds of schema version 8 report
- * through their failover, if that is on. Of a node without either actor, only the keyspace's
- * present version tells.
+ * <p>A node of an earlier build lacks that actor, and cannot use a keyspace above schema version 8.
+ * Up to that version, its failover actor is asked instead. If it has none either, it counts as
+ * ready below version 8, and as unknown at version 8.
  */
 public final class Readiness {
   /** From the best host to the worst. */

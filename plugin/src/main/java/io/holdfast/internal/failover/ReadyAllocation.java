@@ -34,7 +34,8 @@ import scala.util.Try;
  *
  * <p>It also empties a node that is about to stop. The coordinator stores two changes for each
  * shard that moves, one after the other. If a region gave up all its shards at once, calls to each
- * of them would wait for nearly all these changes. Thread-safe.
+ * of them would wait for nearly all these changes. So the shards move in <em>steps</em> of a few.
+ * Thread-safe.
  */
 final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private static final ExecutionContext DIRECT = ExecutionContext.parasitic$.MODULE$;
@@ -46,6 +47,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private final Function<ActorRef, CompletionStage<State>> readiness;
 
   /** The last answer about each region. A ready region is not asked again. */
+  @GuardedBy("this")
   private final Map<ActorRef, State> states = new HashMap<>();
 
   @GuardedBy("this")
@@ -59,13 +61,14 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private final Map<String, ActorRef> promised = new HashMap<>();
 
   @GuardedBy("this")
-  private int undecided;
+  private int openAllocations;
 
   /** The regions of stopping nodes, each with the answer to its last {@link #nextStep}. */
+  @GuardedBy("this")
   private final Map<ActorRef, CompletableFuture<Boolean>> stopping = new HashMap<>();
 
   @GuardedBy("this")
-  private List<String> lastStep = List.of();
+  private List<String> lastMoved = List.of();
 
   @GuardedBy("this")
   private long balancedNanos;
@@ -103,14 +106,12 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
       return usual.allocateShard(requester, shard, current);
     }
     Map<ActorRef, IndexedSeq<String>> regions = CollectionConverters.asJava(current);
-    ask(regions);
-    undecided++;
+    askReadiness(regions);
+    openAllocations++;
     return choose(requester, shard, regions).transform(home -> decided(shard, home), DIRECT);
   }
 
-  /**
-   * A shard waits for the first answer of its region, so nodes that start together share shards.
-   */
+  /** Waits for the chosen region's first answer, so that nodes that start together share shards. */
   private synchronized Future<ActorRef> choose(
       ActorRef requester, String shard, Map<ActorRef, IndexedSeq<String>> regions) {
     Map<ActorRef, IndexedSeq<String>> best = best(regions);
@@ -118,20 +119,21 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
         (other, home) -> best.computeIfPresent(home, (region, shards) -> with(shards, other)));
     return usual
         .allocateShard(requester, shard, toScala(best))
-        .flatMap(chosen -> unlessNew(chosen, () -> choose(requester, shard, regions)), DIRECT);
+        .flatMap(
+            chosen -> unlessUnanswered(chosen, () -> choose(requester, shard, regions)), DIRECT);
   }
 
-  private synchronized Future<ActorRef> unlessNew(
-      ActorRef region, Supplier<Future<ActorRef>> otherwise) {
+  private synchronized Future<ActorRef> unlessUnanswered(
+      ActorRef region, Supplier<Future<ActorRef>> chooseAgain) {
     CompletableFuture<Void> request = requests.get(region);
     return request == null || states.containsKey(region)
         ? Future.successful(region)
-        : after(request, otherwise);
+        : after(request, chooseAgain);
   }
 
   private synchronized Try<ActorRef> decided(String shard, Try<ActorRef> home) {
-    undecided--;
-    if (undecided == 0) {
+    openAllocations--;
+    if (openAllocations == 0) {
       promised.clear();
     } else if (home.isSuccess()) {
       promised.put(shard, home.get());
@@ -151,12 +153,12 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     if (!stopping.isEmpty()) {
       return Future.successful(setOf(step(regions)));
     }
-    lastStep = List.of();
+    lastMoved = List.of();
     if (regions.size() <= 1 || System.nanoTime() - balancedNanos < intervalNanos) {
       return Future.successful(setOf(List.of()));
     }
     balancedNanos = System.nanoTime();
-    ask(regions);
+    askReadiness(regions);
     return after(Stages.all(requests.values()), () -> toMove(regions, inProgress));
   }
 
@@ -174,22 +176,26 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   @GuardedBy("this")
   private List<String> step(Map<ActorRef, IndexedSeq<String>> regions) {
     List<String> placed = shardsOf(regions, region -> true);
-    if (!placed.containsAll(lastStep)) {
+    if (!placed.containsAll(lastMoved)) {
       return List.of();
     }
     List<ActorRef> hosts =
         regions.keySet().stream().filter(region -> stateOf(region) == State.READY).toList();
-    List<String> left = hosts.isEmpty() ? List.of() : shardsOf(regions, stopping::containsKey);
+    List<String> left =
+        hosts.isEmpty()
+            ? List.of()
+            : shardsOf(regions, region -> stateOf(region) == State.STOPPING);
     stopping.forEach(
         (region, goesOn) -> {
           boolean hasLastAnswer = goesOn.complete(!left.isEmpty()) && left.isEmpty();
           if (hasLastAnswer && region.path().address().hasLocalScope()) {
-            // The coordinator moves next, and tells no region a home for about a second.
+            // This node's coordinator moves next, and is silent for about a second. Let all
+            // regions learn the homes of the shards before that.
             hosts.forEach(host -> placed.forEach(shard -> locate.accept(host, shard)));
           }
         });
-    lastStep = left.stream().limit(SHARDS_PER_STEP).toList();
-    return lastStep;
+    lastMoved = left.stream().limit(SHARDS_PER_STEP).toList();
+    return lastMoved;
   }
 
   private static List<String> shardsOf(
@@ -209,7 +215,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   }
 
   @GuardedBy("this")
-  private void ask(Map<ActorRef, IndexedSeq<String>> regions) {
+  private void askReadiness(Map<ActorRef, IndexedSeq<String>> regions) {
     states.keySet().retainAll(regions.keySet());
     requests.keySet().retainAll(regions.keySet());
     requests.values().removeIf(CompletableFuture::isDone);
@@ -227,7 +233,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   }
 
   /** A region may be chosen before its first answer; the shard then waits for that. */
-  private State stateOf(ActorRef region) {
+  private synchronized State stateOf(ActorRef region) {
     return stopping.containsKey(region) ? State.STOPPING : states.getOrDefault(region, State.READY);
   }
 

@@ -23,31 +23,29 @@ record Resolver(Strategy strategy, String role, int quorumSize, boolean downIfAl
     if (!root.getString("pekko.cluster.downing-provider-class").equals(PROVIDER)) {
       return UNKNOWN;
     }
-    Config all = root.getConfig("pekko.cluster.split-brain-resolver");
-    String name = all.getString("active-strategy");
+    Config section = root.getConfig("pekko.cluster.split-brain-resolver");
+    String name = section.getString("active-strategy");
     return switch (name) {
       // The majority asks for the lease first.
       case "keep-majority", "lease-majority" ->
-          new Resolver(Strategy.MAJORITY, all.getString(name + ".role"), 0, false);
+          new Resolver(Strategy.MAJORITY, section.getString(name + ".role"), 0, false);
       case "static-quorum" ->
           new Resolver(
               Strategy.QUORUM,
-              all.getString(name + ".role"),
-              all.getInt(name + ".quorum-size"),
+              section.getString(name + ".role"),
+              section.getInt(name + ".quorum-size"),
               false);
       case "keep-oldest" ->
           new Resolver(
               Strategy.OLDEST,
-              all.getString(name + ".role"),
+              section.getString(name + ".role"),
               0,
-              all.getBoolean(name + ".down-if-alone"));
+              section.getBoolean(name + ".down-if-alone"));
       default -> UNKNOWN;
     };
   }
 
-  /**
-   * @param members in the order of their addresses
-   */
+  /** Whether this side survives. The members are sorted by address: the lowest breaks a tie. */
   boolean keeps(List<Node> members, Set<String> side) {
     List<Node> counted =
         members.stream()

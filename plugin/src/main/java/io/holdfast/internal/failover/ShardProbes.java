@@ -14,15 +14,15 @@ import java.util.function.Consumer;
  * Not thread-safe.
  */
 final class ShardProbes {
-  private static final int WINDOW = 100;
-  private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
+  private static final int MAX_IN_FLIGHT = 100;
+  private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final FailoverSettings settings;
 
   /** The id of an entity of each shard. */
   private final Map<String, String> unconfirmed = new LinkedHashMap<>();
 
-  private final Map<String, Long> sent = new HashMap<>();
+  private final Map<String, Long> sentNanos = new HashMap<>();
 
   ShardProbes(FailoverSettings settings) {
     this.settings = settings;
@@ -33,23 +33,23 @@ final class ShardProbes {
   }
 
   void doubtAll() {
-    sent.clear();
+    sentNanos.clear();
     unconfirmed.putAll(settings.probeIds());
   }
 
   /** Passes the ids of the entities whose probes are due. */
   void sendDue(long now, Consumer<String> probe) {
-    for (var shard : unconfirmed.entrySet().stream().limit(WINDOW).toList()) {
-      Long last = sent.get(shard.getKey());
-      if (last == null || now - last > INTERVAL) {
-        sent.put(shard.getKey(), now);
+    for (var shard : unconfirmed.entrySet().stream().limit(MAX_IN_FLIGHT).toList()) {
+      Long last = sentNanos.get(shard.getKey());
+      if (last == null || now - last > RETRY_NANOS) {
+        sentNanos.put(shard.getKey(), now);
         probe.accept(shard.getValue());
       }
     }
   }
 
   void confirm(String shard) {
-    if (sent.remove(shard) != null) {
+    if (sentNanos.remove(shard) != null) {
       unconfirmed.remove(shard);
     }
   }

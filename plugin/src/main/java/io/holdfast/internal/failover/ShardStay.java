@@ -6,18 +6,21 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's knowledge of one stay of a shard on a node, and the rule that finds lost messages.
+ * Tells a message that a hand-off has lost from one that is only slow. Not thread-safe.
  *
- * <p>Cluster Sharding loses messages only when a shard's actor ends. A first probe precedes all
- * messages of a stay, and finds that actor. Further probes follow while a message has no answer.
- * The stay ends with the actor, or when a further probe is answered by another node or before the
- * first. Its messages are given up when the next stay's actor is found and they still have no
- * answer. On a node that is merely slow, the actor lives and the probes arrive in order, so nothing
- * is given up. {@code ShardStaySearchTest} searches the rule. Not thread-safe.
+ * <p>Cluster Sharding loses messages only when a shard's actor ends. A <em>stay</em> is the life of
+ * one such actor, as this node sees it. A first probe precedes all messages, and finds the actor.
+ * Further probes follow while a message has no answer. The stay ends when the actor does, when
+ * another node answers a probe, or when a further probe is answered before the first.
+ *
+ * <p>For example, a message goes to a shard on A, and B answers the next probe. A new stay begins,
+ * and finds the actor on B. If the message has no answer soon after that, it is given up. Had A
+ * only been slow, it would have answered the probes in order. {@code ShardStaySearchTest} searches
+ * the rule.
  */
 final class ShardStay {
   /** The time for the answers to the messages that went ahead of a probe. */
-  private static final long GRACE = Duration.ofMillis(200).toNanos();
+  private static final long GRACE_NANOS = Duration.ofMillis(200).toNanos();
 
   private static final Backoff PROBES = Backoff.ofMillis(200, 2_000);
 
@@ -38,62 +41,62 @@ final class ShardStay {
   final Object region;
 
   final long beganNanos;
-  private @Nullable Object home;
+  private @Nullable Object shardActor;
   private @Nullable Object node;
   private long foundNanos;
   private long probedNanos;
 
-  /** The probes since the last answer, and the time of the first. */
-  private int unheard = 1;
+  private int unansweredProbes = 1;
 
-  private long silentNanos;
+  private long silentSinceNanos;
 
   /** Must be called when the first probe is sent. */
   ShardStay(Object region, long now) {
     this.region = region;
     this.beganNanos = now;
     this.probedNanos = now;
-    this.silentNanos = now;
+    this.silentSinceNanos = now;
   }
 
   /** Notes the answer to the first probe. */
   void found(Object shard, Object onNode, long now) {
-    if (home == null) {
-      home = shard;
+    if (shardActor == null) {
+      shardActor = shard;
       node = onNode;
       foundNanos = now;
     }
-    unheard = 0;
+    unansweredProbes = 0;
   }
 
   /** Notes the answer to a further probe, and returns whether it ends the stay. */
   boolean endsWithAnswerOf(Object answeringNode) {
-    unheard = 0;
+    unansweredProbes = 0;
     return !answeringNode.equals(node);
   }
 
   boolean endsWith(Object shard) {
-    return shard.equals(home);
+    return shard.equals(shardActor);
   }
 
   /** Decides about a message to this shard, which may be of an earlier stay. */
   Step next(Sent sent, long now) {
-    if (sent.stay() != this && home != null && now - foundNanos >= GRACE) {
+    if (sent.stay() != this && shardActor != null && now - foundNanos >= GRACE_NANOS) {
       return Step.GIVE_UP;
     }
     Duration maxSilence = sent.maxSilence();
     long waited = now - sent.nanos();
     if (maxSilence != null
-        && unheard > 0
-        && Math.min(waited, now - silentNanos) >= maxSilence.toNanos()) {
+        && unansweredProbes > 0
+        && Math.min(waited, now - silentSinceNanos) >= maxSilence.toNanos()) {
       return Step.GIVE_UP;
     }
-    if (Math.min(waited, now - probedNanos) < PROBES.after(Math.max(1, unheard)).toNanos()) {
+    if (Math.min(waited, now - probedNanos)
+        < PROBES.after(Math.max(1, unansweredProbes)).toNanos()) {
       return Step.WAIT;
     }
-    silentNanos = unheard == 0 ? now : silentNanos;
+    silentSinceNanos = unansweredProbes == 0 ? now : silentSinceNanos;
     probedNanos = now;
-    unheard++;
+    unansweredProbes++;
     return Step.PROBE;
   }
 }

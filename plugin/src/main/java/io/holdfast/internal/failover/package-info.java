@@ -7,6 +7,12 @@
  * <p>The fence keeps two owners of a stream on different nodes apart, so a wrong route costs only
  * claims. {@link io.holdfast.internal.failover.LocalStreams} covers what the fence cannot see: two
  * actors on one node. {@link io.holdfast.internal.attempt} makes early retries safe.
+ *
+ * <p>A <em>suspect</em> is a member that this node cannot reach. A <em>peer</em> is a member that
+ * takes part in failover, and a <em>stranger</em> is any other. A peer's <em>report</em> says which
+ * members it reaches, and for which shards it is the <em>home</em>. A request is <em>diverted</em>
+ * if it bypasses Cluster Sharding. For example, A and B report that they do not reach C, and the
+ * resolver will keep their side. Both then divert each shard of C to the same one of them.
  */
 @NullMarked
 package io.holdfast.internal.failover;

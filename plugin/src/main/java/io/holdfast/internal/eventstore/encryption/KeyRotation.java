@@ -17,9 +17,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * One run of {@link io.holdfast.eventstore.Subjects#reencryptKeys}. It begins with the key of the
- * {@link MasterKeyCheck}, which stops stores with only the former master key from making keys. So
- * the scan that follows finds every key for which such a store has passed its checks.
+ * Encrypts all keys of subjects with a new master key, for {@link
+ * io.holdfast.eventstore.Subjects#reencryptKeys}. A store with only the former master key could add
+ * a key behind the scan. So the key of the {@link MasterKeyCheck} is encrypted first. Such a store
+ * then fails that check, and the scan finds every key for which it has passed it before.
  */
 final class KeyRotation {
   /**
@@ -34,12 +35,12 @@ final class KeyRotation {
   private final KeyCipher cipher;
 
   @GuardedBy("this")
-  private final List<String> named = new ArrayList<>();
+  private final List<String> skippedSubjects = new ArrayList<>();
 
   private long keys;
 
   @GuardedBy("this")
-  private long undecrypted;
+  private long skipped;
 
   @GuardedBy("this")
   private String reason = "";
@@ -65,16 +66,16 @@ final class KeyRotation {
         .thenCompose(replaced -> Stages.after(IN_FLIGHT));
   }
 
-  private CompletionStage<Long> scan(Supplier<CompletionStage<List<StoredKey>>> parts) {
-    return parts
+  private CompletionStage<Long> scan(Supplier<CompletionStage<List<StoredKey>>> pages) {
+    return pages
         .get()
         .thenCompose(
-            part ->
-                part.isEmpty()
+            page ->
+                page.isEmpty()
                     ? result()
                     : Stages.all(
-                            part.stream().filter(key -> !key.isErased()).toList(), this::reencrypt)
-                        .thenCompose(done -> scan(parts)));
+                            page.stream().filter(key -> !key.isErased()).toList(), this::reencrypt)
+                        .thenCompose(done -> scan(pages)));
   }
 
   private CompletionStage<Boolean> reencrypt(StoredKey key) {
@@ -94,23 +95,23 @@ final class KeyRotation {
 
   private synchronized CompletionStage<Boolean> skip(StoredKey key, Throwable failure) {
     reason = String.valueOf(Stages.unwrap(failure).getMessage());
-    if (undecrypted++ < MAX_NAMED) {
-      named.add(key.subject());
+    if (skipped++ < MAX_NAMED) {
+      skippedSubjects.add(key.subject());
     }
     return completedFuture(false);
   }
 
   private synchronized CompletionStage<Long> result() {
-    return undecrypted == 0
+    return skipped == 0
         ? completedFuture(keys)
         : failedFuture(
             new IllegalStateException(
                 String.format(
                     Locale.ROOT,
                     "%,d of %,d keys are left as they were, among them those of %s: %s",
-                    undecrypted,
+                    skipped,
                     keys,
-                    named,
+                    skippedSubjects,
                     reason)));
   }
 }

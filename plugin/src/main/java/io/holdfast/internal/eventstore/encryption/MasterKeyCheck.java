@@ -12,9 +12,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that this store's master key decrypts the key of {@link StoredKey#MASTER_KEY_CHECK}. Each
- * check reads that key, because a {@link KeyRotation} on any node may have changed it. Only the
- * call of the master key is saved while the key stays the same. Thread-safe.
+ * Keeps a store with a wrong master key from making keys that other nodes cannot read: it must
+ * decrypt the test key {@link StoredKey#MASTER_KEY_CHECK}. Each check reads that key, because a
+ * {@link KeyRotation} on any node may have changed it. Only its decryption is cached. Thread-safe.
  */
 final class MasterKeyCheck {
   private record Passed(ByteString encrypted, long sinceNanos) {}
@@ -45,7 +45,7 @@ final class MasterKeyCheck {
         && System.nanoTime() - last.sinceNanos() < maxAgeNanos;
   }
 
-  /** Ends with another read, because the master key may take long. */
+  /** Reads the key again afterwards, because a rotation may begin while the master key answers. */
   private CompletionStage<Void> decrypt(StoredKey key) {
     return cipher
         .decrypt(key)

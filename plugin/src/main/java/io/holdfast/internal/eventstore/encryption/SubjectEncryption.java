@@ -166,7 +166,7 @@ public final class SubjectEncryption {
           .map(form -> serializeForm(event, form));
     }
 
-    /** The same object would store all its data readable, or was changed under its caller. */
+    /** Rejects the payload itself: it still has the personal data, or was changed in place. */
     @SuppressWarnings("ReferenceEquality")
     private SerializedPayload serializeForm(TypedPayload event, Object form) {
       if (form == event.payload() || !plain.typeOf(form).equals(plain.typeOf(event.payload()))) {

@@ -32,9 +32,6 @@ public final class SubjectKeys {
   private static final int MAX_KNOWN = 10_000;
   private static final SubjectKey ERASED = new SubjectKey(null);
 
-  /**
-   * @param secret {@code null} if the subject was erased
-   */
   record SubjectKey(@Nullable SecretKey secret) {
     boolean isErased() {
       return secret == null;
@@ -69,7 +66,7 @@ public final class SubjectKeys {
 
   /** The keys of subjects. Those that have none and were not erased are left out. */
   CompletionStage<Map<String, SubjectKey>> find(Set<String> subjects) {
-    return all(
+    return loadEach(
         subjects,
         subject ->
             load(subject)
@@ -80,7 +77,7 @@ public final class SubjectKeys {
 
   /** The keys of subjects. Those that have none and were not erased get one. */
   CompletionStage<Map<String, SubjectKey>> findOrCreate(Set<String> subjects) {
-    return all(
+    return loadEach(
         subjects,
         subject ->
             load(subject)
@@ -91,7 +88,7 @@ public final class SubjectKeys {
                             : create(subject).thenApply(Optional::of)));
   }
 
-  private static CompletionStage<Map<String, SubjectKey>> all(
+  private static CompletionStage<Map<String, SubjectKey>> loadEach(
       Set<String> subjects, Function<String, CompletionStage<Optional<SubjectKey>>> load) {
     return Stages.resultsByItem(subjects, load)
         .thenApply(
@@ -128,11 +125,7 @@ public final class SubjectKeys {
                       known.remove(subject, loading);
                     }
                   }
-                  if (failure == null) {
-                    loading.key().complete(key);
-                  } else {
-                    loading.key().completeExceptionally(Stages.unwrap(failure));
-                  }
+                  Stages.complete(loading.key(), key, failure);
                 });
     return loading.key();
   }

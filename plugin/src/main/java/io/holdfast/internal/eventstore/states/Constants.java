@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that the states of all streams may have in common: those of an initial state that is
- * always the same, and static final fields of their own class or of the decider. Thread-safe.
+ * Protects objects that the states of all streams may share, so that a change for one stream
+ * reaches no other. These <em>constants</em> are the objects of an initial state that is always the
+ * same, and those in static final fields of their own class or of the decider. Thread-safe.
  */
 @SuppressWarnings("ReferenceEquality")
 final class Constants {
@@ -71,7 +72,7 @@ final class Constants {
     return value != null && !Parts.isValue(value) && (isField(value) || initial().has(value));
   }
 
-  /** Whether callers get the object itself. They get a copy of a list that has no name. */
+  /** Whether a constant is never copied. For a JDK container, that needs a static final field. */
   boolean keepsIdentity(Object value) {
     return ObjectFields.isJdk(value.getClass()) ? isField(value) : has(value);
   }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality")
 public final class Imprint {
+  /** An object, its recorded parts, and the objects of which it is a part. */
   private record Node(Object object, List<?> parts, List<Node> owners) {}
 
   private final Parts parts;
@@ -27,7 +28,7 @@ public final class Imprint {
   private boolean isMutable;
 
   /** The class of an object that cannot be inspected, copied or restored. */
-  private volatile @Nullable Class<?> unknown;
+  private volatile @Nullable Class<?> unknownClass;
 
   Imprint(Parts parts, Collection<?> roots, Predicate<Object> isSkipped) {
     this.parts = parts;
@@ -55,7 +56,7 @@ public final class Imprint {
         skipped.add(object);
         return;
       } else if (!parts.knows(object)) {
-        unknown = object.getClass();
+        unknownClass = object.getClass();
         return;
       }
       node = new Node(object, Parts.of(object), new ArrayList<>(1));
@@ -64,7 +65,7 @@ public final class Imprint {
       isMutable |= Parts.isMutable(object);
       if (JdkParts.isWritableView(object)) {
         isMutable = true;
-        unknown = object.getClass();
+        unknownClass = object.getClass();
       }
     }
     if (owner != null) {
@@ -85,11 +86,11 @@ public final class Imprint {
   }
 
   boolean isComplete() {
-    return unknown == null;
+    return unknownClass == null;
   }
 
   void reportUnknown() {
-    Class<?> type = unknown;
+    Class<?> type = unknownClass;
     if (type != null) {
       parts.report(type);
     }
@@ -110,9 +111,7 @@ public final class Imprint {
     return !Parts.areSame(node.parts(), Parts.of(node.object()));
   }
 
-  /**
-   * Finds the objects that were changed in place, and reports them, because others may share them.
-   */
+  /** Finds the objects that were changed in place, and warns, because others may share them. */
   private List<Node> changed() {
     List<Node> changed =
         isMutable
@@ -137,20 +136,16 @@ public final class Imprint {
     };
   }
 
-  /**
-   * The root with copies of the chosen mutable objects. A failure is reported, and returns the root
-   * itself.
-   */
+  /** The root with copies of the chosen mutable objects. On failure, warns and returns the root. */
   <T> T copy(T root, Predicate<Object> isChosen) {
     try {
-      return isMutable || nodes.stream().anyMatch(node -> JdkParts.isView(node.object()))
-          ? new Copy(
-                  part -> (Parts.isMutable(part) || JdkParts.isView(part)) && isChosen.test(part),
-                  false)
-              .of(root)
-          : root;
+      boolean mayChange =
+          isMutable || nodes.stream().anyMatch(node -> JdkParts.isView(node.object()));
+      Predicate<Object> needsCopy =
+          part -> (Parts.isMutable(part) || JdkParts.isView(part)) && isChosen.test(part);
+      return mayChange ? new Copy(needsCopy, /* isEvolved= */ false).of(root) : root;
     } catch (ReflectiveOperationException | RuntimeException | StackOverflowError e) {
-      unknown = nodes.get(0).object().getClass();
+      unknownClass = nodes.get(0).object().getClass();
       reportUnknown();
       return root;
     }
@@ -169,7 +164,7 @@ public final class Imprint {
                 Node node = byObject.get(part);
                 return node != null && isChanged(node);
               },
-              true)
+              /* isEvolved= */ true)
           .of(state);
     } catch (ReflectiveOperationException | RuntimeException | StackOverflowError e) {
       throw new IllegalStateException(
@@ -181,8 +176,8 @@ public final class Imprint {
 
   /** Copies some objects and all that contain them. The others keep their identity. */
   private final class Copy {
-    private final IdentityHashMap<Object, Node> due = new IdentityHashMap<>();
-    private final IdentityHashMap<Object, Object> made = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Node> toCopy = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Object> copyByOriginal = new IdentityHashMap<>();
 
     /** Whether the copy gets further events, so that its views must follow their collections. */
     private final boolean isEvolved;
@@ -193,7 +188,7 @@ public final class Imprint {
       nodes.stream().filter(node -> isChosen.test(node.object())).forEach(waiting::add);
       while (!waiting.isEmpty()) {
         Node node = waiting.remove();
-        if (due.put(node.object(), node) == null) {
+        if (toCopy.put(node.object(), node) == null) {
           waiting.addAll(node.owners());
         }
       }
@@ -201,22 +196,23 @@ public final class Imprint {
 
     @SuppressWarnings("unchecked") // A copy has the type of its original.
     <T> T of(T object) throws ReflectiveOperationException {
-      Node node = due.get(object);
+      Node node = toCopy.get(object);
       if (node == null) {
         return object;
       }
-      Object copy = made.get(object);
+      Object copy = copyByOriginal.get(object);
       if (copy == null) {
         copy = create(node);
-        made.put(object, copy);
+        copyByOriginal.put(object, copy);
       }
       return (T) copy;
     }
 
     private Object create(Node node) throws ReflectiveOperationException {
       if (isEvolved && JdkParts.isView(node.object())) {
+        // A view hides its collection, so look for the only one with the same elements.
         List<Node> shown =
-            due.values().stream()
+            toCopy.values().stream()
                 .filter(
                     other ->
                         JdkParts.mayShow(node.object(), other.object())
@@ -229,13 +225,13 @@ public final class Imprint {
       }
       Object blank = Parts.blank(node.object());
       if (blank != null) {
-        made.put(node.object(), blank); // Its parts may refer to it.
+        copyByOriginal.put(node.object(), blank); // Its parts may refer to it.
       }
       List<@Nullable Object> copies = new ArrayList<>();
       for (Object part : node.parts()) {
         copies.add(
             part instanceof Parts.Outer outer
-                ? new Parts.Outer(made.getOrDefault(outer.object(), outer.object()))
+                ? new Parts.Outer(copyByOriginal.getOrDefault(outer.object(), outer.object()))
                 : of(part));
       }
       if (blank == null) {

@@ -36,11 +36,12 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of arrays and of the JDK's containers, whose fields cannot be read. */
-@SuppressWarnings({
-  "unchecked",
-  "JavaUtilDate"
-}) // A container is filled only with parts of its own kind.
+/**
+ * Reads and restores the contents of arrays and of the JDK's containers, whose fields reflection
+ * cannot read. The parts of a collection are its elements; those of a map are key, value, key,
+ * value.
+ */
+@SuppressWarnings({"unchecked", "JavaUtilDate"}) // A container gets only parts of its own kind.
 final class JdkParts {
   /** A container with one part. */
   private record Cell<T, V>(Class<T> type, Function<T, V> get, BiConsumer<T, V> set) {}

@@ -79,9 +79,7 @@ record Parts(Class<?> decider, Class<?> eventType) {
         }
       };
 
-  /**
-   * As in Java's serialization: the canonical one of a record; otherwise one that sets no field.
-   */
+  /** As in Java's serialization: a record's canonical constructor, or one that sets no field. */
   private static final ClassValue<Constructor<?>> CONSTRUCTORS =
       new ClassValue<>() {
         @Override
@@ -121,10 +119,7 @@ record Parts(Class<?> decider, Class<?> eventType) {
     return IS_VALUE.get(object.getClass()) || object.getClass() == Object.class;
   }
 
-  /**
-   * Whether an object is inspected. Those of libraries are not, because they may lead to threads
-   * and connections.
-   */
+  /** Whether an object is inspected. One of a library is not: it may lead to threads or sockets. */
   boolean knows(Object object) {
     Class<?> type = object.getClass();
     if (type.isArray() || ObjectFields.isJdk(type)) {
@@ -207,9 +202,7 @@ record Parts(Class<?> decider, Class<?> eventType) {
     return part == other || (part != null && isScalar(part.getClass()) && part.equals(other));
   }
 
-  /**
-   * An object of the same kind to {@link #fill}; {@code null} if one must {@link #construct} it.
-   */
+  /** An object of the same kind to {@link #fill}; {@code null} if it needs {@link #construct}. */
   static @Nullable Object blank(Object like) throws ReflectiveOperationException {
     if (JdkParts.has(like)) {
       return JdkParts.isReadOnly(like) ? null : JdkParts.blank(like);

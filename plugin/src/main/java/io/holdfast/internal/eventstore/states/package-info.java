@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Keeps the mutable states of deciders apart. */
+/**
+ * Keeps the mutable states of deciders apart. States are cached, so a change in place could reach
+ * the next command although its event was never stored. A declared policy prevents this by copies,
+ * or promises that it never happens.
+ *
+ * <p>Without a policy, {@code UndeclaredState} uses reflection. It sees a state as a graph: the
+ * <em>parts</em> of an object are its fields and elements, and immutable <em>values</em>, such as
+ * strings, are the leaves. An {@code Imprint} records this graph. If {@code evolve} then adds to a
+ * list and the append fails, the imprint fills the list with its former parts again.
+ */
 @NullMarked
 package io.holdfast.internal.eventstore.states;
 
