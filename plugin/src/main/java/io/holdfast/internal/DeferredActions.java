@@ -7,9 +7,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets steps that happen together share the work that they cause. The answers to several batches of
- * one request arrive together, for example. Each step defers its work. The work runs once, after
- * the last step.
+ * Lets steps that run together on one thread share the work that they cause. For example, one
+ * answer of Cassandra completes ten batches, and each joins a {@link GroupCommit}. The first would
+ * begin a round alone. Within {@link #runAfter}, each only {@linkplain #defer defers} the begin,
+ * which then runs once, for all ten.
  */
 public final class DeferredActions {
   private static final ThreadLocal<@Nullable Deque<Runnable>> DEFERRED = new ThreadLocal<>();

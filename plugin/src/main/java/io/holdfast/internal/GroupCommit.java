@@ -38,7 +38,7 @@ public final class GroupCommit<E> {
   private final Deque<Round<E>> waiting = new ArrayDeque<>();
 
   @GuardedBy("this")
-  private int underWay;
+  private int inFlight;
 
   /**
    * @param maxOverlapping the most rounds in flight at a time
@@ -75,7 +75,7 @@ public final class GroupCommit<E> {
       if (!mayBegin()) {
         return;
       }
-      underWay++;
+      inFlight++;
       round = waiting.remove();
     }
     request.apply(round.entries).whenComplete((done, failure) -> end(round, failure));
@@ -84,20 +84,20 @@ public final class GroupCommit<E> {
   @GuardedBy("this")
   private boolean mayBegin() {
     return !waiting.isEmpty()
-        && (underWay == 0
-            || (underWay < maxOverlapping
+        && (inFlight == 0
+            || (inFlight < maxOverlapping
                 && waiting.element().entries.size() >= MIN_BESIDE_ANOTHER));
   }
 
   private void end(Round<E> round, @Nullable Throwable failure) {
     synchronized (this) {
-      underWay--;
+      inFlight--;
     }
     begin();
     Stages.complete(round.done, null, failure);
   }
 
   public synchronized boolean isIdle() {
-    return underWay == 0 && waiting.isEmpty();
+    return inFlight == 0 && waiting.isEmpty();
   }
 }

@@ -40,7 +40,7 @@ public final class SharedThreads {
 
   private SharedThreads() {}
 
-  /** Makes daemon threads with numbered names. */
+  /** Makes daemon threads with numbered names, which inherit no thread-local values. */
   public static ThreadFactory named(String prefix) {
     AtomicInteger count = new AtomicInteger();
     return work -> {

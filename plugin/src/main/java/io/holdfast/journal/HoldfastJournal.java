@@ -63,7 +63,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
   private final @Nullable MisconfiguredPlugin refusal;
 
   private final @Nullable JournalParts parts;
-  private @Nullable ReplayRequest recovery;
+  private @Nullable ReplayRequest lastReplayRequest;
   private Cancellable maintenance = Cancellable.alreadyCancelled();
 
   /**
@@ -178,7 +178,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     }
     ReplayRequest replay = ReplayRequest.of(message);
     if (replay != null) {
-      recovery = replay;
+      lastReplayRequest = replay;
     }
     super.aroundReceive(receive, message);
   }
@@ -188,7 +188,8 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    return ScalaFutures.of(parts().recoveries().recover(persistenceId, fromSequenceNr, recovery));
+    return ScalaFutures.of(
+        parts().recoveries().recover(persistenceId, fromSequenceNr, lastReplayRequest));
   }
 
   @Override

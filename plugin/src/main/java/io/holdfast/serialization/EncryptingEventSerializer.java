@@ -125,7 +125,7 @@ public final class EncryptingEventSerializer implements EventSerializer {
     if (!isEncrypted(payload)) {
       return inner.unwrap(type, payload);
     }
-    return inner.unwrap(type, decrypted(type, payload, false).orElseThrow());
+    return inner.unwrap(type, decrypted(type, payload, /* maySkip= */ false).orElseThrow());
   }
 
   @Override

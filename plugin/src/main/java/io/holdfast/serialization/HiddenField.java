@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field that Jackson does not write.
+ * A field that Jackson does not write, so that its value may be lost; see {@link HiddenFields}.
  *
  * @param isRead whether Jackson reads a property for it
  * @param accessor its public method, such as {@code cents()}
@@ -23,14 +23,16 @@ import org.jspecify.annotations.Nullable;
 record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
   static HiddenField of(Field field, BeanDescription written, ObjectMapper mapper) {
     Class<?> owner = written.getBeanClass();
-    List<String> names =
+    List<String> writtenNames =
         written.findProperties().stream()
             .filter(BeanPropertyDefinition::couldSerialize)
             .map(BeanPropertyDefinition::getName)
             .toList();
     boolean isRead =
         mapper.getDeserializationConfig().introspect(written.getType()).findProperties().stream()
-            .filter(property -> property.couldDeserialize() && !names.contains(property.getName()))
+            .filter(
+                property ->
+                    property.couldDeserialize() && !writtenNames.contains(property.getName()))
             .anyMatch(property -> maySet(property, field, owner));
     return new HiddenField(field, isRead, accessor(field, owner));
   }
@@ -52,7 +54,7 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
                     .filter(method -> ObjectFields.plainName(method.getName()).equals(wanted)))
         .filter(
             method -> method.getParameterCount() == 0 && !Modifier.isStatic(method.getModifiers()))
-        // A method that returns nothing or its object, such as validated(), sets the field.
+        // Leaves out methods that return nothing or their object: validated() sets the field.
         .filter(
             method ->
                 method.getReturnType() != void.class

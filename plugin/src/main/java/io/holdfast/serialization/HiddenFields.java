@@ -31,9 +31,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Finds values that a payload would lose because Jackson does not write their fields. The JSON does
- * not show this, and neither does the class: such a field may be derived from others. So the fields
- * are compared with those of a copy. Thread-safe.
+ * Finds values that a payload would lose because Jackson does not write their fields, such as a
+ * private field without a getter. Such a field is <em>hidden</em>, and an object that has one is
+ * its <em>owner</em>. Thread-safe.
+ *
+ * <p>A hidden field is not always a loss: a constructor may compute it from the others. So {@link
+ * #modifySerializer} only notes the hidden fields of each class that Jackson meets. For each
+ * payload, {@link #lostField} then compares them with those of a copy that was read from the JSON.
  */
 final class HiddenFields extends BeanSerializerModifier {
   private static final long serialVersionUID = 1L;
@@ -159,37 +163,40 @@ final class HiddenFields extends BeanSerializerModifier {
   }
 
   /**
-   * @param likely the index of the owner's copy, unless a set has changed its order
+   * A field whose value is lost; empty if any of the copies has all values of the owner.
+   *
+   * @param likelyIndex the index of the owner's copy, unless a set has changed its order
    */
   Optional<Field> lostField(
-      Object owner, List<Object> copies, int likely, Predicate<HiddenField> counts) {
+      Object owner, List<Object> copies, int likelyIndex, Predicate<HiddenField> isRelevant) {
     Optional<Field> lost = Optional.empty();
     for (int i = 0; i < copies.size(); i++) {
-      Object copy = copies.get((likely + i) % copies.size());
+      Object copy = copies.get((likelyIndex + i) % copies.size());
       if (copy.getClass() == owner.getClass()) {
-        Optional<Field> differing = differingField(owner, copy, counts);
+        Optional<Field> differing = differingField(owner, copy, isRelevant);
         if (differing.isEmpty()) {
           return differing;
         }
         lost = lost.or(() -> differing);
       }
     }
-    return lost.or(() -> lostAlone(owner, counts));
+    return lost.or(() -> lostInOwnCopy(owner, isRelevant));
   }
 
   /** For an object that comes back as another class, such as a map in an {@code Object}. */
-  private Optional<Field> lostAlone(Object owner, Predicate<HiddenField> counts) {
+  private Optional<Field> lostInOwnCopy(Object owner, Predicate<HiddenField> isRelevant) {
     try {
       return differingField(
-          owner, mapper.readValue(mapper.writeValueAsString(owner), owner.getClass()), counts);
+          owner, mapper.readValue(mapper.writeValueAsString(owner), owner.getClass()), isRelevant);
     } catch (IOException isNeverRead) {
       return Optional.empty();
     }
   }
 
-  private Optional<Field> differingField(Object owner, Object copy, Predicate<HiddenField> counts) {
+  private Optional<Field> differingField(
+      Object owner, Object copy, Predicate<HiddenField> isRelevant) {
     return in(owner).stream()
-        .filter(counts)
+        .filter(isRelevant)
         .filter(field -> field.isLost(owner, copy, this::compared))
         .map(HiddenField::field)
         .findFirst();

@@ -16,6 +16,8 @@ import java.io.IOException;
 
 /** Converts with a mapper of Jackson 2. */
 final class Jackson2Binding implements JsonBinding {
+  private static final int MIN_BINARY_LENGTH = 4;
+
   private final ObjectMapper mapper;
   private final ObjectWriter treeWriter;
   private final boolean knowsScala;
@@ -64,14 +66,14 @@ final class Jackson2Binding implements JsonBinding {
         return mapper.readValue(parser, target);
       }
     }
-    return bytes.length < 4
+    return bytes.length < MIN_BINARY_LENGTH
         ? mapper.readValue(new String(bytes, UTF_8), target)
         : mapper.readValue(bytes, target);
   }
 
   /** Handles short payloads like {@link #parse}. */
   JsonParser parser(byte[] bytes) throws IOException {
-    return bytes.length < 4
+    return bytes.length < MIN_BINARY_LENGTH
         ? mapper.createParser(new String(bytes, UTF_8))
         : mapper.createParser(bytes);
   }

@@ -34,7 +34,12 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Applies {@link Constructors}, {@link OtherNames} and {@link ForeignAnnotations} to Jackson 2. */
+/**
+ * Hooks the shared rules into Jackson 2: which constructor creates an object ({@link
+ * Constructors}), under which other names a property may be stored ({@link OtherNames}), and which
+ * annotations this version would ignore ({@link ForeignAnnotations}). Jackson calls the hooks when
+ * it first meets a class; a hook that returns null leaves the decision to Jackson.
+ */
 final class Jackson2Rules extends SimpleModule {
   private static final long serialVersionUID = 1L;
 
@@ -124,23 +129,25 @@ final class Jackson2Rules extends SimpleModule {
 
     private void addOtherNames(BeanDescription bean) {
       Class<?> type = bean.getBeanClass();
-      Map<String, String> former =
+      Map<String, String> formerNames =
           hasDetectedKotlin && Language.KOTLIN.has(type)
               ? OtherNames.withoutModules(type)
               : Map.of();
       Optional<UnaryOperator<String>> naming =
           Jackson.THREE.isPresent() ? Jackson3Names.of(bean.getClassInfo()) : Optional.empty();
-      if (former.isEmpty() && naming.isEmpty()) {
+      if (formerNames.isEmpty() && naming.isEmpty()) {
         return;
       }
-      List<String> taken =
+      List<String> ownNames =
           bean.findProperties().stream().map(BeanPropertyDefinition::getName).toList();
-      for (BeanPropertyDefinition one : bean.findProperties()) {
-        if (one.hasGetter()) {
-          otherNames.add(one.getMutator(), former.get(one.getGetter().getName()), taken);
+      for (BeanPropertyDefinition property : bean.findProperties()) {
+        if (property.hasGetter()) {
+          otherNames.add(
+              property.getMutator(), formerNames.get(property.getGetter().getName()), ownNames);
         }
-        if (naming.isPresent() && !one.isExplicitlyNamed()) {
-          otherNames.add(one.getMutator(), naming.get().apply(one.getInternalName()), taken);
+        if (naming.isPresent() && !property.isExplicitlyNamed()) {
+          otherNames.add(
+              property.getMutator(), naming.get().apply(property.getInternalName()), ownNames);
         }
       }
     }
@@ -165,18 +172,22 @@ final class Jackson2Rules extends SimpleModule {
       }
     }
 
+    /**
+     * Ignores the JSON of computed getters. Jackson would add it to the collections they return.
+     */
     private void skipComputed(
-        Class<?> type, List<BeanPropertyDefinition> all, BeanDeserializerBuilder builder) {
+        Class<?> type, List<BeanPropertyDefinition> properties, BeanDeserializerBuilder builder) {
       List<String> stored =
-          all.stream()
-              .filter(one -> one.couldDeserialize() && one.couldSerialize())
+          properties.stream()
+              .filter(property -> property.couldDeserialize() && property.couldSerialize())
               .map(BeanPropertyDefinition::getInternalName)
               .toList();
       if ((builder.getValueInstantiator().canCreateFromObjectWith() || Language.KOTLIN.has(type))
           && Constructors.areAllData(type, stored)) {
-        for (BeanPropertyDefinition one : all) {
-          if (!one.couldDeserialize() && builder.removeProperty(one.getFullName()) != null) {
-            builder.addIgnorable(one.getName());
+        for (BeanPropertyDefinition property : properties) {
+          if (!property.couldDeserialize()
+              && builder.removeProperty(property.getFullName()) != null) {
+            builder.addIgnorable(property.getName());
           }
         }
       }

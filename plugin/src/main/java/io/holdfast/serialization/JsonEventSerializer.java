@@ -163,7 +163,7 @@ public final class JsonEventSerializer implements EventSerializer {
           "the payload is a %s, which is registered as '%s', and the event has type '%s', under which it would not be read as one; leave the type out"
               .formatted(payload.getClass().getName(), name, type));
     }
-    boolean isBound = name != null || classes.containsKey(type);
+    boolean isBound = name != null || classes.containsKey(type); // Not read as a tree.
     byte[] bytes = write(type, payload, isBound);
     long shape = check(type, payload, bytes, isBound).hash();
     SerializedPayload written =
@@ -181,7 +181,7 @@ public final class JsonEventSerializer implements EventSerializer {
       lossCheck.check(
           new LossCheck.Written(type, payload, written.bytes(), shape, read),
           objects.treeType(),
-          copy -> write(type, copy, true));
+          copy -> write(type, copy, /* isBound= */ true));
     }
     return written;
   }
@@ -493,7 +493,7 @@ public final class JsonEventSerializer implements EventSerializer {
           new ForeignAnnotations(Jackson.TWO, level == LossCheck.Level.LOSSLESS);
       ObjectMapper complete = complete(foreign);
       HiddenFields hiddenFields = HiddenFields.of(complete);
-      Set<String> open = new HashSet<>();
+      Set<String> openTypes = new HashSet<>();
       Map<String, String> refusals = new HashMap<>();
       classes.forEach(
           (type, payloadClass) -> {
@@ -501,14 +501,14 @@ public final class JsonEventSerializer implements EventSerializer {
             RoundTripCheck check = new RoundTripCheck(complete);
             check.check(type, payloadClass);
             if (check.hasOpenTypes()) {
-              open.add(type);
+              openTypes.add(type);
             }
             check.loss().ifPresent(loss -> refusals.put(type, refusal(type, payloadClass, loss)));
           });
       refusals.values().forEach(refusal -> LOG.warn("{}", refusal));
       Jackson2Binding binding = new Jackson2Binding(complete);
       return new JsonEventSerializer(
-          this, binding, binding, new LossCheck(level, lossy, open, hiddenFields), refusals);
+          this, binding, binding, new LossCheck(level, lossy, openTypes, hiddenFields), refusals);
     }
 
     /** Creates a serializer whose objects another version of Jackson converts. */
@@ -517,7 +517,11 @@ public final class JsonEventSerializer implements EventSerializer {
       schemaVersions.forEach(this::checkEarlierVersions);
       classes.values().forEach(check);
       return new JsonEventSerializer(
-          this, trees, objects, new LossCheck(level, lossy, classes.keySet(), null), Map.of());
+          this,
+          trees,
+          objects,
+          new LossCheck(level, lossy, classes.keySet(), /* hiddenFields= */ null),
+          Map.of());
     }
 
     /** The application's modules come late, so that their serializers win. */

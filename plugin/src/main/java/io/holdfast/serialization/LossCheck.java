@@ -70,25 +70,25 @@ final class LossCheck {
   private record TypedShape(String type, long shape) {}
 
   private final Level level;
-  private final Set<Class<?>> allowed;
+  private final Set<Class<?>> lossyClasses;
   private final Set<String> openTypes;
   private final @Nullable HiddenFields hiddenFields;
-  private final Set<TypedShape> passed = ConcurrentHashMap.newKeySet();
+  private final Set<TypedShape> passedShapes = ConcurrentHashMap.newKeySet();
   private final Set<Class<?>> reportedPayloads = ConcurrentHashMap.newKeySet();
   private final Set<Class<?>> reportedOwners = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param allowed the classes that lose something on purpose
+   * @param lossyClasses the classes that lose something on purpose
    * @param openTypes the event types for which a passed shape says nothing about other values
    * @param hiddenFields null with Jackson 3
    */
   LossCheck(
       Level level,
-      Set<Class<?>> allowed,
+      Set<Class<?>> lossyClasses,
       Set<String> openTypes,
       @Nullable HiddenFields hiddenFields) {
     this.level = level;
-    this.allowed = Set.copyOf(allowed);
+    this.lossyClasses = Set.copyOf(lossyClasses);
     this.openTypes = Set.copyOf(openTypes);
     this.hiddenFields = hiddenFields;
   }
@@ -110,12 +110,12 @@ final class LossCheck {
   /** Runs a slow check unless this {@link StoredJson.Shape} has passed. Returns whether it ran. */
   boolean oncePerShape(String type, long shape, Runnable check) {
     TypedShape key = new TypedShape(type, shape);
-    if (passed.contains(key)) {
+    if (passedShapes.contains(key)) {
       return false;
     }
     check.run();
-    if (!openTypes.contains(type) && passed.size() < MAX_SHAPES) {
-      passed.add(key);
+    if (!openTypes.contains(type) && passedShapes.size() < MAX_SHAPES) {
+      passedShapes.add(key);
     }
     return true;
   }
@@ -163,8 +163,7 @@ final class LossCheck {
     if (owners.isEmpty()) {
       return;
     }
-    // A getter or an accessor may fill a cache in the copy, which would mislead the next
-    // comparison.
+    // A getter or an accessor may fill a cache in the copy, and mislead the next comparison.
     boolean needsOwnCopy = isCopyWritten || owners.stream().anyMatch(fields::hasAccessor);
     List<Object> copies = fields.owners(needsOwnCopy ? written.read().get() : copy);
     Predicate<HiddenField> isRejected = field -> field.isVisible() || isAtLeast(Level.STRICT);
@@ -191,7 +190,7 @@ final class LossCheck {
 
   private void compareObjects(Written written, Object copy) {
     Object payload = written.payload();
-    if (!allowed.isEmpty() && allowed.stream().anyMatch(one -> one.isInstance(payload))) {
+    if (!lossyClasses.isEmpty() && lossyClasses.stream().anyMatch(one -> one.isInstance(payload))) {
       return;
     }
     Answer answer = askEquals(payload, copy, written.read());
@@ -204,7 +203,11 @@ final class LossCheck {
     }
   }
 
-  /** The {@code equals} of a state may compare only its id. */
+  /**
+   * Whether to compare field by field, after {@code equals} has found no difference. Jackson 3 has
+   * no check of hidden fields, so it needs this more often: also for each snapshot, because the
+   * {@code equals} of a state may compare only its id.
+   */
   private boolean needsFields(Answer answer) {
     return hiddenFields != null
         ? answer == Answer.UNKNOWN && level == Level.LOSSLESS

@@ -44,14 +44,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds parts of a payload class that a mapper could write but not read. This check uses only the
- * classes; each value is checked when it is written.
+ * Finds parts of a payload class that a mapper could write but not read. When a serializer is
+ * built, this check walks through the types of all properties, and asks Jackson how it would read
+ * each. It has three kinds of findings:
+ *
+ * <ul>
+ *   <li>Unreadable, such as an interface without type ids: the check throws.
+ *   <li>A {@link #loss}, such as a field that is read but never written.
+ *   <li>{@linkplain #hasOpenTypes Open}: only the values can tell, and {@link LossCheck} tests
+ *       them.
+ * </ul>
  */
 final class RoundTripCheck {
   private static final String NO_CREATOR =
       "it has no constructor that Jackson would use; make it a record, compile its only constructor with -parameters, or annotate a constructor"
           + " with @JsonCreator and its parameters with @JsonProperty";
-  private static final Set<JsonTypeInfo.Id> NAMES =
+  private static final Set<JsonTypeInfo.Id> IDS_BY_NAME =
       Set.of(JsonTypeInfo.Id.NAME, JsonTypeInfo.Id.SIMPLE_NAME);
 
   private final ObjectMapper mapper;
@@ -76,7 +84,7 @@ final class RoundTripCheck {
   void check(String eventType, Class<?> payloadClass) {
     try {
       event = mapper.constructType(payloadClass);
-      check(event, null, null, payloadClass.getSimpleName());
+      checkType(event, null, null, payloadClass.getSimpleName());
     } catch (IOException | IllegalArgumentException e) {
       String reason =
           e instanceof JsonMappingException failure ? failure.getOriginalMessage() : e.getMessage();
@@ -118,7 +126,7 @@ final class RoundTripCheck {
    * @param knownIds distinguishes the classes at this place; {@code null} if the type decides
    * @param path the path from the event to this place
    */
-  private void check(
+  private void checkType(
       JavaType type,
       @Nullable JsonDeserializer<?> known,
       @Nullable TypeDeserializer knownIds,
@@ -128,26 +136,11 @@ final class RoundTripCheck {
         known == null ? deserializers.findContextualValueDeserializer(type, null) : known;
     hasOpenTypes |= !readsEveryValue(type, deserializer);
     if (type.isContainerType() || type.isReferenceType()) {
-      boolean readsItself =
+      boolean hasOwnDeserializer =
           !(deserializer instanceof ContainerDeserializerBase<?>)
               && !(deserializer instanceof ReferenceTypeDeserializer<?>);
-      if (readsItself || (known == null && !checked.add(type))) {
-        return;
-      }
-      if (type.getKeyType() != null) {
-        checkKey(type.getKeyType(), path);
-      }
-      JavaType content = type.getContentType();
-      if (content.getValueHandler() == null) {
-        check(
-            content,
-            deserializer instanceof ContainerDeserializerBase<?> container
-                ? container.getContentDeserializer()
-                : null,
-            content.getTypeHandler(),
-            path + (type.isReferenceType() ? "" : "[]"));
-      } else {
-        hasOpenTypes = true;
+      if (!hasOwnDeserializer && (known != null || checked.add(type))) {
+        checkContents(type, deserializer, path);
       }
       return;
     }
@@ -172,17 +165,36 @@ final class RoundTripCheck {
         && ids == null
         && type.getRawClass().isSealed()
         && !type.equals(event)) { // The event's type determines its class.
-      loses(
+      noteLoss(
           path,
           type,
           "it has subclasses, and all would be read as this one; annotate it with @JsonTypeInfo and"
               + " @JsonSubTypes");
     } else if (deserializer instanceof BeanDeserializerBase bean && checked.add(type)) {
-      check(type, bean, path);
+      checkBean(type, bean, path);
     }
   }
 
-  private void check(JavaType type, BeanDeserializerBase bean, String path) throws IOException {
+  private void checkContents(JavaType type, JsonDeserializer<?> deserializer, String path)
+      throws IOException {
+    if (type.getKeyType() != null) {
+      checkKey(type.getKeyType(), path);
+    }
+    JavaType content = type.getContentType();
+    if (content.getValueHandler() == null) {
+      checkType(
+          content,
+          deserializer instanceof ContainerDeserializerBase<?> container
+              ? container.getContentDeserializer()
+              : null,
+          content.getTypeHandler(),
+          path + (type.isReferenceType() ? "" : "[]"));
+    } else {
+      hasOpenTypes = true; // The elements have a deserializer of their own.
+    }
+  }
+
+  private void checkBean(JavaType type, BeanDeserializerBase bean, String path) throws IOException {
     JsonSerializer<?> serializer = serializers.findValueSerializer(type);
     if (!(serializer instanceof BeanSerializerBase) || type.isTypeOrSubTypeOf(Throwable.class)) {
       hasOpenTypes = true; // It is not written as a bean with properties.
@@ -201,13 +213,13 @@ final class RoundTripCheck {
     for (Iterator<SettableBeanProperty> all = bean.properties(); all.hasNext(); ) {
       SettableBeanProperty property = all.next();
       if (written.contains(property.getName())) {
-        check(
+        checkType(
             property.getType(),
             property.getValueDeserializer(),
             property.getValueTypeDeserializer(),
             path + "." + property.getName());
       } else if (property instanceof CreatorProperty && losesField(type.getRawClass(), property)) {
-        loses(
+        noteLoss(
             path,
             type,
             "its '%s' is read and never written; give it a getter, or annotate the field with @JsonProperty"
@@ -270,7 +282,7 @@ final class RoundTripCheck {
       return;
     }
     TypeSerializer writer = serializers.findTypeSerializer(type);
-    boolean byName = NAMES.contains(ids.getTypeIdResolver().getMechanism());
+    boolean byName = IDS_BY_NAME.contains(ids.getTypeIdResolver().getMechanism());
     for (Class<?> subclass : concreteClasses(type.getRawClass()).toList()) {
       JavaType subtype = deserializers.constructSpecializedType(type, subclass);
       if (byName && writer != null) {
@@ -288,7 +300,7 @@ final class RoundTripCheck {
           deserializers.findContextualValueDeserializer(subtype, null);
       hasOpenTypes |= !readsEveryValue(subtype, deserializer);
       if (deserializer instanceof BeanDeserializerBase bean && checked.add(subtype)) {
-        check(subtype, bean, "%s (%s)".formatted(path, subclass.getSimpleName()));
+        checkBean(subtype, bean, "%s (%s)".formatted(path, subclass.getSimpleName()));
       }
     }
   }
@@ -307,8 +319,8 @@ final class RoundTripCheck {
   private void checkKey(JavaType type, String path) throws JsonMappingException {
     hasOpenTypes |= !type.isEnumType() && !ClassUtil.isJDKClass(type.getRawClass());
     if (serializers.findKeySerializer(type, null) instanceof StdKeySerializers.Default
-        && !hasText(type.getRawClass())) {
-      loses(
+        && !hasOwnToString(type.getRawClass())) {
+      noteLoss(
           path,
           type,
           "as the key of a map it is written by its toString, and would not be read as it was;"
@@ -316,7 +328,7 @@ final class RoundTripCheck {
     }
   }
 
-  private static boolean hasText(Class<?> type) {
+  private static boolean hasOwnToString(Class<?> type) {
     try {
       Method toString = type.getMethod("toString");
       boolean isRecordsOwn = type.isRecord() && Modifier.isFinal(toString.getModifiers());
@@ -345,7 +357,7 @@ final class RoundTripCheck {
     return new IllegalArgumentException(problem(path, type, reason));
   }
 
-  private void loses(String path, JavaType type, String reason) {
+  private void noteLoss(String path, JavaType type, String reason) {
     if (loss == null) {
       loss = problem(path, type, reason);
     }

@@ -74,35 +74,35 @@ final class SortedContents extends BeanSerializerModifier {
   }
 
   private final class Sorting extends JsonSerializer<Object> implements ContextualSerializer {
-    private final JsonSerializer<Object> sink;
+    private final JsonSerializer<Object> delegate;
 
     @SuppressWarnings("unchecked")
-    Sorting(JsonSerializer<?> sink) {
-      this.sink = (JsonSerializer<Object>) sink;
+    Sorting(JsonSerializer<?> delegate) {
+      this.delegate = (JsonSerializer<Object>) delegate;
     }
 
     @Override
     public JsonSerializer<?> createContextual(
         SerializerProvider provider, @Nullable BeanProperty property) throws JsonMappingException {
-      return new Sorting(provider.handlePrimaryContextualization(sink, property));
+      return new Sorting(provider.handlePrimaryContextualization(delegate, property));
     }
 
     @Override
     public void serialize(Object value, JsonGenerator json, SerializerProvider provider)
         throws IOException {
-      sink.serialize(order.sorted(value), json, provider);
+      delegate.serialize(order.sorted(value), json, provider);
     }
 
     @Override
     public void serializeWithType(
         Object value, JsonGenerator json, SerializerProvider provider, TypeSerializer type)
         throws IOException {
-      sink.serializeWithType(value, json, provider, type);
+      delegate.serializeWithType(value, json, provider, type);
     }
 
     @Override
     public boolean isEmpty(SerializerProvider provider, Object value) {
-      return sink.isEmpty(provider, value);
+      return delegate.isEmpty(provider, value);
     }
   }
 }

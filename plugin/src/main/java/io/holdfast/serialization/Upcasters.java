@@ -74,7 +74,8 @@ final class Upcasters {
   }
 
   /**
-   * Whether the declarations leave no type that a stored event could be read as.
+   * Whether such an event is certainly read as no event. Only the declarations of the upcasters
+   * decide, because an erased event has no payload to run them on.
    *
    * @param hasClass whether events of a type can reach a registered class
    */
@@ -84,7 +85,10 @@ final class Upcasters {
         && (step.upcaster() instanceof Drop || !mayBeRead(type, hasClass, new HashSet<>()));
   }
 
-  /** An upcaster may keep its type without declaring it, so all upcasters of a type count. */
+  /**
+   * Follows the declared results of all upcasters of a type, since each may also keep the type. An
+   * undeclared result or a cycle counts as readable.
+   */
   private boolean mayBeRead(String type, Predicate<String> hasClass, Set<String> path) {
     List<TypeChange> changes =
         typeChanges().stream().filter(change -> change.type().equals(type)).toList();

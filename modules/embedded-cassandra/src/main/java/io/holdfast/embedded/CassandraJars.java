@@ -43,13 +43,8 @@ final class CassandraJars {
     } catch (IOException e) {
       throw new EmbeddedCassandraException(
           Reason.FILES,
-          "Cannot take Cassandra from "
-              + folder
-              + ": "
-              + e
-              + ". Name a folder with cassandra-all and all jars that it needs, with -D"
-              + PROPERTY
-              + "=<folder> or jars(Path) of the builder.",
+          "Cannot take Cassandra from %s: %s. Name a folder with cassandra-all and all jars that it needs, with -D%s=<folder> or jars(Path) of the builder."
+              .formatted(folder, e, PROPERTY),
           e);
     }
   }

@@ -52,13 +52,8 @@ final class DistributionCache {
     } catch (IOException e) {
       throw new EmbeddedCassandraException(
           Reason.FILES,
-          "Cannot unpack Cassandra's jars (60 MB) to "
-              + folder
-              + ": "
-              + e
-              + ". Name another folder with -D"
-              + PROPERTY
-              + "=<folder>.",
+          "Cannot unpack Cassandra's jars (60 MB) to %s: %s. Name another folder with -D%s=<folder>."
+              .formatted(folder, e, PROPERTY),
           e);
     }
     return distribution.entries().stream().map(entry -> folder.resolve(entry.name())).toList();

@@ -194,7 +194,7 @@ public final class EmbeddedCassandraBuilder {
         ring);
   }
 
-  /** Fits the {@linkplain #setting settings}: Cassandra needs a period with one mode only. */
+  /** Follows the {@linkplain #setting settings}, because only the periodic mode takes a period. */
   private CommitLogSync defaultSync(@Nullable Path folder) {
     String mode = overrides.get("commitlog_sync");
     boolean isPeriodic =

@@ -65,12 +65,8 @@ record JavaInstallation(Path home, int feature) {
                 () ->
                     new EmbeddedCassandraException(
                         Reason.UNSUITABLE_JAVA,
-                        "Cannot tell the version of the Java at "
-                            + home
-                            + " ("
-                            + source
-                            + "). "
-                            + REMEDY));
+                        "Cannot tell the version of the Java at %s (%s). %s"
+                            .formatted(home, source, REMEDY)));
     int feature = feature(version);
     if (feature != 17 && feature != 11) {
       throw new EmbeddedCassandraException(

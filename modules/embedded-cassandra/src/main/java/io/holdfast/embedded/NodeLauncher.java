@@ -136,12 +136,8 @@ final class NodeLauncher implements AutoCloseable {
         if (System.nanoTime() > deadline) {
           throw new EmbeddedCassandraException(
               Reason.TIMEOUT,
-              "Cassandra at "
-                  + contactPoint()
-                  + " did not answer a query within "
-                  + settings.startTimeout()
-                  + ". On a slow or busy machine, raise startTimeout of the builder."
-                  + LogTail.of(folder));
+              "Cassandra at %s did not answer a query within %s. On a slow or busy machine, raise startTimeout of the builder.%s"
+                  .formatted(contactPoint(), settings.startTimeout(), LogTail.of(folder)));
         }
       }
     } catch (InterruptedException e) {
@@ -182,15 +178,8 @@ final class NodeLauncher implements AutoCloseable {
     }
     return new EmbeddedCassandraException(
         Reason.NODE_DIED,
-        "Cassandra at "
-            + contactPoint()
-            + " ended with status "
-            + status
-            + " before it answered a query. If the heap ("
-            + settings.heap()
-            + ") was too small, raise it; if the data folder belongs to another version, choose"
-            + " another."
-            + LogTail.of(folder));
+        "Cassandra at %s ended with status %s before it answered a query. If the heap (%s) was too small, raise it; if the data folder belongs to another version, choose another.%s"
+            .formatted(contactPoint(), status, settings.heap(), LogTail.of(folder)));
   }
 
   @Override

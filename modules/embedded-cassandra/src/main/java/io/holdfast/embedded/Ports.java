@@ -70,13 +70,8 @@ record Ports(int cql, int storage) {
     if (!becomesFree(address, port)) {
       throw new EmbeddedCassandraException(
           Reason.ADDRESS_IN_USE,
-          "Port "
-              + port
-              + " of "
-              + address.getHostAddress()
-              + " is in use. Stop what listens there, or choose another "
-              + setting
-              + " (0: any free port).");
+          "Port %s of %s is in use. Stop what listens there, or choose another %s (0: any free port)."
+              .formatted(port, address.getHostAddress(), setting));
     }
   }
 
@@ -89,13 +84,8 @@ record Ports(int cql, int storage) {
     }
     throw new EmbeddedCassandraException(
         Reason.ADDRESS_IN_USE,
-        "No free port between "
-            + LOWEST
-            + " and "
-            + HIGHEST
-            + " on "
-            + addresses
-            + ". Name one with cqlPort and storagePort, and see whether the addresses exist.");
+        "No free port between %s and %s on %s. Name one with cqlPort and storagePort, and see whether the addresses exist."
+            .formatted(LOWEST, HIGHEST, addresses));
   }
 
   private static boolean becomesFree(InetAddress address, int port) {
@@ -115,8 +105,8 @@ record Ports(int cql, int storage) {
   }
 
   /**
-   * Does not listen on the port: Linux does not count a socket that only has an address, so no
-   * process that inherits it can block the port.
+   * Binds the port without listening. A child process may inherit this socket, and on Linux only a
+   * listening one would then block the port.
    */
   private static boolean isFree(InetAddress address, int port) {
     try (Socket socket = new Socket()) {

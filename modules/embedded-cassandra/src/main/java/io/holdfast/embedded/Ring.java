@@ -33,9 +33,9 @@ record Ring(int index, List<InetAddress> addresses) {
   }
 
   /**
-   * The nodes that Cassandra calls seeds. The first node starts alone. Each other one has all but
-   * itself: a node that replaces another one at the same address only hears from nodes that have it
-   * as a seed, and copies no data if it is its own seed.
+   * The nodes through which this one finds the cluster. The first node starts alone, and is its own
+   * seed. Each other node lists all but itself, so that nodes can be replaced: a replacement hears
+   * only from nodes that list it, and copies no data if it lists itself.
    */
   List<InetAddress> seeds() {
     return index == 0

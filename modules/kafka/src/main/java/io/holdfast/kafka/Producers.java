@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * one would fail together. Thread-safe.
  */
 final class Producers {
-  /** A subscription may stop, or move to another node, without telling its handler. */
+  /** Unused producers are closed, because a subscription may stop without telling its handler. */
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(5);
 
   private static final AtomicLong NUMBERS = new AtomicLong();

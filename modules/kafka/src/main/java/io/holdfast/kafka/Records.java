@@ -31,8 +31,10 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts events to CloudEvents in Kafka's binary mode. The store's serializer writes the data,
- * and {@link CloudEventWriter} the attributes. Thread-safe.
+ * Converts events to CloudEvents in Kafka's binary mode: the attributes are headers, and the
+ * payload is the record's value. The store's serializer writes the value. For the attributes,
+ * {@link CloudEventWriter} writes the event as JSON, with a small placeholder as its payload.
+ * Thread-safe.
  */
 final class Records {
   private static final String CONTENT_TYPE = "datacontenttype";
@@ -56,7 +58,7 @@ final class Records {
 
   ProducerRecord<String, byte[]> of(StreamDomainEvent<?> event) {
     SerializedPayload payload = inClear(event);
-    ObjectNode json = WRITER.write(forWriter(event, payload));
+    ObjectNode json = WRITER.write(withPlaceholder(event, payload));
     var record = KafkaMessageFactory.createWriter(topic, event.streamId()).create(SpecVersion.V1);
     for (Map.Entry<String, JsonNode> member : json.properties()) {
       if (!NOT_COPIED.contains(member.getKey())) {
@@ -70,14 +72,14 @@ final class Records {
       return record.end(BytesCloudEventData.wrap(new byte[0]));
     }
     byte[] bytes = payload.bytes().toArrayUnsafe();
-    if (binary != null) {
+    if (binary != null) { // A string is a payload in base64; anything else is the placeholder.
       bytes = binary.isTextual() ? Base64.getDecoder().decode(binary.asText()) : bytes;
-    } else if (!json.has(CONTENT_TYPE)) { // Only the JSON format implies it.
+    } else if (!json.has(CONTENT_TYPE)) { // Binary mode has no default content type.
       record.withContextAttribute(CONTENT_TYPE, SerializedPayload.JSON);
     } else if (data != null
         && data.isTextual()
         && !JSON_TYPE.matcher(json.path(CONTENT_TYPE).asText()).matches()) {
-      bytes = data.asText().getBytes(UTF_8);
+      bytes = data.asText().getBytes(UTF_8); // Such as text/plain: without the quotes of JSON.
     }
     return record.end(BytesCloudEventData.wrap(bytes));
   }
@@ -108,7 +110,7 @@ final class Records {
   }
 
   /** The event with as much of its payload as decides the attributes. */
-  private static StreamDomainEvent<?> forWriter(
+  private static StreamDomainEvent<?> withPlaceholder(
       StreamDomainEvent<?> event, @Nullable SerializedPayload payload) {
     if (payload == null) {
       return event.withPayload(NullNode.getInstance());
@@ -123,13 +125,13 @@ final class Records {
         event.type(),
         event.version(),
         event.timestamp(),
-        standIn(payload),
+        placeholderFor(payload),
         metadata,
         event.tags());
   }
 
   /** Only a string or null is parsed: all other JSON leads to the same attributes. */
-  private static JsonNode standIn(SerializedPayload payload) {
+  private static JsonNode placeholderFor(SerializedPayload payload) {
     if (!payload.isJson()) {
       return BinaryNode.valueOf(new byte[0]);
     }

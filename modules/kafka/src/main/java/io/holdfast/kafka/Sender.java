@@ -74,14 +74,14 @@ final class Sender implements FeedBatchHandler {
   }
 
   private void send(List<Outgoing> batch) throws InterruptedException {
-    AtomicReference<Failure> first = new AtomicReference<>();
+    AtomicReference<Failure> firstFailure = new AtomicReference<>();
     Producer<String, byte[]> producer = producers.take();
     boolean isSent = false;
     try {
-      sendWith(producer, batch, first);
-      isSent = first.get() == null;
+      sendWith(producer, batch, firstFailure);
+      isSent = firstFailure.get() == null;
     } catch (KafkaException | IllegalStateException e) {
-      if (first.get() == null) { // Otherwise it only says that the producer is closed.
+      if (firstFailure.get() == null) { // Otherwise it only says that the producer is closed.
         throw e;
       }
     } finally {
@@ -91,14 +91,16 @@ final class Sender implements FeedBatchHandler {
         producers.discard(producer);
       }
     }
-    Failure failure = first.get();
+    Failure failure = firstFailure.get();
     if (failure != null) {
       throw explain(failure);
     }
   }
 
   private void sendWith(
-      Producer<String, byte[]> producer, List<Outgoing> batch, AtomicReference<Failure> first)
+      Producer<String, byte[]> producer,
+      List<Outgoing> batch,
+      AtomicReference<Failure> firstFailure)
       throws InterruptedException {
     Semaphore answers = new Semaphore(0);
     for (Outgoing next : batch) {
@@ -107,10 +109,11 @@ final class Sender implements FeedBatchHandler {
               next.record(),
               (stored, cause) -> {
                 try {
-                  if (cause != null && first.compareAndSet(null, new Failure(next, cause))) {
+                  if (cause != null && firstFailure.compareAndSet(null, new Failure(next, cause))) {
                     producers.discard(producer);
                   }
                 } finally {
+                  // A failure ends the wait for all answers.
                   answers.release(cause == null ? 1 : batch.size());
                 }
               });
@@ -120,7 +123,7 @@ final class Sender implements FeedBatchHandler {
     answers.acquire(batch.size());
   }
 
-  /** A summary reaches the status and the parked event also if the payload has a subject. */
+  /** Puts the message into a summary, which is not withheld even if the payload has a subject. */
   private RuntimeException explain(Failure failure) {
     Exception cause = failure.cause();
     String event = Records.name(failure.outgoing().event());

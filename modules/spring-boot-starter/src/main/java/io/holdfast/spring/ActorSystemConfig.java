@@ -30,30 +30,30 @@ final class ActorSystemConfig {
             .withFallback(ConfigFactory.defaultOverrides(loader))
             .withFallback(applicationConf(loader))
             .withFallback(defaults.getConfig("always"));
-    Config all = application.withFallback(reference).resolve();
+    Config resolved = application.withFallback(reference).resolve();
     return switch (store) {
       case CASSANDRA ->
-          isAlone(all)
+          isAlone(resolved)
               ? application
                   .withFallback(defaults.getConfig("alone"))
                   .withFallback(reference)
                   .resolve()
-              : all;
-      case MEMORY -> defaults.getConfig("memory").withFallback(withoutBootstrap(all));
-      case TEST_CASSANDRA ->
-          // The application's schema settings may need more Cassandra nodes than the one of tests,
-          // which has no TLS.
-          TestStores.cassandra()
-              .withFallback(defaults.getConfig("alone"))
-              .withFallback(
-                  withoutBootstrap(
-                          application
-                              .withFallback(defaults.getConfig("patient"))
-                              .withFallback(reference)
-                              .resolve())
-                      .withoutPath("holdfast.cassandra.schema")
-                      .withoutPath("datastax-java-driver.advanced.ssl-engine-factory"))
-              .withFallback(ConfigFactory.defaultReference(loader));
+              : resolved;
+      case MEMORY -> defaults.getConfig("memory").withFallback(withoutBootstrap(resolved));
+      case TEST_CASSANDRA -> {
+        Config cassandra = TestStores.cassandra();
+        Config patient =
+            application.withFallback(defaults.getConfig("patient")).withFallback(reference);
+        // The one Cassandra node of tests has no TLS, and may be too few for the schema settings.
+        Config forOneNode =
+            withoutBootstrap(patient.resolve())
+                .withoutPath("holdfast.cassandra.schema")
+                .withoutPath("datastax-java-driver.advanced.ssl-engine-factory");
+        yield cassandra
+            .withFallback(defaults.getConfig("alone"))
+            .withFallback(forOneNode)
+            .withFallback(ConfigFactory.defaultReference(loader));
+      }
     };
   }
 

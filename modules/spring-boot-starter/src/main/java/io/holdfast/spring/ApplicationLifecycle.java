@@ -22,8 +22,15 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  * requests still need the event store. All other beans exist until the actor system has ended,
  * because handlers of events use them.
  *
- * <p>Spring and Pekko stop in turns: the web server, the subscriptions, Spring's executors, the
- * streams. Pekko's shutdown begins with Spring's, so that no event is parked from then on.
+ * <p>Pekko's shutdown begins with Spring's, so that no event is parked from then on. Then they take
+ * turns, and each waits for the future of the step before:
+ *
+ * <ol>
+ *   <li>Spring stops the web server: {@link #requestsDone}.
+ *   <li>Pekko stops the subscriptions: {@link #subscriptionsDone}.
+ *   <li>Spring stops its executors: {@link #tasksDone}.
+ *   <li>Pekko hands the streams over, and ends.
+ * </ol>
  */
 final class ApplicationLifecycle implements SmartLifecycle {
   /** Below the phases of the web server and of Spring's executors, whose last tasks may append. */

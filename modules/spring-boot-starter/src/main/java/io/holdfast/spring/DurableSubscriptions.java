@@ -72,9 +72,7 @@ public final class DurableSubscriptions {
     awaitStarted();
   }
 
-  /**
-   * In a rollout, a new filter must count before the web server lets requests append events for it.
-   */
+  /** Holds the web server back, so that a changed filter applies before requests append events. */
   private void awaitStarted() {
     CompletableFuture<?>[] starts =
         started.values().stream()

@@ -33,6 +33,7 @@ import org.springframework.util.ClassUtils;
  * @param managers in the order of preference
  */
 record SpringTransactions(List<PlatformTransactionManager> managers) implements TransactionRunner {
+  private static final String STALE_ROW_SQL_STATE = "40V01";
   private static final boolean HAS_JPA =
       Stream.of("org.springframework.orm.jpa.JpaDialect", "jakarta.persistence.EntityManager")
           .allMatch(name -> ClassUtils.isPresent(name, SpringTransactions.class.getClassLoader()));
@@ -73,20 +74,22 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
             .orElseGet(() -> new DataSourceTransactionManager(dataSource));
     try {
       new TransactionTemplate(manager)
-          .executeWithoutResult(status -> take(connectionOf(manager, dataSource), participant));
+          .executeWithoutResult(
+              status -> runParticipant(connectionOf(manager, dataSource), participant));
     } catch (OptimisticLockingFailureException lostRace) {
       throw asConflict(lostRace);
     }
   }
 
   /**
+   * Runs a handler's code so that its {@code @Transactional} methods join the open transaction.
    * JPA's manager does not mark its connection as being in a transaction, so a manager for JDBC
-   * would commit it. With this holder, every manager joins the transaction, and nobody can end it.
+   * would commit it. During the call, Spring therefore gets a holder that has this mark.
    */
   @Override
   public void call(DataSource given, Connection connection, JdbcWork code) throws Exception {
     DataSource dataSource = targetOf(given);
-    ConnectionHolder holder = new ConnectionHolder(connection, true);
+    ConnectionHolder holder = new ConnectionHolder(connection, /* transactionActive= */ true);
     holder.requested(); // Otherwise it lets go of the connection after each statement.
     Object ofManager = TransactionSynchronizationManager.unbindResource(dataSource);
     TransactionSynchronizationManager.bindResource(dataSource, holder);
@@ -106,7 +109,8 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
 
   /** Another transaction has changed a versioned row, or the row is missing. */
   private static SQLException asConflict(OptimisticLockingFailureException lostRace) {
-    return new SQLTransactionRollbackException(lostRace.getMessage(), "40V01", lostRace);
+    return new SQLTransactionRollbackException(
+        lostRace.getMessage(), STALE_ROW_SQL_STATE, lostRace);
   }
 
   /** Spring's manager knows the data source behind a {@code TransactionAwareDataSourceProxy}. */
@@ -130,7 +134,7 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
     return DataSourceUtils.getConnection(source);
   }
 
-  private static void take(Connection connection, Participant participant) {
+  private static void runParticipant(Connection connection, Participant participant) {
     TransactionSynchronizationManager.registerSynchronization(
         new TransactionSynchronization() {
           @Override

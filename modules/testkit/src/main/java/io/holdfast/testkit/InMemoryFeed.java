@@ -26,7 +26,12 @@ import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** A single log with the events of all streams, in the order of their appends. Thread-safe. */
+/**
+ * A single log with the events of all streams, in the order of their appends. An offset has the
+ * <em>position</em> of the next event to read. A <em>merged</em> offset has one for each range of
+ * slices: a read begins at the lowest, and skips the events that their own range has passed.
+ * Thread-safe.
+ */
 final class InMemoryFeed {
   private static final long FIRST = 1;
 
@@ -86,17 +91,21 @@ final class InMemoryFeed {
         .map(
             item ->
                 new FeedItem(
-                    item.streamId(), item.event(), ranges.map(place -> after(item, place))));
+                    item.streamId(),
+                    item.event(),
+                    ranges.map(rangeOffset -> after(item, rangeOffset))));
   }
 
-  /** Prefers the offset of the item to an equal one, because only that knows its event. */
-  private FeedPosition after(FeedItem item, FeedPosition place) {
-    FeedPosition own = FeedPosition.of(item.offset());
-    return isPassed(item, place) && !place.equals(own) ? place : own;
+  /** The later of the two offsets. The item's wins a tie, because only it names its event. */
+  private FeedPosition after(FeedItem item, FeedPosition rangeOffset) {
+    FeedPosition itemOffset = FeedPosition.of(item.offset());
+    return isPassed(item, rangeOffset) && !rangeOffset.equals(itemOffset)
+        ? rangeOffset
+        : itemOffset;
   }
 
-  private boolean isPassed(FeedItem item, FeedPosition place) {
-    return position(place) >= position(FeedPosition.of(item.offset()));
+  private boolean isPassed(FeedItem item, FeedPosition rangeOffset) {
+    return position(rangeOffset) >= position(FeedPosition.of(item.offset()));
   }
 
   private synchronized long position(FeedPosition from) {
@@ -126,7 +135,7 @@ final class InMemoryFeed {
     return position;
   }
 
-  /** The time of the first of the last wanted events before a time; empty if there are fewer. */
+  /** Counts {@code events} wanted events back from a time, and returns the time of the last one. */
   Optional<Instant> findLatest(Predicate<FeedItem> isWanted, Instant before, int events) {
     // A copy: the predicate locks a stream, and an append locks its stream before the feed.
     List<FeedItem> all = all(FIRST);

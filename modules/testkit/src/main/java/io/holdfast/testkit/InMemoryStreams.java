@@ -89,7 +89,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
     List<Part> ordered = new ArrayList<>(parts);
     ordered.sort(Comparator.comparing(Part::streamId));
     return completedFuture(
-        call.unlessEnded(() -> appendAll(ordered, 0, transaction, freshIds, clock.millis()))
+        call.unlessEnded(() -> lockAndAppend(ordered, 0, transaction, freshIds, clock.millis()))
             .orElseGet(() -> Map.of(parts.get(0).streamId(), Call.ENDED)));
   }
 
@@ -98,46 +98,43 @@ final class InMemoryStreams implements Streams, StoredStreams {
    *
    * @param held the number of parts whose monitors are held
    */
-  private Map<String, StreamReply.ToAppend> appendAll(
+  private Map<String, StreamReply.ToAppend> lockAndAppend(
       List<Part> parts, int held, UUID transaction, boolean freshIds, long nowMillis) {
     if (held < parts.size()) {
       synchronized (stream(parts.get(held).streamId())) {
-        return appendAll(parts, held + 1, transaction, freshIds, nowMillis);
+        return lockAndAppend(parts, held + 1, transaction, freshIds, nowMillis);
       }
     }
     Map<String, StreamReply.ToPrepare> answers = new HashMap<>();
     for (Part part : parts) {
-      answers.put(part.streamId(), answer(part, freshIds));
+      answers.put(part.streamId(), prepare(part, freshIds));
     }
     return PartAnswers.result(parts, answers)
-        .orElseGet(
-            () -> {
-              Map<String, StreamReply.ToAppend> stored = new HashMap<>();
-              for (Part part : parts) {
-                if (!part.events().isEmpty()) {
-                  stored.put(
-                      part.streamId(),
-                      stream(part.streamId())
-                          .append(
-                              part.events(),
-                              part.expectedVersion(),
-                              transaction,
-                              freshIds,
-                              nowMillis));
-                }
-              }
-              return stored;
-            });
+        .orElseGet(() -> commit(parts, transaction, freshIds, nowMillis));
   }
 
-  private StreamReply.ToPrepare answer(Part part, boolean freshIds) {
+  private Map<String, StreamReply.ToAppend> commit(
+      List<Part> parts, UUID transaction, boolean freshIds, long nowMillis) {
+    Map<String, StreamReply.ToAppend> stored = new HashMap<>();
+    for (Part part : parts) {
+      if (!part.events().isEmpty()) {
+        Stream stream = stream(part.streamId());
+        stored.put(
+            part.streamId(),
+            stream.append(part.events(), part.expectedVersion(), transaction, freshIds, nowMillis));
+      }
+    }
+    return stored;
+  }
+
+  private StreamReply.ToPrepare prepare(Part part, boolean freshIds) {
     Optional<String> problem = settings.limits().checkEvents(part.events());
     if (problem.isPresent()) {
       return new StreamReply.Rejected(problem.get());
     }
-    Optional<StreamReply.ToAppend> other =
+    Optional<StreamReply.ToAppend> withoutWrite =
         stream(part.streamId()).answer(part.events(), part.expectedVersion(), freshIds);
-    return other.isPresent() ? other.get() : new StreamReply.Prepared(null);
+    return withoutWrite.isPresent() ? withoutWrite.get() : new StreamReply.Prepared(null);
   }
 
   @Override
@@ -178,16 +175,15 @@ final class InMemoryStreams implements Streams, StoredStreams {
       String streamId, Supplier<CompletionStage<Long>> fromVersion) {
     Stream stream = stream(streamId);
     return Source.lazyCompletionStage(fromVersion::get)
-        .flatMapConcat(
-            from ->
-                Source.unfoldAsync(
-                    from,
-                    next ->
-                        stream
-                            .from(next)
-                            .thenApply(
-                                event -> Optional.of(Pair.create(event.version() + 1, event)))))
+        .flatMapConcat(from -> Source.unfoldAsync(from, next -> eventAndNextVersion(stream, next)))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
+  }
+
+  private static CompletionStage<Optional<Pair<Long, VersionedEvent>>> eventAndNextVersion(
+      Stream stream, long version) {
+    return stream
+        .from(version)
+        .thenApply(event -> Optional.of(Pair.create(event.version() + 1, event)));
   }
 
   @Override
@@ -300,9 +296,9 @@ final class InMemoryStreams implements Streams, StoredStreams {
       CompletableFuture<Void> waiting;
       StreamReply.ToAppend reply;
       synchronized (this) {
-        Optional<StreamReply.ToAppend> other = answer(added, expected, freshIds);
-        if (other.isPresent()) {
-          return other.get();
+        Optional<StreamReply.ToAppend> withoutWrite = answer(added, expected, freshIds);
+        if (withoutWrite.isPresent()) {
+          return withoutWrite.get();
         }
         for (EventData event : added) {
           VersionedEvent stored =
@@ -323,7 +319,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
     /** The answer to an append that is not to be written; empty if it is. */
     synchronized Optional<StreamReply.ToAppend> answer(
         List<EventData> added, ExpectedVersion expected, boolean freshIds) {
-      retain();
+      applyRetention();
       StreamState.Decision decision =
           state.decide(added, expected, freshIds, EventSearch.Result.NONE);
       if (decision instanceof StreamState.Search needed) {
@@ -352,7 +348,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
     }
 
     synchronized StreamReply.ToChange change(StreamChange change, ExpectedVersion expected) {
-      retain();
+      applyRetention();
       Optional<StreamReply.ToChange> refusal = state.refuseChange(change, expected);
       if (refusal.isPresent()) {
         return refusal.get();
@@ -381,7 +377,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
     }
 
     synchronized StreamReply.Info info() {
-      retain();
+      applyRetention();
       return state.info();
     }
 
@@ -391,7 +387,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
 
     /** Deletes events that the metadata no longer keeps, at the moments when an actor does so. */
     @GuardedBy("this")
-    private void retain() {
+    private void applyRetention() {
       StreamReply.Info info = state.info();
       Instant now = clock.instant();
       if (!retention.isDue(info, now)) {

@@ -54,16 +54,13 @@ record NodeStarter(
       return container.apply(image);
     } catch (RuntimeException e) {
       throw new IllegalStateException(
-          CassandraSource.PROPERTY
-              + " = testcontainers, but no Cassandra could be started from the image "
-              + image
-              + " ("
-              + reason(e)
-              + "). Pull the image, name another with "
-              + TestSettings.IMAGE_PROPERTY
-              + ", or set "
-              + CassandraSource.PROPERTY
-              + " to auto or embedded",
+          "%s = testcontainers, but no Cassandra could be started from the image %s (%s). Pull the image, name another with %s, or set %s to auto or embedded"
+              .formatted(
+                  CassandraSource.PROPERTY,
+                  image,
+                  reason(e),
+                  TestSettings.IMAGE_PROPERTY,
+                  CassandraSource.PROPERTY),
           e);
     }
   }

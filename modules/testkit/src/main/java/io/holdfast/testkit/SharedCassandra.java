@@ -41,13 +41,8 @@ final class SharedCassandra {
           && chosen.source() != CassandraSource.AUTO
           && chosen.source() != node.source()) {
         throw new IllegalStateException(
-            CassandraSource.PROPERTY
-                + " = "
-                + chosen.source()
-                + " comes too late: a static initialiser or an earlier test plan of this JVM has"
-                + " started a node already (source: "
-                + node.source()
-                + "). Set it as a system property instead of a JUnit configuration parameter");
+            "%s = %s comes too late: a static initialiser or an earlier test plan of this JVM has started a node already (source: %s). Set it as a system property instead of a JUnit configuration parameter"
+                .formatted(CassandraSource.PROPERTY, chosen.source(), node.source()));
       }
       settings = chosen;
     } finally {

@@ -5,12 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * The user's choice of a Cassandra for tests.
- *
- * @param source the source of the Cassandra
- * @param image the image for a container
- */
+/** The user's choice of a Cassandra for tests. */
 record TestSettings(CassandraSource source, String image) {
 
   static final String IMAGE_PROPERTY = "holdfast.test.cassandra.image";

@@ -26,20 +26,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fires the deadlines of a {@link TimingWheel}. All that it remembers is a copy of the slots, so it
- * may end at any moment, and several may run at once: they only repeat calls. After an exception,
- * make a new one.
+ * Fires the deadlines of a {@link TimingWheel}, which explains slots and rings. A runner remembers
+ * only what it has read from the slots. So it may end at any moment, and several may run at once:
+ * at worst, a deadline is delivered again, which {@link ProcessStreams} allows. After an exception,
+ * make a new runner.
  *
- * <p>It looks at each slot once. Afterwards it must be told which slots have {@link #grown}, and
- * makes no request until then, or until a deadline comes close. One thread calls {@link #turn},
- * which blocks; the other methods are thread-safe.
+ * <p>The first turns load all slots. Afterwards the runner makes no request until it is told that a
+ * slot has {@link #grown}, or until a deadline comes close. One thread calls {@link #turn}, which
+ * blocks; the other methods are thread-safe.
  */
 final class DeadlineRunner {
   private static final Logger LOG = LoggerFactory.getLogger(DeadlineRunner.class);
 
   static final int MAX_IN_FLIGHT = 256;
 
-  /** Under backpressure, entries are still read many at a time. */
+  /** Firing waits for room for this many calls, so that one read serves many entries. */
   private static final int MIN_ROOM = MAX_IN_FLIGHT / 8;
 
   /** Reading this many entries in vain is cheaper than a further request. */
@@ -47,6 +48,7 @@ final class DeadlineRunner {
 
   private static final long MIN_BACKOFF_MILLIS = 1_000;
   private static final long MAX_BACKOFF_MILLIS = 300_000;
+  private static final int MAX_DOUBLINGS = 20;
   private static final long OVERDUE_MILLIS = 1_000;
 
   private record Outcome(NearSlot slot, Entry entry, @Nullable Throwable failure) {}
@@ -58,7 +60,7 @@ final class DeadlineRunner {
   private final Map<String, FarSlot> far = new LinkedHashMap<>();
   private final Set<String> grown = ConcurrentHashMap.newKeySet();
   private final Queue<Outcome> outcomes = new ConcurrentLinkedQueue<>();
-  private int ringsSeen;
+  private int ringsLoaded;
   private int inFlight;
 
   /**
@@ -93,22 +95,22 @@ final class DeadlineRunner {
    * Returns whether there was any.
    */
   boolean turn() {
-    boolean worked = catchUp();
-    worked |= finish();
+    boolean worked = readGrownSlots();
+    worked |= handleOutcomes();
     worked |= fireDue();
     worked |= far.values().stream().anyMatch(FarSlot::move);
-    worked |= lookAtNextRing();
+    worked |= loadNextRing();
     for (NearSlot slot : near.values()) {
       slot.trim().ifPresent(before -> await(wheel.store().truncateStream(slot.streamId, before)));
     }
     return worked;
   }
 
-  private boolean lookAtNextRing() {
-    if (ringsSeen == TimingWheel.RINGS.size()) {
+  private boolean loadNextRing() {
+    if (ringsLoaded == TimingWheel.RINGS.size()) {
       return false;
     }
-    Ring ring = TimingWheel.RINGS.get(ringsSeen++);
+    Ring ring = TimingWheel.RINGS.get(ringsLoaded++);
     List<CompletionStage<StreamInfo>> slots =
         IntStream.range(0, ring.slots())
             .mapToObj(slot -> wheel.store().getStreamInfo(wheel.streamId(ring, slot)))
@@ -128,13 +130,14 @@ final class DeadlineRunner {
   }
 
   /** Reads a page of each slot that has grown. A slot that is not known yet is looked at later. */
-  private boolean catchUp() {
+  private boolean readGrownSlots() {
     List<String> slots = grown.stream().sorted().toList();
     for (String id : slots) {
       grown.remove(id);
       NearSlot nearSlot = near.get(id);
       FarSlot farSlot = far.get(id);
-      if (nearSlot != null ? catchUp(nearSlot) : farSlot != null && farSlot.catchUp()) {
+      boolean hasMore = nearSlot != null ? catchUp(nearSlot) : farSlot != null && farSlot.catchUp();
+      if (hasMore) {
         grown.add(id);
       }
     }
@@ -164,13 +167,13 @@ final class DeadlineRunner {
 
   private void fireOrMove(NearSlot slot, List<Long> versions) {
     Map<Long, Entry> entries = read(slot, versions);
-    List<Entry> early = new ArrayList<>();
+    List<Entry> notDue = new ArrayList<>();
     for (long version : versions) {
       Entry entry = entries.get(version);
       if (entry == null) {
-        slot.done(version);
+        slot.done(version); // Another runner has handled it.
       } else if (entry.deadline().attemptMillis() > wheel.nowMillis()) {
-        early.add(entry);
+        notDue.add(entry); // A clock has jumped, so the entry goes back into the wheel.
       } else {
         inFlight++;
         var unused =
@@ -182,11 +185,11 @@ final class DeadlineRunner {
                     });
       }
     }
-    await(wheel.add(early.stream().map(Entry::deadline).toList()));
-    early.forEach(entry -> slot.done(entry.version()));
+    await(wheel.add(notDue.stream().map(Entry::deadline).toList()));
+    notDue.forEach(entry -> slot.done(entry.version()));
   }
 
-  /** Reads the entries with these versions, as ranges and at the same time. */
+  /** Reads entries with one request for each range: versions 3, 5 and 90 as 3–5 and 90–90. */
   private Map<Long, Entry> read(NearSlot slot, List<Long> versions) {
     record Range(long to, CompletionStage<Page> firstPage) {}
     List<Range> ranges = new ArrayList<>();
@@ -211,14 +214,14 @@ final class DeadlineRunner {
   }
 
   /** A deadline that has failed goes back into the wheel, and so holds up no other. */
-  private boolean finish() {
+  private boolean handleOutcomes() {
     List<Outcome> ended = new ArrayList<>();
     List<DeadlineQueued> retries = new ArrayList<>();
     for (Outcome outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
       ended.add(outcome);
       if (outcome.failure() != null) {
         DeadlineQueued retry = retry(outcome.entry().deadline());
-        if (retries.isEmpty()) {
+        if (retries.isEmpty()) { // Logs only the first failure of a turn.
           LOG.warn(
               "A deadline of process '{}' in {} has failed {} times, and will be retried",
               retry.processId(),
@@ -237,7 +240,8 @@ final class DeadlineRunner {
 
   private DeadlineQueued retry(DeadlineQueued failed) {
     long backoff =
-        Math.min(MAX_BACKOFF_MILLIS, MIN_BACKOFF_MILLIS << Math.min(failed.failures(), 20));
+        Math.min(
+            MAX_BACKOFF_MILLIS, MIN_BACKOFF_MILLIS << Math.min(failed.failures(), MAX_DOUBLINGS));
     return new DeadlineQueued(
         failed.processId(),
         failed.version(),

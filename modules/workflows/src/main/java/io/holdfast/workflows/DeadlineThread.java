@@ -33,13 +33,16 @@ import org.slf4j.LoggerFactory;
 final class DeadlineThread {
   private static final Logger LOG = LoggerFactory.getLogger(DeadlineThread.class);
 
-  /** The clock may jump, so it is looked at instead of waited for. This makes no request. */
-  private static final long LOOK_MILLIS = 50;
+  /** The clock may jump, so the thread polls it instead of sleeping until the next deadline. */
+  private static final long CLOCK_POLL_MILLIS = 50;
 
   private static final long PAUSE_AFTER_FAILURE_MILLIS = 2_000;
 
-  /** The feed only waits if this node loses Cassandra, so the runner would not notice that. */
-  private static final long CHECK_MILLIS = 10_000;
+  /**
+   * Without Cassandra, the feed waits and does not fail. So a regular check must notice the outage,
+   * and make this node leave the deadlines to another.
+   */
+  private static final long READY_CHECK_MILLIS = 10_000;
 
   final TimingWheel wheel;
 
@@ -104,8 +107,8 @@ final class DeadlineThread {
   }
 
   private void run() {
-    // A node that is no member yet knows no other candidate. If it stays unready, its runner says
-    // why.
+    // Waits for the cluster, because a node knows no other candidates before it has joined.
+    // A failure is ignored here: the runner reports it if it lasts.
     await(wheel.store().ready().handle((ready, failure) -> true));
     try {
       election.stand();
@@ -156,14 +159,14 @@ final class DeadlineThread {
             .via(feedEnd.flow())
             .runForeach(item -> own.grown(item.event().streamId()), system)
             .toCompletableFuture();
-    CompletableFuture<?> check = completedFuture(now);
-    long checked = wheel.nowMillis();
+    CompletableFuture<?> readyCheck = completedFuture(now);
+    long checkedAtMillis = wheel.nowMillis();
     while (!isStopped && election.isWon()) {
-      if (check.isDone()) {
-        await(check);
-        if (Math.abs(wheel.nowMillis() - checked) >= CHECK_MILLIS) {
-          checked = wheel.nowMillis();
-          check = wheel.store().ready().toCompletableFuture();
+      if (readyCheck.isDone()) {
+        await(readyCheck); // Throws if the check has failed.
+        if (Math.abs(wheel.nowMillis() - checkedAtMillis) >= READY_CHECK_MILLIS) {
+          checkedAtMillis = wheel.nowMillis();
+          readyCheck = wheel.store().ready().toCompletableFuture();
         }
       }
       if (feed.isDone()) {
@@ -177,7 +180,7 @@ final class DeadlineThread {
           waiters.forEach(waiter -> waiter.complete(null));
           idleWaiters.removeIf(CompletableFuture::isDone);
         }
-        var unused = signals.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = signals.tryAcquire(CLOCK_POLL_MILLIS, TimeUnit.MILLISECONDS);
       }
     }
   }

@@ -29,7 +29,7 @@ final class Election {
   private final ServiceKey<Object> key;
   private final Runnable changed;
   private volatile List<String> candidates = List.of();
-  private volatile @Nullable ActorRef<Object> own;
+  private volatile @Nullable ActorRef<Object> ownCandidate;
 
   @GuardedBy("this")
   private @Nullable ActorRef<Object> listener;
@@ -41,9 +41,9 @@ final class Election {
   }
 
   boolean isWon() {
-    ActorRef<Object> self = own;
-    List<String> all = candidates;
-    return self != null && !all.isEmpty() && all.get(0).equals(self.path().name());
+    ActorRef<Object> self = ownCandidate;
+    List<String> ranked = candidates;
+    return self != null && !ranked.isEmpty() && ranked.get(0).equals(self.path().name());
   }
 
   /** Begins to learn of the candidates. */
@@ -54,18 +54,19 @@ final class Election {
   }
 
   /**
-   * Stands behind all known candidates. So a node that has just started, or that could not reach
-   * Cassandra, leaves the work to the others.
+   * Makes this node the last candidate: the name of its actor has a number (<em>round</em>) above
+   * those of all known candidates. So a node that has just started, or that could not reach
+   * Cassandra, leaves the work to the others. Does nothing after {@link #close}.
    */
   synchronized void stand() {
     if (listener == null) {
       return;
     }
-    List<String> all = candidates;
-    long round = all.isEmpty() ? 0 : roundOf(all.get(all.size() - 1)) + 1;
+    List<String> ranked = candidates;
+    long round = ranked.isEmpty() ? 0 : roundOf(ranked.get(ranked.size() - 1)) + 1;
     String digits = String.format(Locale.ROOT, "%0" + ROUND_DIGITS + "d", round);
     ActorRef<Object> actor = spawn(digits);
-    own = actor;
+    ownCandidate = actor;
     system.receptionist().tell(Receptionist.register(key, actor));
   }
 
@@ -74,8 +75,8 @@ final class Election {
   }
 
   synchronized void withdraw() {
-    stop(own);
-    own = null;
+    stop(ownCandidate);
+    ownCandidate = null;
   }
 
   synchronized void close() {
@@ -90,7 +91,10 @@ final class Election {
     }
   }
 
-  /** The receptionist fails if one actor is both registered and subscribed. */
+  /**
+   * Starts a candidate or the listener; any message but a listing stops it. They are separate
+   * actors, because the receptionist fails if one actor is both registered and subscribed.
+   */
   private ActorRef<Object> spawn(String name) {
     Behavior<Object> behavior =
         Behaviors.receiveMessage(

@@ -12,78 +12,86 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A slot of a far ring, of which the runner remembers only the first deadline. That is also the
- * state of the stream's snapshot, so the next runner need not read the others. Blocks; not
- * thread-safe.
+ * Watches one stream (<em>slot</em>) of the {@link TimingWheel} whose deadlines are far ahead. They
+ * never fire from here. When the earliest one comes close, all are added to the wheel again, which
+ * puts them into narrower slots, and this stream is truncated.
+ *
+ * <p>So only the earliest deadline is remembered. It is also saved as the stream's snapshot, so
+ * that the next runner need not read all entries. Blocks; not thread-safe.
  */
 final class FarSlot {
   private static final String SNAPSHOT = "first-deadline";
+  private static final int SNAPSHOT_SCHEMA = 1;
 
   private final TimingWheel wheel;
   private final TimingWheel.Ring ring;
   private final String streamId;
 
   /** The entries up to this version are moved. */
-  private long moved;
+  private long movedTo;
 
   /** The entries up to this version must be moved. */
   private long moveTo;
 
-  /** The first deadline among the entries after {@link #moveTo}, up to {@link #seen}. */
-  private @Nullable DeadlineQueued first;
+  /** The earliest deadline among the entries after {@link #moveTo}, up to {@link #seenVersion}. */
+  private @Nullable DeadlineQueued earliest;
 
-  private long seen;
-  private long saved;
+  private long seenVersion;
+  private long snapshotVersion;
 
   FarSlot(TimingWheel wheel, TimingWheel.Ring ring, StreamInfo stream) {
     this.wheel = wheel;
     this.ring = ring;
     this.streamId = stream.streamId();
-    moved = moveTo = seen = stream.firstVersion() - 1;
-    if (stream.version() - seen >= TimingWheel.PAGE) {
-      Optional<StreamSnapshot<?>> snapshot = await(wheel.store().readSnapshot(stream, SNAPSHOT, 1));
+    movedTo = moveTo = seenVersion = stream.firstVersion() - 1;
+    if (stream.version() - seenVersion >= TimingWheel.PAGE) {
+      Optional<StreamSnapshot<?>> snapshot =
+          await(wheel.store().readSnapshot(stream, SNAPSHOT, SNAPSHOT_SCHEMA));
       if (snapshot.isPresent() && snapshot.get().state() instanceof DeadlineQueued deadline) {
-        first = deadline;
-        seen = snapshot.get().version();
+        earliest = deadline;
+        seenVersion = snapshot.get().version();
       }
     }
-    saved = seen;
+    snapshotVersion = seenVersion;
   }
 
   /** Reads a page of new entries. Returns whether there are more. */
   boolean catchUp() {
-    Page page = await(wheel.read(streamId, seen + 1, Long.MAX_VALUE));
+    Page page = await(wheel.read(streamId, seenVersion + 1, Long.MAX_VALUE));
     for (Entry entry : page.entries()) {
-      if (first == null || entry.deadline().attemptMillis() < first.attemptMillis()) {
-        first = entry.deadline();
+      if (earliest == null || entry.deadline().attemptMillis() < earliest.attemptMillis()) {
+        earliest = entry.deadline();
       }
     }
-    seen = Math.max(seen, page.readTo());
+    seenVersion = Math.max(seenVersion, page.readTo());
     long firstVersion = page.stream().firstVersion();
-    if (first != null && seen - saved >= TimingWheel.PAGE && firstVersion > moveTo) {
-      saved = seen;
+    boolean isMoving = firstVersion <= moveTo; // Then "earliest" leaves out some stored entries.
+    if (earliest != null && seenVersion - snapshotVersion >= TimingWheel.PAGE && !isMoving) {
+      snapshotVersion = seenVersion;
       // A snapshot is only a copy, so it may fail.
       var unused =
           wheel
               .store()
-              .saveSnapshot(new StreamSnapshot<>(streamId, SNAPSHOT, 1, firstVersion, seen, first));
+              .saveSnapshot(
+                  new StreamSnapshot<>(
+                      streamId, SNAPSHOT, SNAPSHOT_SCHEMA, firstVersion, seenVersion, earliest));
     }
-    return seen < page.stream().version();
+    return seenVersion < page.stream().version();
   }
 
-  /** Moves a page of entries to the slots that fit them now, if it is time. Returns whether so. */
+  /** Moves a page of entries to the slots that fit them now. Returns false if none must move. */
   boolean move() {
-    if (first != null && first.attemptMillis() - ring.leadMillis() <= wheel.nowMillis()) {
-      moveTo = seen;
-      first = null;
+    if (earliest != null && earliest.attemptMillis() - ring.leadMillis() <= wheel.nowMillis()) {
+      moveTo = seenVersion;
+      earliest = null;
     }
-    if (moved >= moveTo) {
+    if (movedTo >= moveTo) {
       return false;
     }
-    Page page = await(wheel.read(streamId, moved + 1, moveTo));
+    Page page = await(wheel.read(streamId, movedTo + 1, moveTo));
     await(wheel.add(page.entries().stream().map(Entry::deadline).toList()));
     await(wheel.store().truncateStream(streamId, page.readTo() + 1));
-    moved = page.readTo();
+    movedTo = page.readTo();
     return true;
   }
 }

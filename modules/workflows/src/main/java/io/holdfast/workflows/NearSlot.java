@@ -11,23 +11,30 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The index of a slot of the near ring: the time of each entry, and how far it has got. An entry
- * takes nine bytes, and is read again when its time comes. Thread-safe, for the sake of {@link
- * #count}.
+ * Tells the {@link DeadlineRunner} which deadlines of one stream are due. The {@link TimingWheel}
+ * stores waiting deadlines as the events (<em>entries</em>) of a few streams (<em>slots</em>). The
+ * <em>near</em> slots have those of the next half hour.
+ *
+ * <p>To save memory, this index keeps only a time and flags for each entry; the runner reads the
+ * entry again when it is due. An entry first waits, is then {@linkplain #take taken}, and ends as
+ * {@linkplain #done done}. Entries end in any order, but a stream can only lose its beginning: if
+ * versions 5, 6 and 8 are done, it may be truncated before 7.
+ *
+ * <p>Thread-safe, because other threads call {@link #count}.
  */
 final class NearSlot {
   private static final byte TAKEN = 1;
   private static final byte DONE = 2;
-  private static final byte HAS_FAILED = 4;
+  private static final byte IS_RETRY = 4;
 
   final String streamId;
 
   /** The version of the entry at index 0. */
   @GuardedBy("this")
-  private long base;
+  private long firstVersion;
 
   @GuardedBy("this")
-  private long[] times = {};
+  private long[] attemptMillis = {};
 
   @GuardedBy("this")
   private byte[] flags = {};
@@ -37,7 +44,7 @@ final class NearSlot {
 
   /** All entries before this index are done. */
   @GuardedBy("this")
-  private int head;
+  private int firstUnfinished;
 
   /** No entry that waits is outside these times. */
   @GuardedBy("this")
@@ -48,67 +55,66 @@ final class NearSlot {
 
   NearSlot(StreamInfo stream) {
     this.streamId = stream.streamId();
-    this.base = stream.firstVersion();
+    this.firstVersion = stream.firstVersion();
   }
 
   synchronized long nextVersion() {
-    return base + size;
+    return firstVersion + size;
   }
 
   synchronized long earliest() {
     return earliest;
   }
 
-  /** Adds the page that begins at {@link #nextVersion}. Another runner has done what it lacks. */
+  /**
+   * Adds the page that begins at {@link #nextVersion}. A version that the page lacks counts as
+   * done: another runner has handled it, and truncated the stream.
+   */
   synchronized void add(Page page) {
-    int end = Math.toIntExact(page.readTo() + 1 - base);
-    if (end > times.length) {
-      times = Arrays.copyOf(times, end + end / 2);
-      flags = Arrays.copyOf(flags, times.length);
+    int end = Math.toIntExact(page.readTo() + 1 - firstVersion);
+    if (end > attemptMillis.length) {
+      attemptMillis = Arrays.copyOf(attemptMillis, end + end / 2);
+      flags = Arrays.copyOf(flags, attemptMillis.length);
     }
     for (; size < end; size++) {
       flags[size] = DONE;
     }
     for (Entry entry : page.entries()) {
-      int index = (int) (entry.version() - base);
-      times[index] = entry.deadline().attemptMillis();
-      flags[index] = entry.deadline().failures() > 0 ? HAS_FAILED : 0;
-      include(times[index]);
+      int index = (int) (entry.version() - firstVersion);
+      attemptMillis[index] = entry.deadline().attemptMillis();
+      flags[index] = entry.deadline().failures() > 0 ? IS_RETRY : 0;
+      earliest = Math.min(earliest, attemptMillis[index]);
+      latest = Math.max(latest, attemptMillis[index]);
     }
   }
 
-  @GuardedBy("this")
-  private void include(long time) {
-    earliest = Math.min(earliest, time);
-    latest = Math.max(latest, time);
-  }
-
-  /** An entry is due, or it is not near any more because some clock has jumped. */
+  /** Whether an entry must fire, or must move to a far slot because a clock has jumped. */
   private static boolean needsWork(long time, long nowMillis) {
     return time <= nowMillis || !TimingWheel.NEAR.reaches(time, nowMillis);
   }
 
   /** Takes entries that need work, and returns their versions in order. */
-  synchronized List<Long> take(long nowMillis, int most) {
+  synchronized List<Long> take(long nowMillis, int maxEntries) {
     List<Long> taken = new ArrayList<>();
-    if (earliest > latest || !(needsWork(earliest, nowMillis) || needsWork(latest, nowMillis))) {
+    boolean noneWaits = earliest > latest;
+    if (noneWaits || !(needsWork(earliest, nowMillis) || needsWork(latest, nowMillis))) {
       return taken;
     }
     long earliestLeft = Long.MAX_VALUE;
     long latestLeft = Long.MIN_VALUE;
-    for (int i = head; i < size; i++) {
-      if (taken.size() == most) {
-        return taken;
+    for (int i = firstUnfinished; i < size; i++) {
+      if (taken.size() == maxEntries) {
+        return taken; // The scan is incomplete, so the former bounds stay.
       }
       if ((flags[i] & (TAKEN | DONE)) != 0) {
         continue;
       }
-      if (needsWork(times[i], nowMillis)) {
+      if (needsWork(attemptMillis[i], nowMillis)) {
         flags[i] = (byte) (flags[i] | TAKEN);
-        taken.add(base + i);
+        taken.add(firstVersion + i);
       } else {
-        earliestLeft = Math.min(earliestLeft, times[i]);
-        latestLeft = Math.max(latestLeft, times[i]);
+        earliestLeft = Math.min(earliestLeft, attemptMillis[i]);
+        latestLeft = Math.max(latestLeft, attemptMillis[i]);
       }
     }
     earliest = earliestLeft;
@@ -118,42 +124,42 @@ final class NearSlot {
 
   /** The entry has fired, is stored again, or is gone. */
   synchronized void done(long version) {
-    int index = (int) (version - base);
+    int index = (int) (version - firstVersion);
     assert (flags[index] & (TAKEN | DONE)) == TAKEN : "only a taken entry ends, and only once";
     flags[index] = DONE;
   }
 
   /**
-   * Forgets the entries before the first one that is not done, if these are all or many.
+   * Forgets the done entries at the beginning, once they are a whole page or all entries.
    *
    * @return the version before which the stream should be truncated
    */
   synchronized OptionalLong trim() {
-    while (head < size && flags[head] == DONE) {
-      head++;
+    while (firstUnfinished < size && flags[firstUnfinished] == DONE) {
+      firstUnfinished++;
     }
-    if (head == 0 || (head < size && head < TimingWheel.PAGE)) {
+    if (firstUnfinished == 0 || (firstUnfinished < size && firstUnfinished < TimingWheel.PAGE)) {
       return OptionalLong.empty();
     }
-    times = Arrays.copyOfRange(times, head, size);
-    flags = Arrays.copyOfRange(flags, head, size);
-    base += head;
-    size -= head;
-    head = 0;
-    return OptionalLong.of(base);
+    attemptMillis = Arrays.copyOfRange(attemptMillis, firstUnfinished, size);
+    flags = Arrays.copyOfRange(flags, firstUnfinished, size);
+    firstVersion += firstUnfinished;
+    size -= firstUnfinished;
+    firstUnfinished = 0;
+    return OptionalLong.of(firstVersion);
   }
 
   /** Counts the entries that are not done. */
   synchronized DeadlineStatus count(long overdueBeforeMillis) {
     long overdue = 0;
     long failing = 0;
-    for (int i = head; i < size; i++) {
-      if ((flags[i] & HAS_FAILED) != 0) {
+    for (int i = firstUnfinished; i < size; i++) {
+      if ((flags[i] & IS_RETRY) != 0) {
         failing++;
-      } else if (flags[i] != DONE && times[i] < overdueBeforeMillis) {
+      } else if (flags[i] != DONE && attemptMillis[i] < overdueBeforeMillis) {
         overdue++;
       }
     }
-    return new DeadlineStatus(overdue, failing, 0);
+    return new DeadlineStatus(overdue, failing, /* interruptions= */ 0);
   }
 }

@@ -24,8 +24,9 @@ import java.util.function.Consumer;
  * step: the process's own events, then each message with an event after it that says when and where
  * it goes.
  *
- * <p>An input has a command id, and always leaves an event while a process with a state runs. So it
- * is never decided again on a later state.
+ * <p>An input may be delivered again, and must not be decided a second time on a later state. The
+ * command service recognizes it by its id, but only if it has left an event. So a running process
+ * with a state stores {@link ProcessInputIgnored} if nothing else follows.
  */
 final class ProcessDecider<S, E>
     implements Decider<ProcessDecider.Call, ProcessDecider.State<S>, Object> {
@@ -33,6 +34,8 @@ final class ProcessDecider<S, E>
   sealed interface Call {}
 
   /**
+   * Gives an input to a process.
+   *
    * @param id of the input. That of a refusal is the id of the refused command
    */
   record Take(String processId, String id, Input input, Instant time) implements Call {}
@@ -122,7 +125,7 @@ final class ProcessDecider<S, E>
               .formatted(manager.name(), payload.getClass().getName()));
     }
     message.target().ifPresent(target -> targets.check(target, payload));
-    String target = message.target().orElse("");
+    String target = message.target().orElse(""); // Empty for the process itself.
     // A time is rounded up, so that nothing fires early.
     return message
         .due()

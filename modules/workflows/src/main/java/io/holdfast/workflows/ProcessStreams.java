@@ -35,11 +35,13 @@ import java.util.stream.Stream;
  * The streams of one manager's processes. It gives them inputs, and delivers their messages. Each
  * call may be repeated at any time, also by several nodes at once. Thread-safe.
  *
- * <p>A command id is not enough for this, because a command that is refused or has no events leaves
- * no trace in its target. A node that was frozen could send it again after later commands, or after
- * the process has compensated, and now with an effect. So each outcome is decided in the stream of
- * the process: a command is accepted in a transaction with that stream, which refuses if it has an
- * answer already. Only timed commands, which have no order and no answer, go without one.
+ * <p><b>The problem.</b> A command that is refused, or has no events, leaves no id in its target.
+ * Suppose that node A freezes before it sends a command. B sends it, gets a refusal, and the
+ * process compensates. Then A wakes and sends the command, which the target might now accept.
+ *
+ * <p><b>The idea.</b> The stream of the process stores one answer for each command. A command is
+ * sent in a transaction with that stream, which refuses if it has an answer already. So A's late
+ * command has no effect. Timed commands have no order and no answer, and need no transaction.
  */
 final class ProcessStreams {
   private static final List<String> TRACE_ENTRIES = List.of("traceparent", "tracestate");
@@ -80,24 +82,26 @@ final class ProcessStreams {
     Optional<String> processId = manager.processIdOf(input);
     return processId.isEmpty()
         ? completedFuture(event)
-        : take(new Take(processId.get(), id, input, event.recordedAt()), following(event));
+        : storeStep(new Take(processId.get(), id, input, event.recordedAt()), following(event));
   }
 
-  private CompletionStage<?> take(Take take, EventMetadata metadata) {
+  private CompletionStage<?> storeStep(Take take, EventMetadata metadata) {
     return unlessClosed(service.handleOnce(take.processId(), "input-" + take.id(), take, metadata));
   }
 
   /**
    * Delivers a message, unless it is erased or deleted.
    *
-   * @param version of the event after the message
+   * @param version of the {@link ProcessCommandQueued} or {@link ProcessDeadlineSet} that follows
+   *     the message in its stream
    */
   CompletionStage<?> deliver(String processId, long version) {
     ReadStreamOptions both = ReadStreamOptions.all().fromVersion(version - 1).toVersion(version);
-    return read(streams.streamId(processId), both).thenCompose(read -> deliver(processId, read));
+    return read(streams.streamId(processId), both)
+        .thenCompose(read -> deliverRead(processId, read));
   }
 
-  /** A page may end after a large message. */
+  /** Reads a whole range. Even two events may take two pages, if the first one is large. */
   private CompletionStage<List<StreamDomainEvent<?>>> read(String id, ReadStreamOptions range) {
     return streams
         .store()
@@ -111,7 +115,7 @@ final class ProcessStreams {
                             rest -> Stream.concat(page.events().stream(), rest.stream()).toList()));
   }
 
-  private CompletionStage<?> deliver(String processId, List<StreamDomainEvent<?>> read) {
+  private CompletionStage<?> deliverRead(String processId, List<StreamDomainEvent<?>> read) {
     if (read.size() < 2 || read.get(0).payload() instanceof ErasedPayload) {
       return completedFuture(read);
     } else if (read.size() > 2) {
@@ -141,7 +145,8 @@ final class ProcessStreams {
     }
     manager.requireDeadline(message);
     Instant due = Instant.ofEpochMilli(deadline.dueMillis());
-    return take(new Take(processId, deadline.id(), new Input.Deadline(message), due), metadata);
+    return storeStep(
+        new Take(processId, deadline.id(), new Input.Deadline(message), due), metadata);
   }
 
   /** A closed stream refuses everything for ever, so a retry would be of no use. */
@@ -170,10 +175,13 @@ final class ProcessStreams {
               }
               Input refusal = new Input.Refusal<>(queued.target(), command, reason.get());
               return StageFailures.caught(
-                  () -> take(new Take(processId, queued.id(), refusal, clock.instant()), metadata));
+                  () ->
+                      storeStep(
+                          new Take(processId, queued.id(), refusal, clock.instant()), metadata));
             });
   }
 
+  /** Runs the transaction; empty if it is accepted. A closed target counts as a refusal. */
   private static CompletionStage<Optional<CommandRefusedException>> refusalOf(
       Commands both, String processStream) {
     return both.tryHandle()
@@ -192,7 +200,10 @@ final class ProcessStreams {
                     : failedFuture(failure));
   }
 
-  /** Transactions pass no queue, so those of many processes with one target would only compete. */
+  /**
+   * Runs the transactions for one target one after the other. They bypass the queue of its command
+   * service, and would otherwise conflict with each other.
+   */
   private <T> CompletionStage<T> inTurn(String target, Supplier<CompletionStage<T>> transaction) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     CompletableFuture<?> before = lastSent.put(target, ended);

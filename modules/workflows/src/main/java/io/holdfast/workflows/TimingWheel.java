@@ -46,7 +46,7 @@ final class TimingWheel {
    */
   record Page(List<Entry> entries, long readTo, StreamInfo stream) {}
 
-  /** The ids of stored streams have the numbers of rings and slots: never remove one. */
+  /** Slots of equal width. Stream ids contain the numbers of rings and slots: never remove one. */
   record Ring(int number, int slots, long widthMillis) {
     boolean isNear() {
       return number == 0;
@@ -57,8 +57,8 @@ final class TimingWheel {
     }
 
     /**
-     * How long before its first deadline a far slot is emptied. The next lower ring reaches the
-     * slot's width and this time.
+     * How long before its earliest deadline a far slot is emptied. The next lower ring spans more
+     * than this time plus the width of the slot, so it can take the deadlines.
      */
     long leadMillis() {
       return widthMillis / 8;
@@ -148,7 +148,10 @@ final class TimingWheel {
         .thenCompose(done -> append(slot, events.subList(half, events.size())));
   }
 
-  /** No backoff is that long, so a clock was ahead when it was set. */
+  /**
+   * Resets a retry to its due time if it lies beyond the near ring. No backoff is that long, so the
+   * clock that set it was ahead.
+   */
   private static DeadlineQueued withoutStaleBackoff(DeadlineQueued deadline, long nowMillis) {
     long due = deadline.dueMillis();
     return NEAR.reaches(deadline.attemptMillis(), nowMillis)

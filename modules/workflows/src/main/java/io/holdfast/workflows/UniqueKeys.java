@@ -40,7 +40,10 @@ public final class UniqueKeys {
   private static final String ALGORITHM = "HmacSHA256";
   private static final int MIN_SECRET_LENGTH = 16;
 
-  /** No hash has this id. Its "owner" is the hash of the empty key, which stands for the secret. */
+  /**
+   * Detects a wrong secret: {@link #open} claims this stream, with a hash that depends on the
+   * secret as its owner. The claim of a node with another secret is refused.
+   */
   private static final String SECRET_STREAM = "secret";
 
   private enum Kind {

@@ -48,7 +48,7 @@ public final class Workflows {
   private final ActorSystem<?> system;
   private final Map<String, Running> running = new LinkedHashMap<>();
 
-  /** Grows after each call that may have caused further work. */
+  /** Counts ended calls. Each may cause more work, so {@link #awaitIdle} waits for a standstill. */
   private final AtomicLong calls = new AtomicLong();
 
   private volatile boolean isStopped;
@@ -178,7 +178,7 @@ public final class Workflows {
     return StageFailures.caught(call).whenComplete((result, failure) -> calls.incrementAndGet());
   }
 
-  /** The subscription would count an outage as a failure of the event, and park it. */
+  /** Retries through outages, which the subscription would blame on the event, and park it. */
   private CompletionStage<Object> throughOutages(Supplier<CompletionStage<?>> call) {
     CompletableFuture<Object> result = new CompletableFuture<>();
     attempt(call, result);

@@ -7,8 +7,18 @@
  * events, deadlines and refused commands. {@link io.holdfast.workflows.Workflows} runs it. {@link
  * io.holdfast.workflows.UniqueKeys} gives each key, such as an email address, to one owner.
  *
- * <p>Inside, {@code ProcessStreams} stores the steps of processes, and {@code Dispatch} carries out
- * their messages. {@code TimingWheel} stores the deadlines, and {@code DeadlineRunner} fires them.
+ * <p>A <em>manager</em> has many <em>processes</em>, such as one for each booking, and each process
+ * has a stream. An <em>input</em> is an event, a deadline or a refusal to which a process reacts.
+ * The result is a <em>step</em>: the process's own events, and its <em>messages</em>, which are
+ * commands and deadlines. Inside, the expiry of a booking takes this path:
+ *
+ * <ol>
+ *   <li>{@code Dispatch} gets the event {@code Placed} from the feed, and passes it on as an input.
+ *   <li>{@code ProcessStreams} appends the step, with the message "send Expire in 15 minutes".
+ *   <li>{@code Dispatch} gets that message from the feed, and notes its time in the {@code
+ *       TimingWheel}.
+ *   <li>At that time, {@code DeadlineRunner} has {@code ProcessStreams} deliver the message.
+ * </ol>
  */
 @NullMarked
 package io.holdfast.workflows;

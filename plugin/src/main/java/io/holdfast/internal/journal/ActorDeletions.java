@@ -17,8 +17,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Deletes the events of persistent actors. An <em>erased</em> event is gone from the feed and from
- * storage, too. Thread-safe.
+ * Deletes the events of persistent actors. Thread-safe.
+ *
+ * <p>An actor may delete events that readers of the feed still need. So with {@code
+ * feed.keep-deleted-events}, a deletion only stores a <em>mark</em> in the stream's properties,
+ * such as "up to event 40, at noon" ({@link KeptDeletions}). The mark hides the events from the
+ * actor. Later they are <em>erased</em>: their rows go, and then the mark.
  *
  * @param temporaryWriters creates writers that nobody else uses
  */
@@ -28,20 +32,21 @@ public record ActorDeletions(
     Clocks clocks,
     OwnDeletions own,
     Supplier<Writer<EventRow>> temporaryWriters) {
+  private static final long ERASE_NOTHING = 0;
 
   /** Deletes events, and erases them unless the feed keeps them. */
   public CompletionStage<Void> delete(Writer<?> owner, String persistenceId, long toSequenceNr) {
     return settings.keeps()
         ? owner
-            .change(persistenceId, stream -> keeping(stream, toSequenceNr))
+            .change(persistenceId, stream -> addMark(stream, toSequenceNr))
             .thenAccept(changed -> own.note(persistenceId, changed))
         : owner.deleteTo(persistenceId, toSequenceNr);
   }
 
-  private CompletionStage<Writer.Change> keeping(RecoveredStream stream, long toSequenceNr) {
+  private CompletionStage<Writer.Change> addMark(RecoveredStream stream, long toSequenceNr) {
     long to = Math.min(toSequenceNr, stream.highestSequenceNr());
     if (to <= KeptDeletions.applyTo(stream).deletedTo()) {
-      return completedFuture(new Writer.Change(0, Optional.empty()));
+      return completedFuture(new Writer.Change(ERASE_NOTHING, Optional.empty()));
     }
     String properties =
         KeptDeletions.in(stream.properties()).with(to, clocks.wall().millis(), settings.step());
@@ -55,7 +60,7 @@ public record ActorDeletions(
                         .formatted(settings.path(), storage.keyspace()),
                     StorageException.Effect.NONE);
               }
-              return new Writer.Change(0, Optional.of(properties));
+              return new Writer.Change(ERASE_NOTHING, Optional.of(properties));
             });
   }
 
@@ -65,28 +70,28 @@ public record ActorDeletions(
    */
   public CompletionStage<Void> eraseDeleted(Writer<?> owner, String persistenceId, long millis) {
     return owner
-        .change(persistenceId, stream -> deleteDue(stream, millis))
+        .change(persistenceId, stream -> eraseDue(stream, millis))
         .thenCompose(erased -> skipLost(owner, persistenceId, erased, millis))
         .thenCompose(
             erased ->
                 StorageException.ofUnknownEffect(
-                    owner.change(persistenceId, ActorDeletions::forgetErased)))
+                    owner.change(persistenceId, ActorDeletions::removeMarks)))
         .thenAccept(changed -> own.note(persistenceId, changed));
   }
 
-  private static CompletionStage<Writer.Change> deleteDue(RecoveredStream stream, long millis) {
+  private static CompletionStage<Writer.Change> eraseDue(RecoveredStream stream, long millis) {
     long due = KeptDeletions.in(stream.properties()).madeBy(millis);
     return completedFuture(new Writer.Change(due, Optional.empty()));
   }
 
-  private static CompletionStage<Writer.Change> forgetErased(RecoveredStream stream) {
+  private static CompletionStage<Writer.Change> removeMarks(RecoveredStream stream) {
     KeptDeletions kept = KeptDeletions.in(stream.properties());
-    return completedFuture(new Writer.Change(0, kept.without(stream.deletedTo())));
+    return completedFuture(new Writer.Change(ERASE_NOTHING, kept.without(stream.deletedTo())));
   }
 
   /**
-   * After a restore, a deletion may end beyond the last event. Its numbers must stay used up
-   * without its mark.
+   * After a restore, a mark may reach beyond the last stored event. The actor must not use those
+   * sequence numbers again, so the stream skips them before the mark is removed.
    */
   private static CompletionStage<RecoveredStream> skipLost(
       Writer<?> owner, String persistenceId, RecoveredStream erased, long millis) {

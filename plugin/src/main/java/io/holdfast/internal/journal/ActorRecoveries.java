@@ -32,14 +32,15 @@ public record ActorRecoveries(
   /**
    * Returns the sequence number after which the actor writes.
    *
-   * @param loaded the sequence number of the actor's snapshot; 0 for none
+   * @param snapshotSequenceNr the sequence number of the actor's snapshot; 0 for none
    * @param request the last request to replay that the journal has received
    */
   public CompletionStage<Long> recover(
-      String persistenceId, long loaded, @Nullable ReplayRequest request) {
+      String persistenceId, long snapshotSequenceNr, @Nullable ReplayRequest request) {
     PersistenceIds.check(persistenceId);
     return Stopwatch.start(measurements, TimedOperation.RECOVERY)
-        .stopAfter(storage.started().thenCompose(started -> highest(persistenceId, loaded)))
+        .stopAfter(
+            storage.started().thenCompose(started -> highest(persistenceId, snapshotSequenceNr)))
         .thenApply(
             highest -> {
               if (request != null && request.persistenceId().equals(persistenceId)) {
@@ -68,27 +69,40 @@ public record ActorRecoveries(
                 .use(w -> w.current(persistenceId))
                 .thenApply(KeptDeletions::applyTo)
                 .thenCompose(
-                    stream -> {
-                      long from = Math.max(Math.max(1, fromSequenceNr), stream.deletedTo() + 1);
-                      long to = Math.min(toSequenceNr, stream.highestSequenceNr());
-                      return storage.readEvents(
-                          persistenceId,
-                          new EventPages.Range(from, to, max, settings.replayPageSize(), false)
-                              .with(stream.sizes()),
-                          Use.byNode(settings.replayPatience()));
-                    })
+                    stream ->
+                        readUndeleted(persistenceId, stream, fromSequenceNr, toSequenceNr, max))
                 .thenCompose(pages -> events.run(pages, max, replay, running)));
   }
 
+  private CompletionStage<ReadAhead<EventRow>> readUndeleted(
+      String persistenceId,
+      RecoveredStream stream,
+      long fromSequenceNr,
+      long toSequenceNr,
+      long max) {
+    long from = Math.max(Math.max(1, fromSequenceNr), stream.deletedTo() + 1);
+    long to = Math.min(toSequenceNr, stream.highestSequenceNr());
+    return read(persistenceId, range(from, to, max).with(stream.sizes()));
+  }
+
+  private EventPages.Range range(long from, long to, long max) {
+    return new EventPages.Range(from, to, max, settings.replayPageSize(), /* reverse= */ false);
+  }
+
+  private CompletionStage<ReadAhead<EventRow>> read(String persistenceId, EventPages.Range range) {
+    return storage.readEvents(persistenceId, range, Use.byNode(settings.replayPatience()));
+  }
+
   /**
-   * An imported or restored snapshot may be beyond the last event, and would hide all events that
-   * are written up to its sequence number. So it counts as the highest sequence number, also for an
-   * actor that has not loaded it.
+   * The highest sequence number of any event or snapshot. After an import or a restore, a snapshot
+   * may be at 50 while the events end at 40. The actor must then write from 51 on, even if it has
+   * not loaded that snapshot: a later recovery from it would skip new events 41–50.
    */
-  private CompletionStage<Long> highest(String persistenceId, long loaded) {
+  private CompletionStage<Long> highest(String persistenceId, long snapshotSequenceNr) {
     CompletionStage<Long> stream = recoverStream(persistenceId);
     CompletionStage<Long> snapshot =
-        storage.with(tables -> tables.snapshotLoads().highestAfter(persistenceId, loaded));
+        storage.with(
+            tables -> tables.snapshotLoads().highestAfter(persistenceId, snapshotSequenceNr));
     return stream.thenCompose(
         highest ->
             snapshot.thenCompose(
@@ -120,16 +134,13 @@ public record ActorRecoveries(
             stream ->
                 stream.deletedTo() >= from || stream.highestSequenceNr() < to
                     ? completedFuture(false)
-                    : storage
-                        .readEvents(
-                            persistenceId,
-                            new EventPages.Range(
-                                from, to, Long.MAX_VALUE, settings.replayPageSize(), false),
-                            Use.byNode(settings.replayPatience()))
-                        .thenCompose(
-                            pages ->
-                                count(pages, 0).whenComplete((count, failure) -> pages.close()))
-                        .thenApply(count -> count == to - from + 1));
+                    : isComplete(persistenceId, from, to));
+  }
+
+  private CompletionStage<Boolean> isComplete(String persistenceId, long from, long to) {
+    return read(persistenceId, range(from, to, Long.MAX_VALUE))
+        .thenCompose(pages -> count(pages, 0).whenComplete((count, failure) -> pages.close()))
+        .thenApply(count -> count == to - from + 1);
   }
 
   private static CompletionStage<Long> count(ReadAhead<EventRow> pages, long before) {

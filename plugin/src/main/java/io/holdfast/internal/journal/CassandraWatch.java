@@ -38,7 +38,7 @@ public final class CassandraWatch {
   private final Set<Problem> logged = EnumSet.noneOf(Problem.class);
 
   @GuardedBy("this")
-  private @Nullable Moment lastLook;
+  private @Nullable Moment lastCheck;
 
   public CassandraWatch(CassandraStorage storage, Clocks clocks, Measurements measurements) {
     this.storage = storage;
@@ -50,13 +50,15 @@ public final class CassandraWatch {
   public void maintain() {
     Moment now = clocks.now();
     synchronized (this) {
-      if (lastLook != null && !clocks.remaining(INTERVAL, lastLook).isZero()) {
+      if (lastCheck != null && !clocks.remaining(INTERVAL, lastCheck).isZero()) {
         return;
       }
-      lastLook = now;
+      lastCheck = now;
     }
-    // Where a failure says something about Cassandra, it was reported when the request failed.
-    storage.probe(null).thenAccept(cassandra -> compare(now.wall(), cassandra));
+    // Failures are ignored here: a failed request reports a problem of Cassandra by itself.
+    storage
+        .probe(/* timeout= */ null)
+        .thenAccept(cassandra -> compareClocks(now.wall(), cassandra));
     storage.with(tables -> tables.diskUsage().readFullNodes()).thenAccept(this::reportDisks);
   }
 
@@ -64,7 +66,7 @@ public final class CassandraWatch {
    * @param asked when Cassandra was asked, by this node's clock. Cassandra has answered between
    *     then and now
    */
-  private void compare(Instant asked, Instant cassandra) {
+  private void compareClocks(Instant asked, Instant cassandra) {
     Duration ahead = Duration.between(cassandra, asked);
     Duration behind = Duration.between(clocks.wall().instant(), cassandra);
     boolean isAhead = ahead.compareTo(behind) > 0;

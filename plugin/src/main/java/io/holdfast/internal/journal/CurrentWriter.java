@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The journal's current writer. A new writer replaces it when it cannot or should not continue. The
- * replaced writer ends when its last operation in progress has ended. Thread-safe.
+ * The journal's current writer, which is replaced when an operation finds it unfit. An expired
+ * writer may have missed revocations, and is closed at once. A writer with a full inbox or a closed
+ * log first completes its operations in flight, and then ends. Thread-safe.
  *
  * <p>The last writer ends with the journal's actor ({@link #stop}) or, before that, in the {@link
  * StoreShutdown}.
@@ -29,7 +30,7 @@ public final class CurrentWriter {
   /** A writer, with the number of its operations in progress. */
   private static final class ActiveWriter {
     final Writer<EventRow> writer;
-    int underWay;
+    int inFlight;
     boolean replaced;
 
     /** Whether ending the writer has failed, and no other node will sweep for it. */
@@ -43,10 +44,10 @@ public final class CurrentWriter {
   /** Creates a writer, from its predecessor if there is one. */
   private final Function<@Nullable Writer<EventRow>, Writer<EventRow>> factory;
 
-  private final FailedWriteAdoption doubts;
+  private final FailedWriteAdoption failedWrites;
   private final StoreShutdown shutdown;
   private final Measurements measurements;
-  private final Runnable leaveShutdown;
+  private final Runnable unregisterFromShutdown;
 
   @GuardedBy("this")
   private ActiveWriter current;
@@ -57,15 +58,15 @@ public final class CurrentWriter {
 
   public CurrentWriter(
       Function<@Nullable Writer<EventRow>, Writer<EventRow>> factory,
-      FailedWriteAdoption doubts,
+      FailedWriteAdoption failedWrites,
       StoreShutdown shutdown,
       Measurements measurements) {
     this.factory = factory;
-    this.doubts = doubts;
+    this.failedWrites = failedWrites;
     this.measurements = measurements;
     this.current = new ActiveWriter(factory.apply(null));
     this.shutdown = shutdown;
-    this.leaveShutdown = shutdown.addLogEnd(this::end);
+    this.unregisterFromShutdown = shutdown.addLogEnd(this::end);
   }
 
   /** Starts a change by the current writer. The shutdown of the actor system waits for its end. */
@@ -97,31 +98,31 @@ public final class CurrentWriter {
       current.writer.close();
       current = new ActiveWriter(next);
     } else if (current.writer.isInboxFull() || current.writer.isLogClosed()) {
-      ActiveWriter worn = current;
-      current = new ActiveWriter(factory.apply(worn.writer));
+      ActiveWriter outgoing = current;
+      current = new ActiveWriter(factory.apply(outgoing.writer));
       LOG.info(
           "Writer {} {}; writer {} takes its place and takes its streams over as they are used",
-          worn.writer.id(),
-          worn.writer.isLogClosed()
+          outgoing.writer.id(),
+          outgoing.writer.isLogClosed()
               ? "was silent for so long that other nodes have closed its log"
               : "has lost streams so often that its inbox is slow to read",
           current.writer.id());
-      worn.replaced = true;
-      former.add(worn);
-      endIfIdle(worn);
+      outgoing.replaced = true;
+      former.add(outgoing);
+      endIfIdle(outgoing);
     }
-    current.underWay++;
+    current.inFlight++;
     return current;
   }
 
   private synchronized void leave(ActiveWriter used) {
-    used.underWay--;
+    used.inFlight--;
     endIfIdle(used);
   }
 
   private void endIfIdle(ActiveWriter used) {
-    if (used.replaced && used.underWay == 0) {
-      doubts
+    if (used.replaced && used.inFlight == 0) {
+      failedWrites
           .end(used.writer)
           .whenComplete(
               (done, failure) -> {
@@ -137,7 +138,11 @@ public final class CurrentWriter {
     }
   }
 
-  /** After a failure the writer falls silent, and others sweep, unless they have closed its log. */
+  /**
+   * Forgets a writer, even if its end has failed: it falls silent, and other nodes then sweep its
+   * streams. But that sweep is over if they have closed its log already, so then the end is
+   * retried.
+   */
   private synchronized void ended(ActiveWriter used, @Nullable Throwable failure) {
     used.mustEndAgain = failure != null && used.writer.isLogClosed();
     if (!used.mustEndAgain) {
@@ -146,7 +151,7 @@ public final class CurrentWriter {
     }
   }
 
-  private synchronized void endAgain() {
+  private synchronized void retryFailedEnds() {
     for (ActiveWriter used : List.copyOf(former)) {
       if (used.mustEndAgain) {
         used.mustEndAgain = false;
@@ -162,15 +167,15 @@ public final class CurrentWriter {
   }
 
   public CompletionStage<Void> maintain() {
-    endAgain();
+    retryFailedEnds();
     return use(
         writer ->
             Stages.all(all(), one -> one.writer.maintain())
-                .thenCombine(doubts.maintain(writer), (maintained, adopted) -> null));
+                .thenCombine(failedWrites.maintain(writer), (maintained, adopted) -> null));
   }
 
   private CompletionStage<Void> end() {
-    return Stages.all(all(), one -> doubts.end(one.writer));
+    return Stages.all(all(), one -> failedWrites.end(one.writer));
   }
 
   /**
@@ -180,6 +185,8 @@ public final class CurrentWriter {
    */
   public void stop(CompletionStage<Void> answered) {
     all().forEach(one -> one.writer.close());
-    answered.thenCompose(done -> end()).whenComplete((ended, failure) -> leaveShutdown.run());
+    answered
+        .thenCompose(done -> end())
+        .whenComplete((ended, failure) -> unregisterFromShutdown.run());
   }
 }

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Claims the streams whose readers have waited too long for another claim. That claimer may have
- * died, and the stream's actor may never recover. The delay only spares a slow claimer: a claim is
- * safe at any time. Thread-safe.
+ * Completes takeovers whose claimer may have died. Once a claimer has revoked an owner, readers
+ * cannot tell whether the stream's last batch will stay, and wait for the claim. If nobody uses the
+ * stream again, they would wait for ever. So they report it, and this class claims it after a
+ * delay. The delay only spares a slow claimer: a claim is safe at any time. Thread-safe.
  */
 public final class CutOffClaims {
   private static final Logger LOG = LoggerFactory.getLogger(CutOffClaims.class);
@@ -30,7 +31,7 @@ public final class CutOffClaims {
   private final Supplier<Adoption> adoptions;
 
   @GuardedBy("this")
-  private final Map<UnsettledStream, Moment> since = new HashMap<>();
+  private final Map<UnsettledStream, Moment> waitingSince = new HashMap<>();
 
   @GuardedBy("this")
   private boolean claiming;
@@ -44,14 +45,14 @@ public final class CutOffClaims {
   /** Ignores the streams of other stores. */
   public synchronized void add(UnsettledStream stream) {
     if (stream.store().equals(store)) {
-      since.putIfAbsent(stream, clocks.now());
+      waitingSince.putIfAbsent(stream, clocks.now());
     }
   }
 
   /** Must be called every few seconds. */
   public synchronized void maintain() {
     List<UnsettledStream> due =
-        since.entrySet().stream()
+        waitingSince.entrySet().stream()
             .filter(one -> clocks.remaining(DELAY, one.getValue()).isZero())
             .map(Map.Entry::getKey)
             .toList();
@@ -71,7 +72,7 @@ public final class CutOffClaims {
   /** After a failure, the next reader reports the stream again. */
   private synchronized void ended(List<UnsettledStream> due, @Nullable Throwable failure) {
     claiming = false;
-    due.forEach(since::remove);
+    due.forEach(waitingSince::remove);
     if (failure != null) {
       LOG.warn(
           "Readers wait for a takeover that was cut off, and this node could not complete it: {}",

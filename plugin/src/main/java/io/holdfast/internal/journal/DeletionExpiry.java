@@ -24,17 +24,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Erases the deleted events that the feed has kept long enough. An owner erases them in the streams
- * that it remembers, which disturbs no actor. For the others, one node in each interval scans the
- * table {@code streams}. It takes a stream over only if the owner has missed its turns. A claim is
- * safe at any time, so a wrong suspicion only costs that owner a recovery. Thread-safe.
+ * Erases the {@linkplain ActorDeletions deleted events} that the feed has kept long enough. Only
+ * the owner of a stream can do that, so there are two tasks. Thread-safe.
+ *
+ * <ul>
+ *   <li>Each node regularly erases in the streams that it owns and remembers. This disturbs no
+ *       actor.
+ *   <li>One node in each {@link #SCAN_INTERVAL} scans all streams, and takes those over whose
+ *       erasure is overdue. A claim is safe at any time; at worst it costs a live owner a recovery.
+ * </ul>
  */
 public final class DeletionExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(DeletionExpiry.class);
 
   private static final Duration SCAN_INTERVAL = Duration.ofHours(6);
+  private static final Duration SCAN_POLL_INTERVAL = Duration.ofHours(1);
+  private static final TokenRange ALL_STREAMS = TokenRange.part(0, 1);
 
-  /** The time that an owner gets for its turns, in addition to two pauses. */
+  /** An erasure is overdue after two intervals of the owner's task, plus this time. */
   private static final Duration GRACE = Duration.ofHours(1);
 
   private final ActorDeletions deletions;
@@ -51,8 +58,8 @@ public final class DeletionExpiry {
     this.clocks = deletions.clocks();
     this.tasks =
         List.of(
-            new Task(deletions.settings().interval(), Pass::overOwn),
-            new Task(SCAN_INTERVAL.dividedBy(6), Pass::overAll));
+            new Task(deletions.settings().interval(), Pass::eraseInOwnStreams),
+            new Task(SCAN_POLL_INTERVAL, Pass::scanIfChosen));
   }
 
   /** Must be called every few seconds. */
@@ -77,17 +84,19 @@ public final class DeletionExpiry {
       this.work = work;
     }
 
-    /** Goes by the earlier of two clocks, so that one which is ahead erases nothing too early. */
-    synchronized void runIfDue(Duration time) {
+    /**
+     * Uses the earlier of this node's and Cassandra's time, so a fast clock erases nothing early.
+     */
+    synchronized void runIfDue(Duration retention) {
       if (running || (lastRun != null && !clocks.remaining(pause, lastRun).isZero())) {
         return;
       }
       running = true;
       storage
-          .probe(null)
+          .probe(/* timeout= */ null)
           .thenApply(
               cassandra ->
-                  new Pass(Math.min(cassandra.toEpochMilli(), clocks.wall().millis()), time))
+                  new Pass(Math.min(cassandra.toEpochMilli(), clocks.wall().millis()), retention))
           .thenCompose(work)
           .whenComplete((done, failure) -> ended(failure));
     }
@@ -107,30 +116,31 @@ public final class DeletionExpiry {
   /** One pass over streams. A failure at one stream does not stop the others. */
   private final class Pass {
     private final long nowMillis;
-    private final long expiredMillis;
+    private final long cutoffMillis;
     private volatile @Nullable Throwable failure;
 
-    Pass(long nowMillis, Duration time) {
+    Pass(long nowMillis, Duration retention) {
       this.nowMillis = nowMillis;
-      this.expiredMillis = nowMillis - time.toMillis();
+      this.cutoffMillis = nowMillis - retention.toMillis();
     }
 
-    CompletionStage<Void> overOwn() {
-      return Stages.tryEach(
-          deletions.own().take(expiredMillis),
-          id ->
-              storage
-                  .readOwnership(id)
-                  .thenCompose(row -> eraseIfOwn(new StoredStream(id, row)))
-                  .whenComplete(
-                      (erased, failed) -> {
-                        if (failed != null) {
-                          deletions.own().add(id, expiredMillis);
-                        }
-                      }));
+    CompletionStage<Void> eraseInOwnStreams() {
+      return Stages.tryEach(deletions.own().take(cutoffMillis), this::eraseOrRemember);
     }
 
-    CompletionStage<Void> overAll() {
+    private CompletionStage<Boolean> eraseOrRemember(String id) {
+      return storage
+          .readOwnership(id)
+          .thenCompose(row -> eraseIfOwn(new StoredStream(id, row)))
+          .whenComplete(
+              (erased, failed) -> {
+                if (failed != null) {
+                  deletions.own().add(id, cutoffMillis);
+                }
+              });
+    }
+
+    CompletionStage<Void> scanIfChosen() {
       return storage.with(
           tables ->
               tables
@@ -139,7 +149,7 @@ public final class DeletionExpiry {
                   .thenCompose(
                       taken ->
                           taken
-                              ? scan(tables.streams().scan(TokenRange.part(0, 1)))
+                              ? scan(tables.streams().scan(ALL_STREAMS))
                               : completedFuture(null)));
     }
 
@@ -169,9 +179,10 @@ public final class DeletionExpiry {
     }
 
     private boolean isOverdue(StreamOwnership row) {
-      long turns = deletions.settings().interval().multipliedBy(2).plus(GRACE).toMillis();
-      return TimeUnit.MICROSECONDS.toMillis(row.epoch()) < nowMillis - turns
-          && KeptDeletions.in(row.properties()).madeBy(expiredMillis - turns) > 0;
+      long allowanceMillis = deletions.settings().interval().multipliedBy(2).plus(GRACE).toMillis();
+      long ownedSinceMillis = TimeUnit.MICROSECONDS.toMillis(row.epoch());
+      return ownedSinceMillis < nowMillis - allowanceMillis
+          && KeptDeletions.in(row.properties()).madeBy(cutoffMillis - allowanceMillis) > 0;
     }
 
     private CompletionStage<Void> erase(StoredStream stream) {
@@ -183,7 +194,7 @@ public final class DeletionExpiry {
                   erased || closed
                       ? completedFuture(null)
                       : deletions.takeOver(
-                          id, owner -> deletions.eraseDeleted(owner, id, expiredMillis)));
+                          id, owner -> deletions.eraseDeleted(owner, id, cutoffMillis)));
     }
 
     private CompletionStage<Boolean> eraseIfOwn(StoredStream stream) {
@@ -191,7 +202,7 @@ public final class DeletionExpiry {
           own ->
               !closed && stream.owner().filter(own::isNamedIn).isPresent()
                   ? deletions
-                      .eraseDeleted(own, stream.persistenceId(), expiredMillis)
+                      .eraseDeleted(own, stream.persistenceId(), cutoffMillis)
                       .thenApply(done -> true)
                   : completedFuture(false));
     }

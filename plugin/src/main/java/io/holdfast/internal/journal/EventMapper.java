@@ -46,11 +46,11 @@ public final class EventMapper {
         persistenceId,
         sequenceNr,
         event.timestampMillis(),
-        "",
-        "",
+        /* writerUuid= */ "",
+        /* manifest= */ "",
         event.data().tags(),
         new StreamEvent(event.data()),
-        null);
+        /* metadata= */ null);
   }
 
   /**
@@ -87,7 +87,7 @@ public final class EventMapper {
     } catch (RuntimeException e) {
       return failedFuture(e);
     }
-    return toRow(event, payload, tags);
+    return serialize(event, payload, tags);
   }
 
   private static Set<String> checked(scala.collection.immutable.@Nullable Set<String> tags) {
@@ -104,7 +104,7 @@ public final class EventMapper {
     return checked;
   }
 
-  private CompletableFuture<EventRow> toRow(
+  private CompletableFuture<EventRow> serialize(
       PersistentRepr event, Object payload, Set<String> tags) {
     long timestamp =
         payload instanceof RecordedEvent recorded
@@ -165,7 +165,7 @@ public final class EventMapper {
             row.sequenceNr(),
             row.persistenceId(),
             row.manifest(),
-            false,
+            /* deleted= */ false,
             ActorRef.noSender(),
             row.writerUuid())
         .withTimestamp(row.timestampMillis());

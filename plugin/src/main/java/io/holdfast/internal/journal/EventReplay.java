@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.memory.ReadAhead;
@@ -8,6 +10,7 @@ import io.holdfast.internal.journal.ReplayBackpressure.Replay;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -31,7 +34,7 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
    */
   public CompletionStage<Void> run(
       ReadAhead<EventRow> pages, long max, Consumer<PersistentRepr> consumer, Replay running) {
-    return next(pages, max, consumer, running)
+    return nextPage(new Run(pages, consumer, running), max)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -40,44 +43,45 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
             });
   }
 
-  /**
-   * Holds each page until the actor has taken it. The replay does not wait for the actor to take
-   * the last page.
-   */
-  private CompletionStage<Void> next(
-      ReadAhead<EventRow> pages, long max, Consumer<PersistentRepr> consumer, Replay running) {
-    return pages
-        .next()
-        .thenComposeAsync(
-            page -> {
-              if (page.isEmpty()) {
-                pages.close();
-                return CompletableFuture.completedFuture(null);
-              }
-              List<EventRow> rows = page.get();
-              List<CompletableFuture<PersistentRepr>> events =
-                  rows.stream().limit(max).map(mapper::toRepr).toList();
-              measurements.add(Quantity.REPLAYED_EVENTS, events.size());
-              return Stages.all(events)
-                  .handle((done, failure) -> readable(events))
-                  .thenComposeAsync(
-                      readable -> {
-                        CompletionStage<Void> taken =
-                            running.send(() -> pass(rows, events.subList(0, readable), consumer));
-                        if (readable < events.size()) {
-                          return taken.thenCompose(
-                              done -> events.get(readable).<Void>thenApply(never -> null));
-                        }
-                        if (pages.hasNext()) {
-                          return taken.thenCompose(
-                              done -> next(pages, max - rows.size(), consumer, running));
-                        }
-                        taken.whenComplete((last, stopped) -> pages.close());
-                        return CompletableFuture.completedFuture(null);
-                      },
-                      executor);
-            },
-            executor);
+  private record Run(ReadAhead<EventRow> pages, Consumer<PersistentRepr> consumer, Replay actor) {}
+
+  private CompletionStage<Void> nextPage(Run run, long remaining) {
+    return run.pages().next().thenComposeAsync(page -> deserialize(run, page, remaining), executor);
+  }
+
+  private CompletionStage<Void> deserialize(
+      Run run, Optional<List<EventRow>> page, long remaining) {
+    if (page.isEmpty()) {
+      run.pages().close();
+      return completedFuture(null);
+    }
+    List<EventRow> rows = page.get();
+    List<CompletableFuture<PersistentRepr>> events =
+        rows.stream().limit(remaining).map(mapper::toRepr).toList();
+    measurements.add(Quantity.REPLAYED_EVENTS, events.size());
+    return Stages.all(events)
+        .exceptionally(failure -> null) // The events before the failed one are still delivered.
+        .thenComposeAsync(done -> deliver(run, rows, events, remaining), executor);
+  }
+
+  /** Sends a page, and goes on when the actor has taken it. Does not wait after the last page. */
+  private CompletionStage<Void> deliver(
+      Run run,
+      List<EventRow> rows,
+      List<CompletableFuture<PersistentRepr>> events,
+      long remaining) {
+    int readable = readable(events);
+    CompletionStage<Void> taken =
+        run.actor().send(() -> pass(rows, events.subList(0, readable), run.consumer()));
+    if (readable < events.size()) {
+      CompletableFuture<PersistentRepr> failed = events.get(readable);
+      return taken.thenCompose(done -> failed.<Void>thenApply(never -> null));
+    }
+    if (run.pages().hasNext()) {
+      return taken.thenCompose(done -> nextPage(run, remaining - rows.size()));
+    }
+    taken.whenComplete((done, failure) -> run.pages().close());
+    return completedFuture(null);
   }
 
   /** The number of events before the first one that could not be deserialized. */

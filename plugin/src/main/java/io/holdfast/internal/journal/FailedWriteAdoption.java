@@ -23,17 +23,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the batches into the feed whose write has failed at this node's writer, and which may be
- * stored nevertheless. Usually their actors recover soon and do that. Otherwise an {@link Adoption}
- * does. Thread-safe.
+ * Makes sure that the feed gets a batch that is stored although its write has failed on this node.
+ * The writer lists each such stream as a {@link Doubt}. Usually its actor recovers soon, and that
+ * claim logs or clears the batch. If a doubt lasts for {@link SilentWriters#TIMEOUT}, or if the
+ * writer ends, an {@link Adoption} does so instead. Thread-safe.
  */
 public final class FailedWriteAdoption {
   private final Clocks clocks;
   private final Function<Predicate<UUID>, Adoption> adoptions;
-  private final boolean feed;
+  private final boolean hasFeed;
 
   @GuardedBy("this")
-  private final Map<Doubt, Moment> since = new HashMap<>();
+  private final Map<Doubt, Moment> firstSeen = new HashMap<>();
 
   /** The writer keeps a stream in doubt until it recovers it, also after an adoption. */
   @GuardedBy("this")
@@ -44,13 +45,13 @@ public final class FailedWriteAdoption {
 
   /**
    * @param adoptions begins an adoption from the selected writers
-   * @param feed whether writers keep logs; otherwise there is nothing to do
+   * @param hasFeed whether writers keep logs; otherwise there is nothing to do
    */
   public FailedWriteAdoption(
-      Clocks clocks, Function<Predicate<UUID>, Adoption> adoptions, boolean feed) {
+      Clocks clocks, Function<Predicate<UUID>, Adoption> adoptions, boolean hasFeed) {
     this.clocks = clocks;
     this.adoptions = adoptions;
-    this.feed = feed;
+    this.hasFeed = hasFeed;
   }
 
   /** Must be called every few seconds, with the current writer. */
@@ -59,14 +60,14 @@ public final class FailedWriteAdoption {
       return completedFuture(null);
     }
     Set<Doubt> doubts = writer.doubts();
-    since.keySet().retainAll(doubts);
+    firstSeen.keySet().retainAll(doubts);
     adopted.retainAll(doubts);
     Moment now = clocks.now();
     List<Doubt> due = new ArrayList<>();
     for (Doubt doubt : doubts) {
       if (!adopted.contains(doubt)
           && clocks
-              .remaining(SilentWriters.TIMEOUT, since.computeIfAbsent(doubt, one -> now))
+              .remaining(SilentWriters.TIMEOUT, firstSeen.computeIfAbsent(doubt, one -> now))
               .isZero()) {
         due.add(doubt);
       }
@@ -78,23 +79,24 @@ public final class FailedWriteAdoption {
 
   private synchronized void ended(List<Doubt> due, @Nullable Throwable failure) {
     isAdopting = false;
-    due.forEach(since::remove);
+    due.forEach(firstSeen::remove);
     if (failure == null) {
       adopted.addAll(due);
     }
   }
 
   /**
-   * Ends and seals a writer. The seal names the doubts, so it need not wait for their claims, which
-   * may outlast a stop. If they cannot be adopted, the writer is not retired: it falls silent, and
-   * other nodes {@linkplain StreamSweep sweep} its streams.
+   * Ends a writer: seals it, and then adopts its streams in doubt. The seal may go first because it
+   * lists those streams; their claims may take longer than the node has left. If the adoption
+   * fails, the writer is not retired. It falls silent, and other nodes {@linkplain StreamSweep
+   * sweep}.
    */
   CompletionStage<Void> end(Writer<?> writer) {
     return writer.end(doubts -> writer.seal().thenCompose(stored -> adopt(writer, doubts)));
   }
 
   private CompletionStage<Void> adopt(Writer<?> writer, List<String> persistenceIds) {
-    if (!feed || persistenceIds.isEmpty()) {
+    if (!hasFeed || persistenceIds.isEmpty()) {
       return completedFuture(null);
     }
     Adoption adoption = adoptions.apply(writer.id()::equals);

@@ -23,22 +23,22 @@ public record JournalSettings(
     String maxBatchBytesPath,
     Duration replayPatience,
     int replayPageSize) {
+  private static final int NO_LOG = 0;
 
   public static JournalSettings of(Section store, Section journal, int partitionSize) {
     Section allAdvanced = FormerSettings.advanced(store, "journal", journal);
     Section advanced = allAdvanced.section("journal");
-    // A smaller partition also limits the batches, so that users do not have to change both
-    // settings.
+    // A smaller partition also limits the batches, so users need not change both settings.
     int maxBatchSize = BatchSettings.maxBatchSize(journal);
     int maxOpenLogRows =
         advanced.integer("max-open-log-rows", 1, WriterSettings.MOST_OPEN_LOG_ROWS);
     return new JournalSettings(
         new WriterSettings(
             advanced.integer("max-overlapping-fence-reads", 1, 100),
-            journal.flag("feed") ? maxOpenLogRows : 0,
+            journal.flag("feed") ? maxOpenLogRows : NO_LOG,
             Math.min(maxBatchSize, partitionSize),
             advanced.integer("max-remembered-streams", 0, 10_000_000),
-            true,
+            /* trustsSeals= */ true,
             advanced.positiveTime("min-void-delay")),
         maxBatchSize <= partitionSize
             ? journal.pathOf("max-batch-size")

@@ -97,7 +97,8 @@ public final class OwnerRequests {
         request instanceof OwnerRequest.Change change
             ? Stopwatch.start(measurements, TimedOperation.DELETION)
                 .stopAfter(
-                    writer.change(w -> w.change(persistenceId, stream -> erasing(change, stream))))
+                    writer.change(
+                        w -> w.change(persistenceId, stream -> withKeptDeletions(change, stream))))
             : Stopwatch.start(measurements, TimedOperation.RECOVERY)
                 .stopAfter(writer.use(w -> w.recover(persistenceId)));
     return state.thenApply(stream -> stateOf(request, stream));
@@ -114,8 +115,8 @@ public final class OwnerRequests {
         now.sizes());
   }
 
-  /** The event store keeps no deleted events, even in a stream that an actor has written. */
-  private static CompletionStage<Writer.Change> erasing(
+  /** Also erases the deleted events that an actor has left for the feed: the store keeps none. */
+  private static CompletionStage<Writer.Change> withKeptDeletions(
       OwnerRequest.Change change, RecoveredStream stream) {
     return CompletableFuture.completedFuture(
         new Writer.Change(
@@ -154,8 +155,8 @@ public final class OwnerRequests {
   }
 
   /**
-   * Does not pass the circuit breaker: the stream waits for other streams, whose failures say
-   * nothing about Cassandra.
+   * Runs a stream's part of a transaction. It bypasses the circuit breaker, because it waits for
+   * other streams, whose failures say nothing about Cassandra.
    */
   private CompletionStage<OwnerAnswer> takePart(OwnerRequest.TakePart part) {
     UUID transaction = part.transaction();

@@ -58,7 +58,8 @@ public record SnapshotSelection(
         .thenCompose(
             loaded -> {
               if (loaded instanceof Unreadable latest) {
-                return older(persistenceId, criteria.below(latest.sequenceNr()), latest, 2)
+                int attempt = 2;
+                return older(persistenceId, criteria.below(latest.sequenceNr()), latest, attempt)
                     .thenApply(Optional::of);
               }
               return completedFuture(

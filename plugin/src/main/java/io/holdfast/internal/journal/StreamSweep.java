@@ -27,7 +27,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -47,9 +46,12 @@ import org.slf4j.LoggerFactory;
  * has in flight, because each append would pay for that. So the sweep scans the table {@code
  * streams} for the streams of these writers, and passes them to an {@link Adoption}.
  *
- * <p>The table is swept in parts, in random order, and each finished part is recorded. So nodes
- * share the work, and a node that starts later does not repeat it. The sweep after a long silence
- * is a step of a {@link LogClosing}. Thread-safe.
+ * <p>A {@link Silence} is a writer without heartbeats, at one of three <em>stages</em> of duration.
+ * Each stage has a sweep of its own, because a batch may reach a quorum late. The sweep after a
+ * long silence is a step of a {@link LogClosing}.
+ *
+ * <p>The table is swept in token ranges (<em>parts</em>), in random order, and each finished part
+ * is recorded. So nodes share the work, and a later node does not repeat it. Thread-safe.
  */
 public final class StreamSweep {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSweep.class);
@@ -57,8 +59,11 @@ public final class StreamSweep {
   /** Part of the storage format. */
   private static final int PARTS = 16;
 
-  /** Parts that were swept after the notice of a closing are recorded under this stage. */
-  private static final int CLOSING = 4;
+  /**
+   * A closing may rely only on parts that were swept after its notice to the writer. So it records
+   * them under a stage of its own.
+   */
+  private static final int CLOSING_STAGE = 4;
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(30));
 
@@ -68,7 +73,7 @@ public final class StreamSweep {
   private final Clocks clocks;
   private final Function<Predicate<UUID>, Adoption> adoptions;
   private final SilentWriters writers;
-  private final AtomicBoolean looking = new AtomicBoolean();
+  private final AtomicBoolean isReadingWriters = new AtomicBoolean();
 
   @GuardedBy("this")
   private final Set<Silence> swept = new HashSet<>();
@@ -94,9 +99,12 @@ public final class StreamSweep {
 
   /** Must be called every few seconds. */
   public void maintain() {
-    if (looking.compareAndSet(false, true)) {
-      // Where a failure says something about Cassandra, it was reported when the request failed.
-      writers.look().thenAccept(this::begin).whenComplete((done, failure) -> looking.set(false));
+    if (isReadingWriters.compareAndSet(false, true)) {
+      // Failures are ignored here: a failed request reports a problem of Cassandra by itself.
+      writers
+          .look()
+          .thenAccept(this::sweepIfDue)
+          .whenComplete((done, failure) -> isReadingWriters.set(false));
     }
   }
 
@@ -105,25 +113,27 @@ public final class StreamSweep {
     closed = true;
   }
 
-  private synchronized void begin(Set<Silence> silent) {
+  private synchronized void sweepIfDue(Set<Silence> silent) {
     swept.retainAll(silent);
     Set<Silence> due = new HashSet<>(silent);
     due.removeAll(swept);
     failed.keySet().retainAll(silent);
     // A sweep that keeps failing must not hold up writers that fall silent later.
     due.removeAll(failed.keySet());
-    Failed last = due.isEmpty() ? nextRetry() : null;
-    if (last != null) {
-      due.addAll(last.due());
+    Failed retry = due.isEmpty() ? nextRetry() : null;
+    if (retry != null) {
+      due.addAll(retry.due());
       due.retainAll(silent);
     }
     if (sweeping || due.isEmpty()) {
       return;
     }
     sweeping = true;
-    int attempt = last == null ? 1 : last.attempts() + 1;
-    sweepAndClose(due)
-        .thenCompose(done -> finish(due))
+    int attempt = retry == null ? 1 : retry.attempts() + 1;
+    storage
+        .with(tables -> tables.allows(SchemaVersion::closesLogs))
+        .thenCompose(mayCloseLogs -> sweepAndClose(due, mayCloseLogs))
+        .thenCompose(done -> recordLastSweeps(due))
         .whenComplete((done, failure) -> end(due, attempt, failure));
   }
 
@@ -151,33 +161,27 @@ public final class StreamSweep {
     }
   }
 
-  private CompletionStage<Void> sweepAndClose(Set<Silence> due) {
-    return storage
-        .with(tables -> tables.allows(SchemaVersion::closesLogs))
-        .thenCompose(
-            allowed -> {
-              List<RegisteredWriter> toClose = new ArrayList<>();
-              Set<Silence> toSweep = new HashSet<>();
-              for (Silence silence : due) {
-                Optional<RegisteredWriter> closable =
-                    writers
-                        .entryOf(silence)
-                        .filter(
-                            entry ->
-                                allowed && silence.isLong() && entry.closing() == Closing.POSSIBLE);
-                closable.ifPresent(toClose::add);
-                toSweep.add(
-                    closable.isPresent()
-                        ? new Silence(silence.writer(), silence.heartbeat(), CLOSING)
-                        : silence);
-              }
-              return new LogClosing(storage, clocks)
-                  .run(toClose, () -> sweep(toSweep), adoptions.apply(writer -> false));
-            });
+  private CompletionStage<Void> sweepAndClose(Set<Silence> due, boolean mayCloseLogs) {
+    List<RegisteredWriter> toClose = new ArrayList<>();
+    Set<Silence> toSweep = new HashSet<>();
+    for (Silence silence : due) {
+      RegisteredWriter entry = writers.entryOf(silence).orElse(null);
+      if (mayCloseLogs
+          && silence.isLong()
+          && entry != null
+          && entry.closing() == Closing.POSSIBLE) {
+        toClose.add(entry);
+        toSweep.add(new Silence(silence.writer(), silence.heartbeat(), CLOSING_STAGE));
+      } else {
+        toSweep.add(silence);
+      }
+    }
+    Adoption ofLostStreams = adoptions.apply(writer -> false);
+    return new LogClosing(storage, clocks).run(toClose, () -> sweep(toSweep), ofLostStreams);
   }
 
   /** Records that closed logs have had their last sweep. */
-  private CompletionStage<Void> finish(Set<Silence> due) {
+  private CompletionStage<Void> recordLastSweeps(Set<Silence> due) {
     List<RegisteredWriter> last =
         due.stream()
             .filter(Silence::isLast)
@@ -193,7 +197,7 @@ public final class StreamSweep {
 
   /** A closing needs the whole sweep, even if the writer comes back. */
   private boolean lasts(Silence silence) {
-    return silence.stage() == CLOSING || writers.lasts(silence);
+    return silence.stage() == CLOSING_STAGE || writers.lasts(silence);
   }
 
   /** Sweeps one part after the other, also after a failure. */
@@ -205,60 +209,62 @@ public final class StreamSweep {
     for (int part : parts) {
       last =
           last.handle((done, failure) -> part)
-              .thenCompose(next -> unswept(due, next))
-              .thenCompose(open -> open.isEmpty() ? completedFuture(null) : sweep(open, part));
+              .thenCompose(next -> needingPart(due, next))
+              .thenCompose(
+                  pending -> pending.isEmpty() ? completedFuture(null) : sweepPart(pending, part));
       all[part] = last;
     }
     return Stages.all(List.of(all));
   }
 
   /**
-   * If one writer needs the scan of a part, the remaining ones share it without being looked up.
+   * The silences for which a part must still be scanned. Once one needs the scan, the others join
+   * it without a request for their records.
    */
-  private CompletionStage<Set<Silence>> unswept(Set<Silence> due, int part) {
-    Set<Silence> open = ConcurrentHashMap.newKeySet();
+  private CompletionStage<Set<Silence>> needingPart(Set<Silence> due, int part) {
+    Set<Silence> pending = ConcurrentHashMap.newKeySet();
     return Stages.tryEach(
             due.stream().filter(this::lasts).toList(),
             silence -> {
               CompletionStage<Boolean> isSwept =
-                  open.isEmpty() && !closed
+                  pending.isEmpty() && !closed
                       ? storage.with(tables -> tables.commitLog().isSwept(silence, part))
                       : completedFuture(false);
-              return isSwept.thenApply(done -> done || open.add(silence));
+              return isSwept.thenApply(done -> done || pending.add(silence));
             })
-        .thenApply(done -> open);
+        .thenApply(done -> pending);
   }
 
-  private CompletionStage<Void> sweep(Set<Silence> open, int part) {
+  private CompletionStage<Void> sweepPart(Set<Silence> pending, int part) {
     Map<UUID, Silence> byWriter =
-        open.stream().collect(Collectors.toMap(Silence::writer, one -> one));
+        pending.stream().collect(Collectors.toMap(Silence::writer, one -> one));
     Adoption adoption =
         adoptions.apply(writer -> byWriter.containsKey(writer) && lasts(byWriter.get(writer)));
     return storage.with(
         tables ->
-            inspect(tables.streams().scan(TokenRange.part(part, PARTS)), open, adoption)
+            inspect(tables.streams().scan(TokenRange.part(part, PARTS)), pending, adoption)
                 .thenCompose(done -> adoption.finish())
                 .thenCompose(
                     done ->
                         Stages.tryEach(
-                            open, silence -> tables.commitLog().recordSwept(silence, part))));
+                            pending, silence -> tables.commitLog().recordSwept(silence, part))));
   }
 
   /** Ends early if all writers are back. The record of the part means nothing then. */
   private CompletionStage<Void> inspect(
-      TableScan<StoredStream> scan, Set<Silence> open, Adoption adoption) {
+      TableScan<StoredStream> scan, Set<Silence> pending, Adoption adoption) {
     if (closed) {
       return CompletableFuture.failedFuture(new IllegalStateException("the journal has stopped"));
     }
     return scan.next()
         .thenCompose(
             page -> {
-              if (page.isEmpty() || open.stream().noneMatch(this::lasts)) {
+              if (page.isEmpty() || pending.stream().noneMatch(this::lasts)) {
                 return completedFuture(null);
               }
               Map<String, StreamOwnership> rows = new HashMap<>();
               page.forEach(one -> one.owner().ifPresent(row -> rows.put(one.persistenceId(), row)));
-              return adoption.inspect(rows).thenCompose(done -> inspect(scan, open, adoption));
+              return adoption.inspect(rows).thenCompose(done -> inspect(scan, pending, adoption));
             });
   }
 }

@@ -32,8 +32,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * the limits allow, and says for each write whether it is rejected. A write is never split between
  * two batches.
  *
- * <p>The sequence numbers of an actor's rejected events are used up before the actor gets its
- * answer. The actor may save a snapshot at such a number, which would hide a later event there.
+ * <p>Rejected events are replaced with fillers before the actor gets its answer. Suppose that event
+ * 7 is rejected, and the actor saves a snapshot at 7. Without a filler, a later event could get the
+ * number 7, and the snapshot would hide it.
  */
 public final class WritePlan {
   private static final int ROW_OVERHEAD = 128;
@@ -43,7 +44,7 @@ public final class WritePlan {
   private final List<Optional<Exception>> rejections = new ArrayList<>();
   private boolean anyRejected;
 
-  private List<EventRow> open = new ArrayList<>();
+  private List<EventRow> openBatch = new ArrayList<>();
   private long openBytes;
 
   /** An upper bound for the bytes of the open batch in the log. */
@@ -88,21 +89,22 @@ public final class WritePlan {
   public static CompletableFuture<WritePlan> of(
       List<AtomicWrite> writes, EventMapper mapper, JournalSettings settings) {
     List<Supplier<List<EventRow>>> serialized = new ArrayList<>();
-    List<CompletableFuture<EventRow>> open = new ArrayList<>();
+    List<CompletableFuture<EventRow>> pending = new ArrayList<>();
     for (AtomicWrite write : writes) {
       List<CompletableFuture<EventRow>> rows = new ArrayList<>(write.size());
       for (PersistentRepr event : CollectionConverters.asJava(write.payload())) {
         CompletableFuture<EventRow> row = mapper.toRow(event);
         rows.add(row);
         if (!row.isDone()) {
-          open.add(row);
+          pending.add(row);
         }
       }
       serialized.add(() -> rows.stream().map(CompletableFuture::join).toList());
     }
-    return open.isEmpty()
+    return pending.isEmpty()
         ? CompletableFuture.completedFuture(new WritePlan(settings, serialized, writes))
-        : Stages.all(open).handle((done, failure) -> new WritePlan(settings, serialized, writes));
+        : Stages.all(pending)
+            .handle((done, failure) -> new WritePlan(settings, serialized, writes));
   }
 
   /** The batches, in the order in which they must be written, one after the other. */
@@ -131,7 +133,7 @@ public final class WritePlan {
     }
   }
 
-  /** Nothing can be stored for any other id, not even a snapshot. */
+  /** An invalid id needs no fillers, because it cannot have a snapshot either. */
   private static boolean isValid(String persistenceId) {
     try {
       PersistenceIds.check(persistenceId);
@@ -169,8 +171,8 @@ public final class WritePlan {
     EventRow last = rows.get(rows.size() - 1);
     PersistenceIds.check(first.persistenceId());
     long idBytes = sizeInBytes(first.persistenceId());
-    // The event store limits its stream ids itself, and its largest batch may be as large as the
-    // journal's.
+    // The id counts only for actors. The event store limits its ids itself, and its largest
+    // batch may already fill the journal's limit.
     long bytes = first.content() instanceof ActorEvent ? idBytes : 0;
     long loggedBytes = idBytes;
     for (EventRow row : rows) {
@@ -178,6 +180,7 @@ public final class WritePlan {
       loggedBytes += sizeInBytes(row.type()) + Utf8Strings.sizeOf(row.tags());
     }
     if (loggedBytes > BatchSettings.MAX_LOGGED_BYTES) {
+      // The quick sum counts repeated types and tags, but the log has each only once.
       loggedBytes = idBytes + Utf8Strings.sizeOf(types(rows)) + Utf8Strings.sizeOf(tags(rows));
     }
     if (loggedBytes > BatchSettings.MAX_LOGGED_BYTES) {
@@ -209,30 +212,30 @@ public final class WritePlan {
                   settings.maxBatchBytes(),
                   settings.maxBatchBytesPath()));
     }
-    if (!open.isEmpty()
-        && (last.sequenceNr() - open.get(0).sequenceNr() >= settings.maxBatchSize()
+    if (!openBatch.isEmpty()
+        && (last.sequenceNr() - openBatch.get(0).sequenceNr() >= settings.maxBatchSize()
             || openBytes + bytes > settings.maxBatchBytes()
             || openLoggedBytes + loggedBytes > BatchSettings.MAX_LOGGED_BYTES)) {
       closeBatch();
     }
-    open.addAll(rows);
+    openBatch.addAll(rows);
     openBytes += bytes;
     openLoggedBytes += loggedBytes;
   }
 
   private void closeBatch() {
-    if (!open.isEmpty()) {
-      EventRow first = open.get(0);
-      EventRow last = open.get(open.size() - 1);
+    if (!openBatch.isEmpty()) {
+      EventRow first = openBatch.get(0);
+      EventRow last = openBatch.get(openBatch.size() - 1);
       batches.add(
           new Batch<>(
               first.persistenceId(),
               first.sequenceNr(),
               last.sequenceNr(),
-              open,
-              types(open),
-              tags(open)));
-      open = new ArrayList<>();
+              openBatch,
+              types(openBatch),
+              tags(openBatch)));
+      openBatch = new ArrayList<>();
       openBytes = 0;
       openLoggedBytes = 0;
     }
@@ -246,7 +249,7 @@ public final class WritePlan {
     return distinct(rows, EventRow::tags);
   }
 
-  /** Usually the first row has all of the strings. */
+  /** The union of the strings of all rows. Copies nothing if the first row has them all. */
   private static Set<String> distinct(List<EventRow> rows, Function<EventRow, Set<String>> texts) {
     Set<String> all = texts.apply(rows.get(0));
     for (EventRow row : rows.subList(1, rows.size())) {

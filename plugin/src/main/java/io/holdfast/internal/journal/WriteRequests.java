@@ -8,6 +8,7 @@ import io.holdfast.internal.pekko.WriteRequest;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,10 +32,8 @@ import scala.jdk.javaapi.DurationConverters;
  * regular check finds writes that take too long. Thread-safe.
  */
 public final class WriteRequests {
-  /**
-   * The number of locks for answers. Two actors with the same lock may wait for each other briefly.
-   */
-  private static final int ORDERS = 256;
+  /** Actors share these locks by their hashes, and may wait for each other briefly. */
+  private static final int ANSWER_LOCKS = 256;
 
   /** A request without an answer yet. */
   private record Running(CompletableFuture<?> outcome, Moment began) {}
@@ -44,11 +43,11 @@ public final class WriteRequests {
   private final Duration callTimeout;
   private final String callTimeoutPath;
   private final Duration resetTimeout;
-  private final Object[] orders = new Object[ORDERS];
+  private final Object[] answerLocks = new Object[ANSWER_LOCKS];
   private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
   /** Whether a write is in progress that tests whether the breaker can close. */
-  private final AtomicBoolean trying = new AtomicBoolean();
+  private final AtomicBoolean hasTrialWrite = new AtomicBoolean();
 
   /**
    * @param settings the section {@code circuit-breaker}
@@ -65,9 +64,7 @@ public final class WriteRequests {
             DurationConverters.toScala(callTimeout),
             DurationConverters.toScala(resetTimeout),
             ExecutionContext.parasitic$.MODULE$);
-    for (int i = 0; i < ORDERS; i++) {
-      orders[i] = new Object();
-    }
+    Arrays.setAll(answerLocks, i -> new Object());
   }
 
   /**
@@ -80,11 +77,11 @@ public final class WriteRequests {
       WriteRequest request, Supplier<CompletionStage<List<Optional<Exception>>>> write) {
     // An actor may send its next request after the first message of this answer. The other messages
     // of this answer must arrive before the next answer.
-    Object order = orders[Math.floorMod(request.actor().hashCode(), ORDERS)];
+    Object answerLock = answerLocks[Math.floorMod(request.actor().hashCode(), ANSWER_LOCKS)];
     guarded(write)
         .whenComplete(
             (rejections, failure) -> {
-              synchronized (order) {
+              synchronized (answerLock) {
                 if (failure == null) {
                   request.succeed(rejections);
                 } else {
@@ -99,8 +96,8 @@ public final class WriteRequests {
    * breaker is half open, it lets one write through at a time.
    */
   <T> CompletionStage<T> guarded(Supplier<CompletionStage<T>> write) {
-    boolean tries = breaker.isHalfOpen() && trying.compareAndSet(false, true);
-    if (!tries && !breaker.isClosed()) {
+    boolean isTrial = breaker.isHalfOpen() && hasTrialWrite.compareAndSet(false, true);
+    if (!isTrial && !breaker.isClosed()) {
       return CompletableFuture.failedFuture(
           new CircuitBreakerOpenException(
               DurationConverters.toScala(resetTimeout),
@@ -113,8 +110,8 @@ public final class WriteRequests {
     return outcome.whenComplete(
         (result, failure) -> {
           running.remove(entry);
-          if (tries) {
-            trying.set(false);
+          if (isTrial) {
+            hasTrialWrite.set(false);
           }
           if (failure == null) {
             breaker.succeed();
@@ -160,11 +157,11 @@ public final class WriteRequests {
    * @return completes when all requests in progress have their answers
    */
   public CompletionStage<Void> close() {
-    List<CompletableFuture<?>> last = new ArrayList<>();
+    List<CompletableFuture<?>> answered = new ArrayList<>();
     for (Running request : running) {
-      last.add(request.outcome().handle((result, failure) -> null));
+      answered.add(request.outcome().handle((result, failure) -> null));
       clocks.pause(clocks.remaining(callTimeout, request.began())).thenRun(() -> expire(request));
     }
-    return Stages.all(last);
+    return Stages.all(answered);
   }
 }

@@ -14,9 +14,9 @@ import org.slf4j.spi.LoggingEventBuilder;
 import org.slf4j.spi.NOPLoggingEventBuilder;
 
 /**
- * Logs for operators what the fence did with which stream, with a few lines of each kind per
- * minute. Failures that a caller receives are not logged here, except for the kinds that concern
- * more than their caller. Thread-safe.
+ * Writes lines for operators about takeovers and failed writes, a few of each kind per minute. This
+ * is not the writer log that the feed reads. A failure that a caller receives is logged only if it
+ * concerns others, too. Thread-safe.
  */
 public final class WriterLog {
   /** Operators configure this logger by its name. */
@@ -116,7 +116,7 @@ public final class WriterLog {
     private final LongSupplier nanoTime;
 
     @GuardedBy("this")
-    private long began;
+    private long beganNanos;
 
     @GuardedBy("this")
     private int lines;
@@ -146,23 +146,23 @@ public final class WriterLog {
         return false;
       }
       if (lines++ == 0) {
-        began = nanoTime.getAsLong();
+        beganNanos = nanoTime.getAsLong();
       }
       return true;
     }
 
     /** Logs how many events were left out, if the interval is over. Must be called regularly. */
     void sumUp() {
-      tell(end(INTERVAL));
+      logLeftOut(endInterval(INTERVAL));
     }
 
     /** Logs how many events were left out so far. */
     void close() {
-      tell(end(Duration.ZERO));
+      logLeftOut(endInterval(Duration.ZERO));
     }
 
-    private synchronized long end(Duration after) {
-      if (lines == 0 || nanoTime.getAsLong() - began < after.toNanos()) {
+    private synchronized long endInterval(Duration after) {
+      if (lines == 0 || nanoTime.getAsLong() - beganNanos < after.toNanos()) {
         return 0;
       }
       long more = leftOut;
@@ -171,7 +171,7 @@ public final class WriterLog {
       return more;
     }
 
-    private void tell(long more) {
+    private void logLeftOut(long more) {
       if (more > 0) {
         log.atLevel(level).addKeyValue("leftOut", more).log("{} more {}", more, what);
       }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The implementation of the journal and of the snapshot store, and the messages between the stream
- * entity and the journal.
+ * The implementation of the journal and of the snapshot store. {@code JournalParts} connects the
+ * classes. Persistent actors use {@code ActorWrites}, {@code ActorRecoveries} and {@code
+ * ActorDeletions}; the streams of the event store use {@code OwnerRequests}. All share the {@code
+ * CurrentWriter}, and {@code Maintenance} drives the background work.
  */
 @NullMarked
 package io.holdfast.internal.journal;

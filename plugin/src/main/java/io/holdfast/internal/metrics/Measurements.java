@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Measurements implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Measurements.class);
 
-  private final AtomicBoolean told = new AtomicBoolean();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   @GuardedBy("this")
   private final Set<Object> bound = new HashSet<>();
@@ -46,7 +46,6 @@ public final class Measurements implements Extension {
   /** Measurements that belong to no actor system; see {@link #get}. */
   public Measurements() {}
 
-  /** The measurements of an actor system. */
   public static Measurements get(ClassicActorSystemProvider system) {
     return Id.INSTANCE.get(system);
   }
@@ -56,28 +55,22 @@ public final class Measurements implements Extension {
     return !recorders.isEmpty();
   }
 
-  /**
-   * Records that an operation has ended.
-   *
-   * @param nanos how long it took
-   */
   public void completed(TimedOperation operation, OperationOutcome outcome, long nanos) {
     for (Recorder recorder : recorders) {
       try {
         recorder.completed(operation, outcome, nanos);
       } catch (RuntimeException e) {
-        tellOnce(e);
+        warnOnce(e);
       }
     }
   }
 
-  /** Adds an amount to a quantity. */
   public void add(Quantity quantity, long amount) {
     for (Recorder recorder : recorders) {
       try {
         recorder.add(quantity, amount);
       } catch (RuntimeException e) {
-        tellOnce(e);
+        warnOnce(e);
       }
     }
   }
@@ -93,7 +86,7 @@ public final class Measurements implements Extension {
       try {
         recorder.reported(problem);
       } catch (RuntimeException e) {
-        tellOnce(e);
+        warnOnce(e);
       }
     }
   }
@@ -118,12 +111,12 @@ public final class Measurements implements Extension {
     try {
       recorder.watch(meters);
     } catch (RuntimeException e) {
-      tellOnce(e);
+      warnOnce(e);
     }
   }
 
-  private void tellOnce(RuntimeException failure) {
-    if (told.compareAndSet(false, true)) {
+  private void warnOnce(RuntimeException failure) {
+    if (hasWarned.compareAndSet(false, true)) {
       LOG.warn("A meter registry fails, and misses measurements. This is logged once", failure);
     }
   }

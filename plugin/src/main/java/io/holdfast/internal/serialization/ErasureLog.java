@@ -17,8 +17,15 @@ import org.apache.pekko.util.ByteString;
  * Numbers the erasures, so that subscriptions can follow them. An entry is written after its key is
  * destroyed, so each later read of that key finds the erasure. Thread-safe.
  *
- * <p>The log has three kinds of rows among the keys: the entries, the number of the last entry, and
- * the number of each subject's entry. All look like erased subjects, so earlier releases skip them.
+ * <p>The log is stored in the table of keys. Its rows look like erased subjects, so earlier
+ * releases skip them, and have their values in place of the encrypted key. If {@code anna} is the
+ * seventh erasure, these rows are written in order, each with the {@link #PREFIX}:
+ *
+ * <ol>
+ *   <li>{@code 7 = anna}, the entry. If another subject has that number, the next one is tried;
+ *   <li>{@code of:anna = 7}, with which a retry finds the entry;
+ *   <li>{@code last = 7}, up to which readers follow the log. It never decreases.
+ * </ol>
  */
 public final class ErasureLog {
   /** No subject of an application begins with it. */
@@ -49,8 +56,9 @@ public final class ErasureLog {
 
   private final SubjectKeyStore rows;
 
-  /** Appends at the same time would all compete for the next number. */
-  private final GroupCommit<String> appends = new GroupCommit<>(1, 100, this::append);
+  /** Runs one append at a time, because several would compete for the next number. */
+  private final GroupCommit<String> appends =
+      new GroupCommit<>(/* maxOverlapping= */ 1, /* maxEntries= */ 100, this::append);
 
   public ErasureLog(SubjectKeyStore rows) {
     this.rows = rows;
@@ -86,16 +94,17 @@ public final class ErasureLog {
         .thenCompose(
             stored ->
                 stored.encrypted().utf8String().equals(subject)
-                    ? store(OF_SUBJECT + subject, number, found -> found == number)
+                    ? storeNumber(OF_SUBJECT + subject, number, found -> found == number)
                         .thenApply(indexed -> number)
                     : insert(subject, number + 1));
   }
 
   private CompletionStage<Void> raiseLast(long number) {
-    return store(LAST, number, found -> found >= number);
+    return storeNumber(LAST, number, found -> found >= number);
   }
 
-  private CompletionStage<Void> store(String name, long number, LongPredicate mayStay) {
+  /** Sets a row by compare-and-set, with retries, unless its present number may stay. */
+  private CompletionStage<Void> storeNumber(String name, long number, LongPredicate mayStay) {
     StoredKey wanted = row(name, Long.toString(number));
     return rows.create(wanted)
         .thenCompose(
@@ -103,11 +112,12 @@ public final class ErasureLog {
                 mayStay.test(numberIn(found))
                     ? completedFuture(true)
                     : rows.replace(found, wanted.encrypted()))
-        .thenCompose(isStored -> isStored ? completedFuture(null) : store(name, number, mayStay));
+        .thenCompose(
+            isStored -> isStored ? completedFuture(null) : storeNumber(name, number, mayStay));
   }
 
   private static StoredKey row(String name, String value) {
-    return new StoredKey(name, ByteString.fromString(value), null, Instant.now());
+    return new StoredKey(name, ByteString.fromString(value), /* createdAt= */ null, Instant.now());
   }
 
   /** The tool of an earlier release copies these rows without their values. */

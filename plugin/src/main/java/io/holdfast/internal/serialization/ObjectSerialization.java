@@ -43,8 +43,8 @@ public final class ObjectSerialization {
   private static final ExecutionContext CALLING_THREAD =
       ExecutionContexts.fromExecutor(Runnable::run);
 
-  /** Who waits for a serializer keeps later operations waiting, or holds memory for reads. */
-  private static final Duration LONGEST = Duration.ofMinutes(1);
+  /** A serializer that never answers would block later operations, or hold memory for reads. */
+  private static final Duration ASYNC_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(ObjectSerialization.class);
   private static final long WARNING_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -60,7 +60,7 @@ public final class ObjectSerialization {
   private final Duration limit;
 
   public ObjectSerialization(ActorSystem system) {
-    this(system, LONGEST);
+    this(system, ASYNC_TIMEOUT);
   }
 
   ObjectSerialization(ActorSystem system, Duration limit) {
@@ -69,18 +69,18 @@ public final class ObjectSerialization {
   }
 
   public CompletableFuture<SerializedObject> serialize(Object object) {
-    return begin(
+    return catching(
         () -> {
           Serializer serializer = serialization.findSerializerFor(object);
           return serializer instanceof AsyncSerializer async
-              ? translated(() -> async.toBinaryAsync(object))
+              ? callAsync(() -> async.toBinaryAsync(object))
                   .thenApply(bytes -> serialized(serializer, object, bytes))
               : completedFuture(
                   serialized(serializer, object, serialization.serialize(object).get()));
         });
   }
 
-  private static <T> CompletableFuture<T> begin(Callable<CompletableFuture<T>> call) {
+  private static <T> CompletableFuture<T> catching(Callable<CompletableFuture<T>> call) {
     try {
       return ErrorsAsExceptions.call(call);
     } catch (Exception e) { // a serializer may throw any exception
@@ -98,12 +98,12 @@ public final class ObjectSerialization {
 
   public CompletableFuture<Object> deserialize(SerializedObject object) {
     byte[] bytes = object.bytes().toArrayUnsafe();
-    return begin(
+    return catching(
         () -> {
           Option<Serializer> serializer =
               serialization.serializerByIdentity().get(object.serializerId());
           return serializer.nonEmpty() && serializer.get() instanceof AsyncSerializer async
-              ? translated(() -> async.fromBinaryAsync(bytes, object.manifest()))
+              ? callAsync(() -> async.fromBinaryAsync(bytes, object.manifest()))
               : completedFuture(
                   serialization.deserialize(bytes, object.serializerId(), object.manifest()).get());
         });
@@ -169,7 +169,7 @@ public final class ObjectSerialization {
     return now - next >= 0 && nextWarning.compareAndSet(next, now + WARNING_PAUSE_NANOS);
   }
 
-  private <T> CompletableFuture<T> translated(Function0<Future<T>> call) {
+  private <T> CompletableFuture<T> callAsync(Function0<Future<T>> call) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Serialization$.MODULE$
         .withTransportInformation(serialization.system(), call)

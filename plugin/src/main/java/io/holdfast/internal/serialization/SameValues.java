@@ -28,21 +28,21 @@ public final class SameValues {
   private final Function<Class<?>, List<Field>> fields;
 
   /** The answer for objects that cannot be compared. */
-  private final boolean inDoubt;
+  private final boolean sameIfUnknown;
 
-  /** Pairs that are the same, or are being compared. */
+  /** Pairs that are the same, or are being compared. This ends the walk through a cycle. */
   private final IdentityHashMap<Object, Object> assumed = new IdentityHashMap<>();
 
   private int depth;
 
-  private SameValues(Function<Class<?>, List<Field>> fields, boolean inDoubt) {
+  private SameValues(Function<Class<?>, List<Field>> fields, boolean sameIfUnknown) {
     this.fields = fields;
-    this.inDoubt = inDoubt;
+    this.sameIfUnknown = sameIfUnknown;
   }
 
   /** Whether two objects certainly have the same values. */
   public static boolean certainly(Object one, Object other) {
-    return new SameValues(ObjectFields::data, false).same(one, other);
+    return new SameValues(ObjectFields::data, /* sameIfUnknown= */ false).same(one, other);
   }
 
   /**
@@ -52,7 +52,7 @@ public final class SameValues {
    */
   public static boolean differ(
       @Nullable Object one, @Nullable Object other, Function<Class<?>, List<Field>> fields) {
-    return !new SameValues(fields, true).same(one, other);
+    return !new SameValues(fields, /* sameIfUnknown= */ true).same(one, other);
   }
 
   private boolean same(@Nullable Object one, @Nullable Object other) {
@@ -61,7 +61,7 @@ public final class SameValues {
     } else if (assumed.get(one) == other) {
       return true;
     } else if (depth == MAX_DEPTH) {
-      return inDoubt;
+      return sameIfUnknown;
     }
     assumed.put(one, other);
     depth++;
@@ -94,10 +94,10 @@ public final class SameValues {
     } else if (one instanceof CharSequence || one instanceof AtomicBoolean) {
       return one.getClass() == other.getClass() && one.toString().equals(other.toString());
     }
-    return Objects.deepEquals(one, other) || (inDoubt && hasOnlyIdentity(one.getClass()));
+    return Objects.deepEquals(one, other) || (sameIfUnknown && hasOnlyIdentity(one.getClass()));
   }
 
-  /** Transient fields may have data, too. Then only the class itself can compare. */
+  /** A class with transient fields may keep data in them, so its {@code equals} is preferred. */
   private static boolean isComparedByFields(Class<?> type) {
     List<Field> data = ObjectFields.data(type);
     return ObjectFields.hasOnlyOwnFields(type)
@@ -124,20 +124,23 @@ public final class SameValues {
         && elements.stream().allMatch(element -> same(element, other.next()));
   }
 
-  /** Takes linear time if the order is nearly the same. */
+  /**
+   * Finds a partner for each element. The candidates from index {@code matched} on are still free.
+   * Takes linear time if the order is nearly the same.
+   */
   private boolean sameInAnyOrder(Collection<?> elements, Collection<?> others) {
-    List<@Nullable Object> left = new ArrayList<>(others);
+    List<@Nullable Object> candidates = new ArrayList<>(others);
     int matched = 0;
     for (Object element : elements) {
       int at = matched;
-      while (at < left.size() && !same(element, left.get(at))) {
+      while (at < candidates.size() && !same(element, candidates.get(at))) {
         at++;
       }
-      if (at == left.size()) {
+      if (at == candidates.size()) {
         return false;
       }
-      left.set(at, left.get(matched++));
+      candidates.set(at, candidates.get(matched++));
     }
-    return matched == left.size();
+    return matched == candidates.size();
   }
 }

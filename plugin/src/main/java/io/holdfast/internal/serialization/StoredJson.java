@@ -41,7 +41,8 @@ public final class StoredJson {
           .build();
 
   /**
-   * The structure of a JSON text without its values.
+   * The structure of a JSON text without its values. The serializer runs its slow checks only once
+   * for each shape.
    *
    * @param levels the nesting of arrays and objects
    * @param hash of all names and kinds of values, in their order; zero and the empty string are
@@ -94,7 +95,7 @@ public final class StoredJson {
     if (token == null) {
       throw new JsonParseException(written, "nothing was written");
     }
-    int level = 0;
+    int depth = 0;
     int levels = 0;
     long hash = 0;
     boolean isComplete = false;
@@ -104,10 +105,10 @@ public final class StoredJson {
       }
       hash = 31 * hash + token.id();
       if (token.isStructStart()) {
-        level++;
-        levels = Math.max(levels, level);
+        depth++;
+        levels = Math.max(levels, depth);
       } else if (token.isStructEnd()) {
-        level--;
+        depth--;
       } else if (token == JsonToken.FIELD_NAME) {
         checkText(written, "name", written.currentName());
         hash = 31 * hash + written.currentName().hashCode();
@@ -127,7 +128,7 @@ public final class StoredJson {
       } else if (token == JsonToken.VALUE_NUMBER_FLOAT) {
         hash += written.getDecimalValue().signum() == 0 ? 1 : 0;
       }
-      isComplete = level == 0;
+      isComplete = depth == 0;
     }
     return new Shape(levels, hash);
   }

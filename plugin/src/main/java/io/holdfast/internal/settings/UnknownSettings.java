@@ -40,7 +40,7 @@ final class UnknownSettings {
           """);
 
   /** For sections that Pekko reads, the paths of Pekko's defaults. */
-  private static final Map<String, String> PEKKO =
+  private static final Map<String, String> PEKKO_DEFAULTS =
       Map.of(
           "journal",
           "pekko.persistence.journal-plugin-fallback",
@@ -81,7 +81,7 @@ final class UnknownSettings {
         ConfigFactory.defaultReferenceUnresolved(UnknownSettings.class.getClassLoader())
             .getConfig(Section.DEFAULT_STORE)
             .withFallback(OTHERS);
-    for (Map.Entry<String, String> section : PEKKO.entrySet()) {
+    for (Map.Entry<String, String> section : PEKKO_DEFAULTS.entrySet()) {
       if (root.hasPath(section.getValue())) {
         known = known.withFallback(root.getConfig(section.getValue()).atPath(section.getKey()));
       }
@@ -106,7 +106,7 @@ final class UnknownSettings {
             (key, value) -> {
               String path = prefix + ConfigUtil.joinPath(key);
               ConfigValue expected = reference.getOrDefault(key, ofSameClass(value));
-              if (expected == null && prefix.isEmpty() && isApplications(key, value)) {
+              if (expected == null && prefix.isEmpty() && belongsToApplication(key, value)) {
                 FormerSettings.warn(
                     "%s.%s is no setting of Holdfast, and is ignored; the nearest is %s.%s. Put settings of your own outside '%s'"
                         .formatted(store, path, store, nearest(path), store));
@@ -123,7 +123,7 @@ final class UnknownSettings {
   }
 
   /** Whether an entry beside the store's sections is probably the application's own. */
-  private boolean isApplications(String name, ConfigValue value) {
+  private boolean belongsToApplication(String name, ConfigValue value) {
     return known.keySet().stream().noneMatch(ours -> plain(ours).equals(plain(name)))
         && !resemblesOurs(name, value, known);
   }
@@ -168,6 +168,7 @@ final class UnknownSettings {
                     || (ours.getValue() instanceof ConfigObject inner && hasAlike(inner, key)));
   }
 
+  /** Allows one typo in a name of 6–10 characters, two in one of 11–15, and so on. */
   private static boolean isAlike(String name, String ours) {
     return distance(name, ours) <= (ours.length() - 1) / 5;
   }

@@ -99,14 +99,13 @@ public final class DurableStates
     this.measurements = Measurements.get(system);
   }
 
-  /** The same result, with failures as callers know them. */
-  private static <T> CompletionStage<T> answered(CompletionStage<T> stage) {
+  private static <T> CompletionStage<T> withPublicFailures(CompletionStage<T> stage) {
     return Stages.translated(stage, ScalaFutures::translate);
   }
 
   @Override
   public CompletionStage<GetObjectResult<Object>> getObject(String persistenceId) {
-    return answered(operations.run(persistenceId, () -> load(persistenceId)));
+    return withPublicFailures(operations.run(persistenceId, () -> load(persistenceId)));
   }
 
   private CompletionStage<GetObjectResult<Object>> load(String persistenceId) {
@@ -155,7 +154,7 @@ public final class DurableStates
       String persistenceId, long revision, Object value, String tag) {
     // On the caller's thread, because the caller may change the object later.
     CompletableFuture<SerializedObject> state = objects.serialize(value);
-    return answered(
+    return withPublicFailures(
         operations.run(
             persistenceId,
             () ->
@@ -201,12 +200,17 @@ public final class DurableStates
             row,
             checked ->
                 storage
-                    .write(checked, settings.writeTimeout(), this::log)
-                    .thenApply(latest -> doneUnless(latest, conflict)));
+                    .write(checked, settings.writeTimeout(), this::writeThroughJournal)
+                    .thenApply(latest -> failOnConflict(latest, conflict)));
   }
 
-  /** Lets the journal log a write and make it. If the journal has ended, there is no answer. */
-  private CompletionStage<OptionalLong> log(
+  /**
+   * Has the journal's writer log a write for the feed, and run it. A journal that has ended never
+   * answers, so there is a timeout.
+   *
+   * @return empty if the state is stored; after a conflict, the latest revision
+   */
+  private CompletionStage<OptionalLong> writeThroughJournal(
       LogEntry entry, Supplier<CompletionStage<OptionalLong>> write) {
     CompletableFuture<OptionalLong> result = new CompletableFuture<>();
     PluginActors.journal(system, journal)
@@ -223,7 +227,7 @@ public final class DurableStates
     return result;
   }
 
-  private static Done doneUnless(
+  private static Done failOnConflict(
       OptionalLong latest, LongFunction<DurableStateException> conflict) {
     if (latest.isPresent()) {
       throw conflict.apply(latest.getAsLong());
@@ -235,7 +239,7 @@ public final class DurableStates
   @Override
   @SuppressWarnings("deprecation") // the interface has it
   public CompletionStage<Done> deleteObject(String persistenceId) {
-    return answered(operations.run(persistenceId, () -> deleteLatest(persistenceId)));
+    return withPublicFailures(operations.run(persistenceId, () -> deleteLatest(persistenceId)));
   }
 
   private CompletionStage<Done> deleteLatest(String persistenceId) {
@@ -255,7 +259,7 @@ public final class DurableStates
 
   @Override
   public CompletionStage<Done> deleteObject(String persistenceId, long revision) {
-    return answered(
+    return withPublicFailures(
         operations
             .run(persistenceId, () -> delete(persistenceId, revision))
             .whenComplete((done, failure) -> logFailedDeletion(persistenceId, failure)));

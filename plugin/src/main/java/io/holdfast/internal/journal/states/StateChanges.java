@@ -46,20 +46,20 @@ final class StateChanges {
 
   /** The changes after an offset, including future ones. */
   Source<DurableStateChange<Object>, NotUsed> live(StateFilter filter, Offset offset) {
-    return changes(Feed.get(system, store).liveStates(filter, begin(offset)));
+    return changes(Feed.get(system, store).liveStates(filter, feedOffsetOf(offset)));
   }
 
   /** The changes after an offset that were made before the source was run. */
   Source<DurableStateChange<Object>, NotUsed> current(StateFilter filter, Offset offset) {
-    return changes(Feed.get(system, store).currentStates(filter, begin(offset)));
+    return changes(Feed.get(system, store).currentStates(filter, feedOffsetOf(offset)));
   }
 
-  private static FeedOffset begin(Offset offset) {
+  private static FeedOffset feedOffsetOf(Offset offset) {
     requireNonNull(offset, "offset");
     if (offset instanceof NoOffset$) {
       return FeedOffset.streamsFirst();
     }
-    // The first states may be in no log.
+    // The feed's beginning is refused: it would miss the states that are in no log.
     if (offset instanceof FeedPosition known
         && known.isKnown()
         && known.merged().isEmpty()

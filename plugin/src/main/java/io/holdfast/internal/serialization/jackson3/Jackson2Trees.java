@@ -42,7 +42,7 @@ final class Jackson2Trees {
     @Override
     public void serialize(JsonNode tree, JsonGenerator json, SerializationContext context) {
       try {
-        json.writeRawValue(new String(jackson2.write(tree, false), UTF_8));
+        json.writeRawValue(new String(jackson2.write(tree, /* isBound= */ false), UTF_8));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

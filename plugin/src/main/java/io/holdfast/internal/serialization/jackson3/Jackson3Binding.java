@@ -92,7 +92,7 @@ public final class Jackson3Binding implements JsonBinding {
     return read(mapper, json, target);
   }
 
-  /** Short JSON is parsed as text, as with Jackson 2. */
+  /** Parses fewer than four bytes as a string; {@code Jackson2Binding.parse} has the reason. */
   static Object read(JsonMapper mapper, byte[] json, Class<?> target) {
     try (JsonParser parser =
         json.length < 4
@@ -107,7 +107,7 @@ public final class Jackson3Binding implements JsonBinding {
   @Override
   public Object convert(com.fasterxml.jackson.databind.JsonNode tree, Class<?> target)
       throws IOException {
-    return read(jackson2.write(tree, true), target);
+    return read(jackson2.write(tree, /* isBound= */ true), target);
   }
 
   @Override
@@ -115,7 +115,7 @@ public final class Jackson3Binding implements JsonBinding {
     return JsonNode.class;
   }
 
-  /** The twin of {@link NegativeZeros}. */
+  /** Keeps the sign of -0.0, as {@link NegativeZeros} does for Jackson 2. */
   private static final class SignedZeros extends JsonParserDelegate {
     SignedZeros(JsonParser parser) {
       super(parser);

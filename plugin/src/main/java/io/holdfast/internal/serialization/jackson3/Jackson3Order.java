@@ -44,33 +44,33 @@ final class Jackson3Order extends ValueSerializerModifier {
   }
 
   private final class Sorting extends ValueSerializer<Object> {
-    private final ValueSerializer<Object> sink;
+    private final ValueSerializer<Object> delegate;
 
     @SuppressWarnings("unchecked")
-    Sorting(ValueSerializer<?> sink) {
-      this.sink = (ValueSerializer<Object>) sink;
+    Sorting(ValueSerializer<?> delegate) {
+      this.delegate = (ValueSerializer<Object>) delegate;
     }
 
     @Override
     public ValueSerializer<?> createContextual(
         SerializationContext context, @Nullable BeanProperty property) {
-      return new Sorting(sink.createContextual(context, property));
+      return new Sorting(delegate.createContextual(context, property));
     }
 
     @Override
     public void serialize(Object value, JsonGenerator json, SerializationContext context) {
-      sink.serialize(order.sorted(value), json, context);
+      delegate.serialize(order.sorted(value), json, context);
     }
 
     @Override
     public void serializeWithType(
         Object value, JsonGenerator json, SerializationContext context, TypeSerializer type) {
-      sink.serializeWithType(value, json, context, type);
+      delegate.serializeWithType(value, json, context, type);
     }
 
     @Override
     public boolean isEmpty(SerializationContext context, Object value) {
-      return sink.isEmpty(context, value);
+      return delegate.isEmpty(context, value);
     }
   }
 }

@@ -30,11 +30,17 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanSerializerBuilder;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 
-/** Applies {@link Constructors}, {@link OtherNames} and {@link ForeignAnnotations} to Jackson 3. */
+/**
+ * Hooks the shared rules into Jackson 3: which constructor creates an object ({@link
+ * Constructors}), under which other names a property may be stored ({@link OtherNames}), and which
+ * annotations this version would ignore ({@link ForeignAnnotations}). Jackson calls the hooks when
+ * it first meets a class; a hook that returns null leaves the decision to Jackson.
+ */
 final class Jackson3Rules extends SimpleModule {
   private static final long serialVersionUID = 1L;
 
-  private final ForeignAnnotations foreign = new ForeignAnnotations(Jackson.THREE, true);
+  private final ForeignAnnotations foreign =
+      new ForeignAnnotations(Jackson.THREE, /* refuses= */ true);
   private final OtherNames otherNames = new OtherNames();
   private final List<Language> missing;
 
@@ -115,14 +121,15 @@ final class Jackson3Rules extends SimpleModule {
         BeanDeserializerBuilder builder) {
       Class<?> type = bean.getBeanClass();
       checkAnnotations(config, type);
-      List<BeanPropertyDefinition> all = bean.get().findProperties();
-      Map<String, String> former = OtherNames.withoutModules(type);
-      List<String> taken = all.stream().map(BeanPropertyDefinition::getName).toList();
-      for (BeanPropertyDefinition one : all) {
-        String accessor = one.hasGetter() ? one.getGetter().getName() : one.getInternalName();
-        otherNames.add(one.getMutator(), former.get(accessor), taken);
+      List<BeanPropertyDefinition> properties = bean.get().findProperties();
+      Map<String, String> formerNames = OtherNames.withoutModules(type);
+      List<String> ownNames = properties.stream().map(BeanPropertyDefinition::getName).toList();
+      for (BeanPropertyDefinition property : properties) {
+        String accessor =
+            property.hasGetter() ? property.getGetter().getName() : property.getInternalName();
+        otherNames.add(property.getMutator(), formerNames.get(accessor), ownNames);
       }
-      skipComputed(type, all, builder);
+      skipComputed(type, properties, builder);
       if (builder.getValueInstantiator() instanceof StdValueInstantiator creators) {
         keepScalarForm(creators);
       }
@@ -149,18 +156,22 @@ final class Jackson3Rules extends SimpleModule {
       }
     }
 
+    /**
+     * Ignores the JSON of computed getters. Jackson would add it to the collections they return.
+     */
     private void skipComputed(
-        Class<?> type, List<BeanPropertyDefinition> all, BeanDeserializerBuilder builder) {
+        Class<?> type, List<BeanPropertyDefinition> properties, BeanDeserializerBuilder builder) {
       List<String> stored =
-          all.stream()
-              .filter(one -> one.couldDeserialize() && one.couldSerialize())
+          properties.stream()
+              .filter(property -> property.couldDeserialize() && property.couldSerialize())
               .map(BeanPropertyDefinition::getInternalName)
               .toList();
       if ((builder.getValueInstantiator().canCreateFromObjectWith() || Language.KOTLIN.has(type))
           && Constructors.areAllData(type, stored)) {
-        for (BeanPropertyDefinition one : all) {
-          if (!one.couldDeserialize() && builder.removeProperty(one.getFullName()) != null) {
-            builder.addIgnorable(one.getName());
+        for (BeanPropertyDefinition property : properties) {
+          if (!property.couldDeserialize()
+              && builder.removeProperty(property.getFullName()) != null) {
+            builder.addIgnorable(property.getName());
           }
         }
       }

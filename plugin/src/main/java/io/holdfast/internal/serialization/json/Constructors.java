@@ -19,8 +19,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how constructors are used. Jackson's own module for parameter names is not used, because it
- * changes how classes are read that work without it.
+ * Tells both versions of Jackson how to create objects of classes without annotations. For example,
+ * a class whose only constructor is {@code Money(long cents, String currency)} can be read only
+ * with the names of these parameters. Jackson's own module for such names is not used: it would
+ * also change how classes are read that work without it, and may have stored events.
  */
 public final class Constructors {
   private Constructors() {}
@@ -46,12 +48,13 @@ public final class Constructors {
       return false;
     }
     JsonCreator declared = creator.getAnnotation(JsonCreator.class);
-    return declared == null
-        ? creator instanceof Constructor<?>
-            && type.getDeclaredConstructors().length == 1
-            && !hasScalarFactory(creator)
-        : declared.mode() == JsonCreator.Mode.PROPERTIES
-            || (declared.mode() == JsonCreator.Mode.DEFAULT && values(creator).count() > 1);
+    if (declared == null) {
+      return creator instanceof Constructor<?>
+          && type.getDeclaredConstructors().length == 1
+          && !hasScalarFactory(creator);
+    }
+    return declared.mode() == JsonCreator.Mode.PROPERTIES
+        || (declared.mode() == JsonCreator.Mode.DEFAULT && jsonParameters(creator).count() > 1);
   }
 
   /** Jackson may prefer such a method to the constructor, and must go on doing so. */
@@ -66,17 +69,18 @@ public final class Constructors {
     return Stream.of(creator.getAnnotations())
             .anyMatch(
                 one -> one.annotationType().getName().equals("java.beans.ConstructorProperties"))
-        || values(creator).allMatch(one -> one.isAnnotationPresent(JsonProperty.class));
+        || jsonParameters(creator).allMatch(one -> one.isAnnotationPresent(JsonProperty.class));
   }
 
-  private static Stream<Parameter> values(Executable creator) {
+  private static Stream<Parameter> jsonParameters(Executable creator) {
     return Stream.of(creator.getParameters())
         .filter(one -> !one.isAnnotationPresent(JacksonInject.class));
   }
 
   /**
-   * Whether a Kotlin constructor must yield to a second one without parameters. Such a class is
-   * read without Kotlin's module, too, and then that constructor supplies the missing values.
+   * Whether Jackson must ignore this Kotlin constructor in favour of one without parameters.
+   * Without Kotlin's module, Jackson uses that one, which supplies the values that the JSON lacks.
+   * Stored events must be read in the same way with the module.
    */
   public static boolean yields(@Nullable AnnotatedElement element) {
     if (!(element instanceof Constructor<?> constructor)
@@ -88,9 +92,10 @@ public final class Constructors {
     List<Constructor<?>> all = List.of(constructor.getDeclaringClass().getDeclaredConstructors());
     return constructor.getParameterCount() > 1
         && all.stream().anyMatch(other -> other.getParameterCount() == 0 && !other.isSynthetic())
-        && all.stream().noneMatch(Constructor::isSynthetic) // Parameters have default values.
+        && all.stream().noneMatch(Constructor::isSynthetic) // No parameter has a default value.
         && !constructor.isAnnotationPresent(JsonCreator.class)
-        && values(constructor).noneMatch(one -> one.isAnnotationPresent(JsonProperty.class));
+        && jsonParameters(constructor)
+            .noneMatch(one -> one.isAnnotationPresent(JsonProperty.class));
   }
 
   /**

@@ -42,10 +42,7 @@ public record ContentOrder(Function<@Nullable Object, String> json) {
         || map instanceof WeakHashMap;
   }
 
-  /**
-   * Whether the set has no defined order. A set is read as one without an order, unless its class
-   * is known.
-   */
+  /** Unlike a map, a set of an unknown class counts as unordered. */
   private static boolean hasNoOrder(Set<?> set) {
     return !(set instanceof SortedSet || set instanceof LinkedHashSet || set instanceof EnumSet);
   }

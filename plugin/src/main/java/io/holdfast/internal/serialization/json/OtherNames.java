@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second names of properties, under which another mapper may have stored them. A mapper reads
- * both names. Thread-safe.
+ * The second names of properties, under which another mapper may have stored them. For example,
+ * Kotlin's {@code eTag} is written as {@code etag} without Kotlin's module. Such names become
+ * aliases, so a mapper reads both. Thread-safe.
  */
 public final class OtherNames {
   private static final ObjectMapper PLAIN = new ObjectMapper();
