@@ -99,6 +99,8 @@ public final class HoldfastReadJournal
   /** The configuration path, which is also the name for looking up this read journal. */
   public static final String IDENTIFIER = "holdfast.query";
 
+  private static final int PARALLEL_DECODINGS = 4;
+
   private final SettledEvents events;
   private final PersistenceIdListings ids;
   private final EventEnvelopes envelopes;
@@ -391,7 +393,9 @@ public final class HoldfastReadJournal
     return translated(
         query
             .rows(filter, begin)
-            .mapAsync(4, event -> ended(envelopes.<E>typed(event.row(), event.offset(), begin)))
+            .mapAsync(
+                PARALLEL_DECODINGS,
+                event -> ended(envelopes.<E>typed(event.row(), event.offset(), begin)))
             .mapConcat(Supplier::get));
   }
 
@@ -401,7 +405,9 @@ public final class HoldfastReadJournal
     return translated(
         query
             .rows(filter, begin)
-            .mapAsync(4, event -> ended(envelopes.of(event.row(), event.offset(), begin)))
+            .mapAsync(
+                PARALLEL_DECODINGS,
+                event -> ended(envelopes.of(event.row(), event.offset(), begin)))
             .mapConcat(Supplier::get));
   }
 

@@ -99,16 +99,14 @@ public final class Feed {
   private final EntryReads reads;
   private final Measurements measurements;
 
-  /**
-   * Readers that begin together, such as those that count the lags of instances, share a snapshot.
-   */
+  /** Shared by readers that begin together, such as those that count the lags of instances. */
   private final SharedRead<FeedSnapshot> snapshots;
 
   /** Sources may run in another actor system, where nothing else would end them with this one. */
   private final SharedKillSwitch systemEnd = KillSwitches.shared("holdfast-feed");
 
-  private final boolean isWritten;
-  private final String isWrittenPath;
+  private final boolean isEnabled;
+  private final String enabledSetting;
 
   private Feed(ExtendedActorSystem system, String store) {
     Section sections = Section.ofStore(system.settings().config(), store);
@@ -137,8 +135,8 @@ public final class Feed {
             system, storage, new DurableStateStorage(system, store), logs, settings, clocks);
     this.reads = new EntryReads(storage, clocks, settings.maxParallelReads());
     this.measurements = Measurements.get(system);
-    this.isWritten = sections.flag("journal.feed");
-    this.isWrittenPath = sections.pathOf("journal.feed");
+    this.isEnabled = sections.flag("journal.feed");
+    this.enabledSetting = sections.pathOf("journal.feed");
     system
         .getWhenTerminated()
         .thenRunAsync(
@@ -167,18 +165,22 @@ public final class Feed {
    * @param store the path of its sections in the system's configuration
    */
   public static Feed get(ClassicActorSystemProvider system, String store) {
-    All all = Id.INSTANCE.get(system);
+    Feeds all = Id.INSTANCE.get(system);
     return all.byStore.computeIfAbsent(store, path -> new Feed(all.system, path));
   }
 
   /** The events after an offset, including future ones. The source does not end. */
   public Source<FeedRow, NotUsed> live(FeedFilter filter, FeedOffset from) {
-    return isMerged(from) ? merged(filter, from, MergedReads::live) : events(filter, from, false);
+    return isMerged(from)
+        ? merged(filter, from, MergedReads::live)
+        : events(filter, from, /* ends= */ false);
   }
 
   /** The events after an offset that were acknowledged before the source was run. */
   public Source<FeedRow, NotUsed> current(FeedFilter filter, FeedOffset from) {
-    return isMerged(from) ? merged(filter, from, MergedReads::current) : events(filter, from, true);
+    return isMerged(from)
+        ? merged(filter, from, MergedReads::current)
+        : events(filter, from, /* ends= */ true);
   }
 
   private static boolean isMerged(FeedOffset offset) {
@@ -215,7 +217,7 @@ public final class Feed {
         .thenApply(
             after ->
                 new MergedReads(
-                    id, filter, ranges, end, after, (part, range) -> events(part, range, seen)));
+                    id, filter, ranges, end, after, (part, range) -> eventsIn(part, range, seen)));
   }
 
   /**
@@ -226,7 +228,7 @@ public final class Feed {
    *     for all states
    */
   public Source<StateChange, NotUsed> liveStates(StateFilter filter, FeedOffset from) {
-    return run(from, Feed::never, range -> changes(filter, range));
+    return run(from, Feed::noEnd, range -> changes(filter, range));
   }
 
   /**
@@ -235,24 +237,22 @@ public final class Feed {
    * @param from as for {@link #liveStates}
    */
   public Source<StateChange, NotUsed> currentStates(StateFilter filter, FeedOffset from) {
-    return run(from, this::present, range -> changes(filter, range));
+    return run(from, this::presentEnd, range -> changes(filter, range));
   }
 
   private Source<StateChange, NotUsed> changes(StateFilter filter, FeedRange range) {
     return states.read(filter, range, next -> logRows(filter, next));
   }
 
-  private static CompletionStage<Optional<FeedSnapshot>> never() {
+  private static CompletionStage<Optional<FeedSnapshot>> noEnd() {
     return completedFuture(Optional.empty());
   }
 
-  private CompletionStage<Optional<FeedSnapshot>> present() {
+  private CompletionStage<Optional<FeedSnapshot>> presentEnd() {
     return snapshots.get().thenApply(Optional::of);
   }
 
-  /**
-   * @param end where to end; determined after the beginning
-   */
+  /** A source that resolves its beginning and then its end at each run, and reads that range. */
   private <T> Source<T, NotUsed> run(
       FeedOffset from,
       Supplier<CompletionStage<Optional<FeedSnapshot>>> end,
@@ -271,10 +271,10 @@ public final class Feed {
   }
 
   private Source<FeedRow, NotUsed> events(FeedFilter filter, FeedOffset from, boolean ends) {
-    Supplier<CompletionStage<Optional<FeedSnapshot>>> end = ends ? this::present : Feed::never;
+    Supplier<CompletionStage<Optional<FeedSnapshot>>> end = ends ? this::presentEnd : Feed::noEnd;
     FeedPosition begin = FeedPosition.of(from);
     if (begin.isStreamsFirst() || begin.logPositions().map(LogPositions::streams).isPresent()) {
-      return run(from, end, range -> events(filter, range, new SeenStreams()));
+      return run(from, end, range -> eventsIn(filter, range, new SeenStreams()));
     }
     // Each element of an inner source costs several messages, so only rows of logs come from it.
     return run(from, end, range -> logRows(unseen(filter, new SeenStreams()), range))
@@ -282,8 +282,8 @@ public final class Feed {
         .via(systemEnd.flow());
   }
 
-  /** For one run of the source only. */
-  private Source<FeedRow, NotUsed> events(FeedFilter filter, FeedRange range, SeenStreams seen) {
+  /** Scans the streams if the range begins there, and then reads the logs. Run it only once. */
+  private Source<FeedRow, NotUsed> eventsIn(FeedFilter filter, FeedRange range, SeenStreams seen) {
     Use use = use(range.end().isPresent());
     FeedPages pages = pages(filter, use);
     Function<FeedRange, Source<FeedRow, NotUsed>> logged =
@@ -325,11 +325,11 @@ public final class Feed {
 
   /** Fails with an {@link IllegalArgumentException} if the store has no feed. */
   public CompletionStage<String> storeId() {
-    return isWritten
+    return isEnabled
         ? storage.connect().thenApply(Tables::storeId)
         : failedFuture(
             new IllegalArgumentException(
-                isWrittenPath
+                enabledSetting
                     + " is off: nodes keep no log of what they write, and there is no feed. Turn it"
                     + " on, on all nodes. Earlier events are then in the feed for readers that begin"
                     + " with FeedOffset.streamsFirst()"));
@@ -346,17 +346,14 @@ public final class Feed {
     if (merged.isPresent()) {
       return find(merged.get());
     }
-    return storeId()
-        .thenCompose(
-            id -> {
-              Optional<LogPositions> known = FeedPosition.of(from).checkedFor(id).logPositions();
-              return known.isPresent()
-                  ? logs.check(known.get())
-                      .thenCompose(checked -> logs.requireKept(known.get()))
-                      .thenApply(checked -> from)
-                  : logPositions(FeedPosition.of(from))
-                      .thenApply(logPositions -> FeedPosition.of(logPositions).in(id));
-            });
+    return storeId().thenCompose(id -> findUnmerged(id, FeedPosition.of(from).checkedFor(id)));
+  }
+
+  private CompletionStage<FeedOffset> findUnmerged(String storeId, FeedPosition from) {
+    LogPositions known = from.logPositions().orElse(null);
+    return known == null
+        ? logPositions(from).thenApply(found -> FeedPosition.of(found).in(storeId))
+        : logs.check(known).thenCompose(checked -> logs.requireKept(known)).thenApply(kept -> from);
   }
 
   /** See {@link LatestSearch}. */
@@ -401,21 +398,21 @@ public final class Feed {
   }
 
   /** The feeds of an actor system, by the paths of their stores. */
-  private static final class All implements Extension {
+  private static final class Feeds implements Extension {
     final ExtendedActorSystem system;
     final Map<String, Feed> byStore = new ConcurrentHashMap<>();
 
-    All(ExtendedActorSystem system) {
+    Feeds(ExtendedActorSystem system) {
       this.system = system;
     }
   }
 
-  private static final class Id extends AbstractExtensionId<All> implements ExtensionIdProvider {
+  private static final class Id extends AbstractExtensionId<Feeds> implements ExtensionIdProvider {
     static final Id INSTANCE = new Id();
 
     @Override
-    public All createExtension(ExtendedActorSystem system) {
-      return new All(system);
+    public Feeds createExtension(ExtendedActorSystem system) {
+      return new Feeds(system);
     }
 
     @Override

@@ -11,9 +11,10 @@
  * row says how far readers must have come in the former owner's log. This keeps {@link
  * io.holdfast.internal.Invariant#WHOLE_FEED} without clocks.
  *
- * <p><b>An example.</b> A logs event 4 of a stream in its row 7. B takes the stream, and logs event
- * 5 in a row that depends on A's position 8. A reader that finds B's row first holds it back until
- * it has passed A's row 7.
+ * <p><b>An example.</b> A logs event 4 of a stream in its row 7, and its row 8 shows the event as
+ * acknowledged. B takes the stream, and logs event 5 in a row that depends on A's position 8. A
+ * reader that finds B's row first holds it back until it has passed A's row 7. If A had died before
+ * row 8, B would log event 4 again.
  *
  * <p>A row passes seven stages: {@code logs} reads it, {@code verdicts} decides it if its writer
  * does not, {@code order} merges it, {@code selection} filters its batches, {@code paging} divides

@@ -36,11 +36,10 @@ import org.jspecify.annotations.Nullable;
  * others. Thread-safe.
  */
 public final class Adoption {
-  /** A writer that is alive after all logs a batch in flight within this time. */
-  private static final Duration SECOND_LOOK = Duration.ofMillis(500);
+  /** A suspect's writer may be alive. This delay lets it log a batch that is in flight. */
+  private static final Duration RECHECK_DELAY = Duration.ofMillis(500);
 
-  /** The most streams that one request reads. */
-  private static final int GROUP = 16;
+  private static final int STREAMS_PER_REQUEST = 16;
 
   private final FenceStorage<?> storage;
   private final Clocks clocks;
@@ -75,7 +74,7 @@ public final class Adoption {
   public CompletionStage<Void> inspect(Map<String, StreamOwnership> streams) {
     List<String> ids =
         streams.entrySet().stream()
-            .filter(one -> isLeft(one.getValue()))
+            .filter(one -> hasDepartedOwner(one.getValue()))
             .map(Map.Entry::getKey)
             .toList();
     return forEachGroup(
@@ -87,7 +86,7 @@ public final class Adoption {
                 this::suspect));
   }
 
-  private boolean isLeft(StreamOwnership row) {
+  private boolean hasDepartedOwner(StreamOwnership row) {
     return row.owners().stream().map(Owner::writer).anyMatch(hasLeft);
   }
 
@@ -153,7 +152,7 @@ public final class Adoption {
   }
 
   private CompletionStage<Long> unloggedTail(String persistenceId, StreamOwnership row) {
-    return isLeft(row) ? tails.find(persistenceId, row) : completedFuture(0L);
+    return hasDepartedOwner(row) ? tails.find(persistenceId, row) : completedFuture(0L);
   }
 
   /**
@@ -161,14 +160,14 @@ public final class Adoption {
    * could not be inspected or claimed.
    */
   public CompletionStage<Void> finish() {
-    return lookAgain().thenCompose(done -> claim()).thenCompose(done -> outcome());
+    return recheckSuspects().thenCompose(done -> claim()).thenCompose(done -> outcome());
   }
 
-  private CompletionStage<Void> lookAgain() {
+  private CompletionStage<Void> recheckSuspects() {
     return suspects.isEmpty()
         ? completedFuture(null)
         : clocks
-            .pause(SECOND_LOOK)
+            .pause(RECHECK_DELAY)
             .thenCompose(passed -> forEachRow(suspects.keySet(), this::claimIfUnchanged));
   }
 
@@ -182,7 +181,7 @@ public final class Adoption {
             });
   }
 
-  /** After a failure the writer is not retired, so that its own streams are inspected in turn. */
+  /** If a claim stays in doubt, the temporary writer is not retired, so a later sweep finds it. */
   private CompletionStage<Void> claim() {
     if (toClaim.isEmpty() && toLog.isEmpty()) {
       return completedFuture(null);
@@ -229,8 +228,8 @@ public final class Adoption {
   private static CompletionStage<Void> forEachGroup(
       List<String> ids, Function<List<String>, CompletionStage<Void>> step) {
     CompletionStage<Void> all = completedFuture(null);
-    for (int from = 0; from < ids.size(); from += GROUP) {
-      List<String> group = ids.subList(from, Math.min(ids.size(), from + GROUP));
+    for (int from = 0; from < ids.size(); from += STREAMS_PER_REQUEST) {
+      List<String> group = ids.subList(from, Math.min(ids.size(), from + STREAMS_PER_REQUEST));
       all = all.thenCompose(done -> step.apply(group));
     }
     return all;

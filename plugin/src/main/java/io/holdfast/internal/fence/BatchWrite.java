@@ -37,9 +37,7 @@ final class BatchWrite<R> {
   /** Acknowledges a batch whose rows are in flight. */
   @FunctionalInterface
   private interface Acknowledgement {
-    /**
-     * @param fence begins the fence read, which must follow {@code stored}
-     */
+    /** Calls {@code fence}, which begins the fence read, only after {@code stored}. */
     CompletionStage<Void> begin(
         LogEntry entry,
         @Nullable BatchCopy copy,
@@ -79,10 +77,10 @@ final class BatchWrite<R> {
     return run(
         stream,
         batch,
-        (entry, copy, stored, pass) ->
+        (entry, copy, stored, passFence) ->
             storage.logsEarly(entry.lastSequenceNr() - entry.firstSequenceNr() + 1)
-                ? log.appendEarly(entry, copy, stored, pass)
-                : stored.thenCompose(rows -> log.append(entry, copy, pass.get())));
+                ? log.appendEarly(entry, copy, stored, passFence)
+                : stored.thenCompose(rows -> log.append(entry, copy, passFence.get())));
   }
 
   /**
@@ -95,9 +93,9 @@ final class BatchWrite<R> {
     return run(
         stream,
         part,
-        (entry, copy, stored, pass) ->
+        (entry, copy, stored, passFence) ->
             stored
-                .thenCompose(rows -> pass.get())
+                .thenCompose(rows -> passFence.get())
                 .thenCompose(passed -> decision.get())
                 .thenCompose(
                     decided ->
@@ -175,9 +173,7 @@ final class BatchWrite<R> {
             Effect.NONE));
   }
 
-  /**
-   * @param next the first sequence number that has no row
-   */
+  /** Writes from {@code next}, the first number without a row: any fillers, and then the batch. */
   private CompletionStage<Void> insert(
       CachedStream stream, Batch<R> batch, long next, long epoch, Acknowledgement acknowledgement) {
     Moment issued = fence.now();

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * before it reads the bids, so either it finds a bid, or the bidder finds the mark. A writer that
  * loses must claim the stream in full. Thread-safe.
  *
- * <p>The bid for a new stream is a <em>birth</em>. It is never removed, because a read whose
- * replicas answer before a claim and after the removal would see neither. So a writer adds one only
- * after it has found that the stream has no row.
+ * <p>The bid for a new stream is a <em>birth</em>. It is never removed. Otherwise one replica could
+ * answer a read before a claim, and another after the removal, and the read would find neither an
+ * owner nor a birth. So a writer adds one only after it has found that the stream has no row.
  */
 final class Bidding {
   /**
@@ -74,23 +74,21 @@ final class Bidding {
     ONE_OWNER.require(stream.isInDoubt(), "a bid puts its stream in doubt", stream);
     log.expectBatch();
     String id = stream.persistenceId;
-    StreamOwnership alone = StreamOwnership.afterBids(before, List.of(bid));
+    StreamOwnership expected = StreamOwnership.afterBids(before, List.of(bid));
     return storage
         .announce(id, bid)
-        .thenCompose(mustBeClaimed -> readOutcome(id, alone, mustBeClaimed));
+        .thenCompose(mustBeClaimed -> readOutcome(id, expected, mustBeClaimed));
   }
 
-  /**
-   * @param alone the row if nothing but the bid has changed it
-   */
+  /** The bid has won if the row is as expected, which means that nothing else has changed it. */
   private CompletionStage<Outcome> readOutcome(
-      String id, StreamOwnership alone, boolean mustBeClaimed) {
+      String id, StreamOwnership expected, boolean mustBeClaimed) {
     return storage
         .readOwnership(id)
         .thenCompose(
             row ->
-                row.equals(Optional.of(alone))
-                    ? win(id, alone, mustBeClaimed).thenApply(won -> new Outcome(won, row))
+                row.equals(Optional.of(expected))
+                    ? win(id, expected, mustBeClaimed).thenApply(won -> new Outcome(won, row))
                     : completedFuture(new Outcome(Optional.empty(), row)));
   }
 

@@ -38,9 +38,7 @@ final class CachedStream {
   private enum Status {
     /** They must be read from storage. */
     UNKNOWN,
-    /**
-     * They are valid unless the stream {@linkplain #isLost is lost}. In epoch 0, the stream is new.
-     */
+    /** They are valid unless the stream {@linkplain #isLost is lost}. Epoch 0 means it is new. */
     KNOWN,
     /** A request may have taken effect without this writer knowing. */
     IN_DOUBT
@@ -72,13 +70,11 @@ final class CachedStream {
   /** The epoch of the batch in flight. */
   private volatile long writingEpoch = NOT_WRITING;
 
-  /**
-   * The number of operations that wait or run. Only {@link StreamCache} uses it, under its lock.
-   */
+  /** The operations that wait or run. Only {@link StreamCache} uses it, under its lock. */
   int operations;
 
   @GuardedBy("this")
-  private CompletableFuture<?> last = completedFuture(null);
+  private CompletableFuture<?> lastOperation = completedFuture(null);
 
   CachedStream(String persistenceId) {
     this.persistenceId = persistenceId;
@@ -86,8 +82,8 @@ final class CachedStream {
 
   synchronized <T> CompletableFuture<T> enqueue(Supplier<CompletionStage<T>> operation) {
     CompletableFuture<T> next =
-        last.handle((result, failure) -> null).thenCompose(ignored -> operation.get());
-    last = next;
+        lastOperation.handle((result, failure) -> null).thenCompose(ignored -> operation.get());
+    lastOperation = next;
     return next;
   }
 
@@ -167,7 +163,7 @@ final class CachedStream {
         .readTail(persistenceId, row.head(), row.deletedTo())
         .thenCompose(
             tail -> {
-              // An owner that has written nothing leaves them with the row at its head.
+              // If the owner has written nothing, the sizes are in the event at its head.
               CompletionStage<SizeBound> found =
                   tail.sequenceNr() == 0 && row.head() > row.deletedTo()
                       ? storage.readSizes(persistenceId, row.head())
@@ -218,8 +214,8 @@ final class CachedStream {
 
   /** Empty if the stream is not in doubt, or if an operation on it waits or runs. */
   synchronized Optional<Doubt> doubt() {
-    return last.isDone() && isInDoubt()
-        ? Optional.of(new Doubt(persistenceId, last))
+    return lastOperation.isDone() && isInDoubt()
+        ? Optional.of(new Doubt(persistenceId, lastOperation))
         : Optional.empty();
   }
 
@@ -233,10 +229,10 @@ final class CachedStream {
    * the owner again, and a claim trusts no memory.
    */
   boolean mustBeRemembered() {
-    return !isErased() || (isInDoubt() && !isOthers());
+    return !isErased() || (isInDoubt() && !isTakenByOther());
   }
 
-  private boolean isOthers() {
+  private boolean isTakenByOther() {
     return othersEpoch > Math.max(epoch(), replacedEpoch);
   }
 
@@ -307,7 +303,7 @@ final class CachedStream {
         + (coldEnd == null ? "" : " " + coldEnd)
         + (" epoch " + epoch() + ", lost " + lostEpoch)
         + (isInDoubt() ? ", replaced " + replacedEpoch : "")
-        + (isOthers() ? ", another's" : "")
+        + (isTakenByOther() ? ", another's" : "")
         + (", at " + highestSequenceNr() + ", deleted to " + deletedTo())
         + (isErased() ? "" : ", erased to " + content.erasedTo());
   }

@@ -145,7 +145,7 @@ final class Claim {
             row ->
                 row.claimedEpoch() == found.claimedEpoch()
                     ? attemptFrom(stream, row, attempt)
-                    : again(stream, attempt));
+                    : retry(stream, attempt));
   }
 
   private CompletionStage<CachedStream> attemptFrom(
@@ -153,7 +153,7 @@ final class Claim {
     String persistenceId = stream.persistenceId;
     Moment began = clocks.now();
     return revoke(persistenceId, previous)
-        .thenCompose(revoked -> endCheck(previous))
+        .thenCompose(revoked -> decideCheckingTransaction(previous))
         .thenCompose(ended -> repeatClearing(persistenceId, previous))
         .thenCompose(cleared -> readEnd(stream, previous))
         .thenCompose(
@@ -162,7 +162,7 @@ final class Claim {
                     .thenCompose(
                         proved ->
                             clocks.hasPassed(Fence.MAX_DELAY, began)
-                                ? again(stream, attempt)
+                                ? retry(stream, attempt)
                                 : take(stream, previous, end.head(), proved, attempt)));
   }
 
@@ -175,13 +175,14 @@ final class Claim {
    * Decides the transaction that has checked the stream without appending. It must not be committed
    * when the stream has changed.
    */
-  private CompletionStage<Void> endCheck(StreamOwnership previous) {
+  private CompletionStage<Void> decideCheckingTransaction(StreamOwnership previous) {
     UUID transaction = previous.checkedBy();
     return transaction == null
         ? completedFuture(null)
         : storage.decide(transaction, Decision.ABORT).thenApply(decided -> null);
   }
 
+  /** Step 2. An owner that has won by a bid had nothing to clear. */
   private CompletionStage<Void> repeatClearing(String persistenceId, StreamOwnership previous) {
     return previous.isClaimed()
         ? storage
@@ -194,6 +195,7 @@ final class Claim {
         : completedFuture(null);
   }
 
+  /** Step 3. */
   private CompletionStage<End> readEnd(CachedStream stream, StreamOwnership previous) {
     return stream
         .readTail(storage, previous)
@@ -250,12 +252,12 @@ final class Claim {
             .search(
                 new PreviousOwner(previous.owner(), previous.deletedTo(), previous.head()),
                 end.last())
-            .thenCompose(proved -> checkBeyond(previous, end, proved))
+            .thenCompose(proved -> requireNoLostSuccessor(previous, end, proved))
         : completedFuture(LogProof.Result.NOTHING);
   }
 
-  /** A batch that has lost all its rows shows only in the log. Earlier epochs end at the head. */
-  private CompletionStage<LogProof.Result> checkBeyond(
+  /** Fails if the log shows a batch after the end, of which Cassandra has lost all rows. */
+  private CompletionStage<LogProof.Result> requireNoLostSuccessor(
       StreamOwnership previous, End end, LogProof.Result proved) {
     if (proved.last().isEmpty() || end.head() == previous.head()) {
       return completedFuture(proved);
@@ -270,6 +272,7 @@ final class Claim {
                         .thenCompose(lost -> lost ? refuse(next.get()) : completedFuture(proved)));
   }
 
+  /** Step 4. */
   private CompletionStage<CachedStream> take(
       CachedStream stream,
       StreamOwnership previous,
@@ -294,7 +297,7 @@ final class Claim {
                     ? completedFuture(false)
                     : CompletableFuture.failedFuture(failure))
         .thenCompose(
-            taken -> taken ? clear(stream, previous, epoch, head, proved) : again(stream, attempt));
+            taken -> taken ? clear(stream, previous, epoch, head, proved) : retry(stream, attempt));
   }
 
   /** Step 5. */
@@ -326,7 +329,7 @@ final class Claim {
                         : storage.deleteEvents(persistenceId, first - 1, deletedTo, epoch));
   }
 
-  private CompletionStage<CachedStream> again(CachedStream stream, int attempt) {
+  private CompletionStage<CachedStream> retry(CachedStream stream, int attempt) {
     listener.claimRepeated(stream.persistenceId, attempt);
     if (attempt == MAX_ATTEMPTS) {
       return CompletableFuture.failedFuture(

@@ -114,9 +114,9 @@ final class ColdStreams {
   private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {
     long known = row.settledTo();
     long head = Math.max(known, tail.sequenceNr());
-    // A birth may arrive after its writer gave it up, found no row, and sealed itself without
-    // naming
-    // the stream. So a seal covers a created stream only if a batch shows that the birth has won.
+    // A writer whose birth fails forgets its doubt if it then finds no row, so its seal does not
+    // name the stream. That birth may arrive later, without having won. So a seal covers a created
+    // stream only if a batch shows that the birth has won.
     if (seal == null || (head == known && row.hasOnlyBirths())) {
       return new OpenEnd(row, head);
     }
@@ -139,7 +139,7 @@ final class ColdStreams {
     return whole.thenCompose(
         batch ->
             batch.isPresent()
-                ? stays(LastBatch.of(batch.get()), row, isSealed)
+                ? judgeLastBatch(LastBatch.of(batch.get()), row, isSealed)
                 : completedFuture(false));
   }
 
@@ -150,7 +150,8 @@ final class ColdStreams {
         : storage.firstUndeleted(id, row.deletedTo()).thenApply(first -> first == 0);
   }
 
-  private CompletionStage<Boolean> stays(LastBatch batch, StreamOwnership row, boolean isSealed) {
+  private CompletionStage<Boolean> judgeLastBatch(
+      LastBatch batch, StreamOwnership row, boolean isSealed) {
     // No evidence can settle a batch of another epoch.
     CompletionStage<Evidence> evidence =
         row.hasEpoch(batch.epoch())

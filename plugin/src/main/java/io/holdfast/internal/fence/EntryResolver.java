@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionStage;
  * the batch, so the writer cannot acknowledge it then. Thread-safe.
  */
 public final class EntryResolver {
-  /** The state of an entry's batch. */
+  /** Whether readers deliver an entry's batch, skip it, or must ask again. */
   public enum Verdict {
-    /** It is history. */
+    /** It is settled in its stream. */
     VALID,
     /** It is not acknowledged by this entry, and never will be. */
     VOID,
@@ -40,9 +40,7 @@ public final class EntryResolver {
   private final SettledReads reads;
   private final boolean revokes;
 
-  /**
-   * @param revokes whether to revoke the epoch of a missing batch, instead of waiting for it
-   */
+  /** With {@code revokes}, it revokes the epoch of a missing batch instead of waiting for it. */
   public EntryResolver(FenceStorage<?> storage, boolean revokes) {
     this.revokes = revokes;
     this.storage = storage;
@@ -53,19 +51,22 @@ public final class EntryResolver {
   public CompletionStage<Verdict> decide(UUID writer, LogEntry entry) {
     return entry.isState()
         ? completedFuture(Verdict.VALID)
-        : look(entry)
+        : readVerdict(entry)
             .thenCompose(
                 first ->
-                    first == Verdict.MISSING ? endEpoch(writer, entry) : completedFuture(first));
+                    first == Verdict.MISSING
+                        ? decideMissing(writer, entry)
+                        : completedFuture(first));
   }
 
-  private CompletionStage<Verdict> look(LogEntry entry) {
+  private CompletionStage<Verdict> readVerdict(LogEntry entry) {
     return reads
         .read(entry.persistenceId())
         .thenCompose(
             settled -> {
               if (settled.sequenceNr() >= entry.lastSequenceNr()) {
-                return stands(entry).thenApply(stands -> stands ? Verdict.VALID : Verdict.VOID);
+                return isInHistory(entry)
+                    .thenApply(stands -> stands ? Verdict.VALID : Verdict.VOID);
               }
               StoredBatch last = settled.inDoubt();
               boolean endsBefore =
@@ -75,7 +76,8 @@ public final class EntryResolver {
             });
   }
 
-  private CompletionStage<Verdict> endEpoch(UUID writer, LogEntry entry) {
+  /** Ends the epoch if it may, and then reads again: a batch that is still missing is void. */
+  private CompletionStage<Verdict> decideMissing(UUID writer, LogEntry entry) {
     return hasEnded(writer, entry.persistenceId(), entry.epoch())
         .thenCompose(
             ended ->
@@ -87,7 +89,7 @@ public final class EntryResolver {
         .thenCompose(
             ended ->
                 ended
-                    ? look(entry)
+                    ? readVerdict(entry)
                         .thenApply(again -> again == Verdict.MISSING ? Verdict.VOID : again)
                     : completedFuture(revokes ? Verdict.UNREVOKED : Verdict.MISSING));
   }
@@ -110,10 +112,10 @@ public final class EntryResolver {
   }
 
   /**
-   * Whether the settled events at the entry's place are its batch. Missing rows that no deletion
-   * explains are damage, which a reader must not pass over.
+   * Whether the settled events at the entry's place are its batch. Also true if rows are missing
+   * that no deletion explains: the reader must meet that damage, and not skip it.
    */
-  private CompletionStage<Boolean> stands(LogEntry entry) {
+  private CompletionStage<Boolean> isInHistory(LogEntry entry) {
     long last = entry.lastSequenceNr();
     return storage
         .readBatch(entry.persistenceId(), last)

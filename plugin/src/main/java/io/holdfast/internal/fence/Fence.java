@@ -131,10 +131,7 @@ final class Fence {
     throw new StorageException(refusal.get(), Effect.UNKNOWN);
   }
 
-  /**
-   * The reason why a fence read does not confirm that this writer owned the stream; empty if it
-   * does.
-   */
+  /** Why a fence read does not confirm that this writer owned the stream; empty if it does. */
   private Optional<String> refusal(CachedStream stream, long epoch, Moment since) {
     String id = stream.persistenceId;
     if (stream.isLost(epoch)) {
@@ -182,10 +179,7 @@ final class Fence {
     return inbox.isFull();
   }
 
-  /**
-   * Reads the inbox if nobody has read it for a while, and removes revocations that are no longer
-   * needed.
-   */
+  /** Reads the inbox if nobody has for a while, and removes obsolete revocations. */
   CompletionStage<Void> maintain() {
     boolean silent;
     synchronized (this) {

@@ -132,9 +132,7 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    */
   CompletionStage<List<StoredBatch>> readLastBatches(Map<String, StreamOwnership> streams);
 
-  /**
-   * The streams among these of which any batch is {@linkplain #isUnlogged recorded as unlogged}.
-   */
+  /** Those of the streams that have a batch {@linkplain #isUnlogged recorded as unlogged}. */
   CompletionStage<Set<String>> withUnloggedBatches(Set<String> persistenceIds);
 
   /**
@@ -148,12 +146,12 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   CompletionStage<Void> insert(
       Batch<R> batch, long batchFirst, long epoch, UUID writer, long logPosition);
 
-  /** The limit for the rows of this batch alone. Makes no request. */
+  /** The bound on the sizes of the rows of this batch alone. Makes no request. */
   default SizeBound sizesOf(Batch<R> batch) {
     return SizeBound.NONE;
   }
 
-  /** The limit that was stored with a row. */
+  /** The bound on row sizes that was stored with an event. */
   default CompletionStage<SizeBound> readSizes(String persistenceId, long sequenceNr) {
     return CompletableFuture.completedFuture(SizeBound.NONE);
   }

@@ -14,8 +14,9 @@ import java.util.function.Supplier;
  * Ends the logs of writers that may be alive. Any node may do this at any time, also several at
  * once.
  *
- * <p>A writer stores a batch's log row beside its fence read, so a batch may be acknowledged in a
- * row after any end. But that batch is in its stream before the fence read begins. So:
+ * <p>Readers stop at a log's recorded end. But a living writer sends a batch's log row in parallel
+ * with its fence read, so it may still acknowledge a batch whose row lands after that end. Such a
+ * batch is in its stream before the fence read begins, so the closing finds it there:
  *
  * <ol>
  *   <li>Put a notice into the writer's inbox. Every batch that the writer can still acknowledge is

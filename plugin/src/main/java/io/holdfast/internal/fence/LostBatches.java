@@ -41,11 +41,11 @@ public final class LostBatches {
     this.logs = new LogSearch(storage);
   }
 
-  /** Looks at the end of a stream. */
+  /** The stream's last batch if it has lost data; otherwise empty. */
   public CompletionStage<Optional<Lost>> find(String persistenceId, StreamOwnership row) {
     return storage
         .readTail(persistenceId, row.head(), row.deletedTo())
-        .thenCompose(tail -> find(persistenceId, row, tail, false));
+        .thenCompose(tail -> find(persistenceId, row, tail, /* isWhole= */ false));
   }
 
   /**
@@ -55,20 +55,21 @@ public final class LostBatches {
    */
   CompletionStage<Optional<Lost>> find(
       String persistenceId, StreamOwnership row, Tail tail, boolean isWhole) {
-    long known = row.settledTo();
+    long settledTo = row.settledTo();
     CompletionStage<Optional<Lost>> lost =
-        isWhole || tail.sequenceNr() <= known
+        isWhole || tail.sequenceNr() <= settledTo
             ? none()
             : storage
                 .readRemains(persistenceId, tail)
                 .thenCompose(
                     remains ->
                         remains.isPresent() && row.hasEpoch(remains.get().entry().epoch())
-                            ? ifStored(remains.get())
+                            ? ifOnceWhole(remains.get())
                             : none())
-                .thenCompose(stored -> ifLost(row, stored));
+                .thenCompose(stored -> ifStillIncomplete(row, stored));
     if (tail.hasHeaderlessRows()) {
-      long first = Math.max(known, tail.sequenceNr()) + 1;
+      // These rows do not name their writer, so the log of each possible owner is searched.
+      long first = Math.max(settledTo, tail.sequenceNr()) + 1;
       for (Owner owner : row.owners()) {
         LogEntry rows =
             new LogEntry(
@@ -78,39 +79,37 @@ public final class LostBatches {
                 found ->
                     found.isPresent()
                         ? completedFuture(found)
-                        : ifHeaderlessStored(owner.writer(), rows)
-                            .thenCompose(stored -> ifLost(row, stored)));
+                        : ifHeaderlessOnceWhole(owner.writer(), rows)
+                            .thenCompose(stored -> ifStillIncomplete(row, stored)));
       }
     }
     return lost;
   }
 
-  private CompletionStage<Optional<Lost>> ifStored(StoredBatch batch) {
-    return logs.find(batch).thenCompose(found -> ifStored(batch, found));
+  private CompletionStage<Optional<Lost>> ifOnceWhole(StoredBatch batch) {
+    return logs.find(batch).thenCompose(found -> ifOnceWhole(batch, found));
   }
 
-  private CompletionStage<Optional<Lost>> ifStored(StoredBatch batch, Optional<Found> found) {
+  private CompletionStage<Optional<Lost>> ifOnceWhole(StoredBatch batch, Optional<Found> found) {
     UUID transaction = batch.transaction();
-    CompletionStage<Boolean> counts;
+    CompletionStage<Boolean> wasWhole;
     if (transaction != null) {
-      counts =
+      wasWhole =
           storage
               .readDecision(transaction)
               .thenApply(decision -> decision.equals(Optional.of(Decision.COMMIT)));
     } else if (found.isPresent()) {
-      counts = completedFuture(found.get().outcome() != Outcome.VOID);
+      wasWhole = completedFuture(found.get().outcome() != Outcome.VOID);
     } else {
-      counts = logs.wasInDeletedRows(batch);
+      wasWhole = logs.wasInDeletedRows(batch);
     }
     LogEntry entry = found.map(Found::entry).orElse(batch.entry());
-    return counts.thenApply(
+    return wasWhole.thenApply(
         stored -> stored ? Optional.of(new Lost(entry, batch.writer(), found)) : Optional.empty());
   }
 
-  /**
-   * Rows without headers name no log position, so the search begins at that of the batch before.
-   */
-  private CompletionStage<Optional<Lost>> ifHeaderlessStored(UUID writer, LogEntry rows) {
+  /** Rows without headers name no log position, so the search begins at the previous batch's. */
+  private CompletionStage<Optional<Lost>> ifHeaderlessOnceWhole(UUID writer, LogEntry rows) {
     return storage
         .readBatch(rows.persistenceId(), rows.firstSequenceNr() - 1)
         .thenApply(
@@ -123,7 +122,7 @@ public final class LostBatches {
             from ->
                 searchToEnd(writer, from, rows)
                     .thenCompose(
-                        found -> ifStored(new StoredBatch(rows, writer, from, null), found)));
+                        found -> ifOnceWhole(new StoredBatch(rows, writer, from, null), found)));
   }
 
   private CompletionStage<Optional<Found>> searchToEnd(UUID writer, long from, LogEntry rows) {
@@ -138,7 +137,8 @@ public final class LostBatches {
             begin -> logs.find(writer, Math.max(from, begin.position()), Long.MAX_VALUE, reaches));
   }
 
-  private CompletionStage<Optional<Lost>> ifLost(StreamOwnership row, Optional<Lost> stored) {
+  private CompletionStage<Optional<Lost>> ifStillIncomplete(
+      StreamOwnership row, Optional<Lost> stored) {
     return stored.isEmpty()
         ? none()
         : isLost(row, stored.get().batch()).thenApply(lost -> lost ? stored : Optional.empty());

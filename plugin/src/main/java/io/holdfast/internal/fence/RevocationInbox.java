@@ -25,10 +25,7 @@ final class RevocationInbox {
   private final UUID writer;
   private final StreamCache cache;
 
-  /**
-   * For each revocation, the streams whose claims are not known to be complete. They are pinned in
-   * memory.
-   */
+  /** By revocation, the streams whose claims may be incomplete, with their revoked epochs. */
   @GuardedBy("this")
   private final Map<UUID, Map<CachedStream, Long>> open = new HashMap<>();
 

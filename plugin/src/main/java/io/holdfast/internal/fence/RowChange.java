@@ -54,7 +54,7 @@ final class RowChange {
    */
   CompletionStage<CachedStream> delete(CachedStream stream, long deleteTo, Moment since) {
     return deleteTo <= stream.deletedTo()
-        ? erased(stream)
+        ? eraseAfterChange(stream)
         : run(stream, deleteTo, Optional.empty(), since);
   }
 
@@ -71,7 +71,7 @@ final class RowChange {
     long to = Math.max(stream.deletedTo(), Math.min(deleteTo, stream.highestSequenceNr()));
     CompletionStage<CachedStream> recorded =
         to == stream.deletedTo() && properties.isEmpty()
-            ? confirmed(stream, since)
+            ? confirmOwnership(stream, since)
             : removeCopies(stream, to)
                 .thenCompose(
                     removed ->
@@ -80,7 +80,7 @@ final class RowChange {
                             stream.highestSequenceNr(),
                             to,
                             properties.orElse(stream.content().properties())));
-    return recorded.thenCompose(this::erased);
+    return recorded.thenCompose(this::eraseAfterChange);
   }
 
   /**
@@ -94,7 +94,7 @@ final class RowChange {
         : completedFuture(null);
   }
 
-  private CompletionStage<CachedStream> confirmed(CachedStream stream, Moment since) {
+  private CompletionStage<CachedStream> confirmOwnership(CachedStream stream, Moment since) {
     return stream.epoch() == 0
         ? completedFuture(stream)
         : StorageException.withoutEffect(fence.pass(stream, stream.epoch(), since))
@@ -102,7 +102,7 @@ final class RowChange {
   }
 
   /** Once recorded, a change has taken place. A later failure does not undo it. */
-  private CompletionStage<CachedStream> erased(CachedStream stream) {
+  private CompletionStage<CachedStream> eraseAfterChange(CachedStream stream) {
     return StorageException.ofUnknownEffect(erase(stream)).thenApply(erased -> stream);
   }
 
@@ -128,7 +128,7 @@ final class RowChange {
    */
   CompletionStage<Void> check(
       CachedStream stream, UUID transaction, Supplier<CompletionStage<Decision>> decision) {
-    return claimed(stream)
+    return claimIfWonByBid(stream)
         .thenCompose(
             own -> {
               stream.beginWrite();
@@ -146,21 +146,19 @@ final class RowChange {
   }
 
   /** Claims a stream that this writer owns by a bid, because conditions see only claims. */
-  private CompletionStage<CachedStream> claimed(CachedStream stream) {
+  private CompletionStage<CachedStream> claimIfWonByBid(CachedStream stream) {
     return stream.tenure().isClaimed()
         ? completedFuture(stream)
         : record(
             stream, stream.highestSequenceNr(), stream.deletedTo(), stream.content().properties());
   }
 
-  /**
-   * @param highest the stream's highest sequence number after the change
-   */
+  /** Stores a change in the stream's row. A new stream is created first. */
   private CompletionStage<CachedStream> record(
-      CachedStream stream, long highest, long deleteTo, @Nullable String properties) {
+      CachedStream stream, long newHighest, long deleteTo, @Nullable String properties) {
     stream.beginWrite();
     StreamContent changed =
-        new StreamContent(highest, deleteTo, stream.content().erasedTo(), properties);
+        new StreamContent(newHighest, deleteTo, stream.content().erasedTo(), properties);
     return bidding.createIfNew(stream).thenCompose(tenure -> recordAs(tenure, stream, changed));
   }
 
@@ -174,7 +172,7 @@ final class RowChange {
                     : refused(stream, update));
   }
 
-  /** Another writer has the stream. It may have taken it after an earlier attempt. */
+  /** Another writer has the stream. After a retry, an earlier attempt may have been applied. */
   private CompletionStage<CachedStream> refused(CachedStream stream, RowUpdate update) {
     CompletionStage<CachedStream> lost = StreamLoader.lost(stream, listener);
     return update.wasRepeated() ? StorageException.ofUnknownEffect(lost) : lost;

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how far rows are settled that were read before their check, for many streams at a time.
+ * Tells a scan, which has read the events of many streams already, how far they are settled.
  *
  * <p>The reads are those that {@link LastBatch} demands, in the same order, but each request serves
  * many streams. The events need no second read: rows up to the head were settled before the first
@@ -67,17 +67,19 @@ public final class ScannedStreams {
    * @param end the last sequence number of the stream; -1 if the rows do not show it
    * @param tail the last batch, if the stream ends with it and it is of the present epoch
    */
-  private record Shown(Scan scan, long settledTo, long end, @Nullable LastBatch tail) {
-    static Shown by(Scan scan) {
+  private record ScanFacts(Scan scan, long settledTo, long end, @Nullable LastBatch tail) {
+    static ScanFacts by(Scan scan) {
       StreamOwnership owner = scan.before();
       long end = owner.deletedTo();
       long settledTo = end;
       Row tail = null;
       for (Row row : scan.rows()) {
         boolean isAfterHead = row.sequenceNr() > owner.head();
-        boolean isOwners = tail == null ? owner.hasEpoch(row.epoch()) : tail.epoch() == row.epoch();
-        if (row.sequenceNr() != end + 1 || (isAfterHead && !isOwners)) {
-          return new Shown(scan, settledTo, -1, null);
+        boolean hasOwnersEpoch =
+            tail == null ? owner.hasEpoch(row.epoch()) : tail.epoch() == row.epoch();
+        // A gap, or a row of another epoch after the head, is not the plain case.
+        if (row.sequenceNr() != end + 1 || (isAfterHead && !hasOwnersEpoch)) {
+          return new ScanFacts(scan, settledTo, -1, null);
         }
         end++;
         settledTo = Math.max(settledTo, row.batchFirstSequenceNr() - 1);
@@ -85,9 +87,9 @@ public final class ScannedStreams {
       }
       boolean isWhole = tail == null ? end >= owner.head() : end >= tail.batchLastSequenceNr();
       if (!scan.isAll() || !isWhole) {
-        return new Shown(scan, settledTo, -1, null);
+        return new ScanFacts(scan, settledTo, -1, null);
       }
-      return new Shown(
+      return new ScanFacts(
           scan,
           settledTo,
           end,
@@ -116,14 +118,14 @@ public final class ScannedStreams {
    * is not complete may lack the latest deletion.
    */
   public static CompletionStage<List<SettledStream>> findSettled(List<Scan> scans, Checks checks) {
-    List<Shown> shown = scans.stream().map(Shown::by).toList();
-    return readEvidence(shown, checks).thenCompose(evidence -> judge(shown, evidence, checks));
+    List<ScanFacts> facts = scans.stream().map(ScanFacts::by).toList();
+    return readEvidence(facts, checks).thenCompose(evidence -> judge(facts, evidence, checks));
   }
 
-  private static CompletionStage<Evidence> readEvidence(List<Shown> shown, Checks checks) {
+  private static CompletionStage<Evidence> readEvidence(List<ScanFacts> facts, Checks checks) {
     Map<String, UUID> writers = new HashMap<>();
     Set<UUID> transactions = new HashSet<>();
-    for (Shown stream : shown) {
+    for (ScanFacts stream : facts) {
       LastBatch tail = stream.tail();
       if (tail != null && tail.transaction() != null) {
         transactions.add(tail.transaction());
@@ -143,9 +145,9 @@ public final class ScannedStreams {
   }
 
   private static CompletionStage<List<SettledStream>> judge(
-      List<Shown> shown, Evidence evidence, Checks checks) {
+      List<ScanFacts> facts, Evidence evidence, Checks checks) {
     return checks
         .readOwnerships()
-        .thenApply(after -> shown.stream().map(one -> one.judge(evidence, after)).toList());
+        .thenApply(after -> facts.stream().map(one -> one.judge(evidence, after)).toList());
   }
 }

@@ -38,7 +38,7 @@ public final class SettledReads {
 
   /** How far the stream is settled; nothing is settled in a stream that nobody has written to. */
   public CompletionStage<SettledStream> read(String persistenceId) {
-    return read(persistenceId, false);
+    return read(persistenceId, /* continuesInLogs= */ false);
   }
 
   /**
@@ -47,7 +47,7 @@ public final class SettledReads {
    * valid. If that batch becomes history, it is logged after the reader's positions.
    */
   public CompletionStage<SettledStream> readBeforeLogs(String persistenceId) {
-    return read(persistenceId, true);
+    return read(persistenceId, /* continuesInLogs= */ true);
   }
 
   private CompletionStage<SettledStream> read(String persistenceId, boolean continuesInLogs) {
@@ -58,20 +58,21 @@ public final class SettledReads {
                 row.isEmpty()
                     ? completedFuture(SettledStream.NOTHING)
                     : readAfterHead(persistenceId, row.get())
-                        .thenCompose(settled -> resolve(row.get(), settled, continuesInLogs)));
+                        .thenCompose(
+                            settled -> resolveDoubtByLog(row.get(), settled, continuesInLogs)));
   }
 
   /**
    * Every claim keeps an acknowledged batch, so the log can answer for a claim that was cut off.
    * Otherwise another claim must decide.
    */
-  private CompletionStage<SettledStream> resolve(
+  private CompletionStage<SettledStream> resolveDoubtByLog(
       StreamOwnership owner, SettledStream settled, boolean continuesInLogs) {
     StoredBatch batch = settled.inDoubt();
     if (batch == null || !owner.hasEpoch(batch.entry().epoch())) {
       return completedFuture(settled);
     }
-    return outcome(batch, continuesInLogs)
+    return readLogOutcome(batch, continuesInLogs)
         .thenApply(
             outcome -> {
               if (outcome == Outcome.ACKNOWLEDGED) {
@@ -89,7 +90,7 @@ public final class SettledReads {
    *
    * @param searchesAll whether to search to the log's end. A slow write has its entry far behind
    */
-  private CompletionStage<Outcome> outcome(StoredBatch batch, boolean searchesAll) {
+  private CompletionStage<Outcome> readLogOutcome(StoredBatch batch, boolean searchesAll) {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
       return completedFuture(Outcome.OPEN);
     }
@@ -113,7 +114,7 @@ public final class SettledReads {
         owner.deletedTo() > owner.head()
             ? completedFuture(owner.epoch())
             : storage.epochAfter(persistenceId, owner.head());
-    // Rows of other epochs after the head will be cleared.
+    // Epoch 0 means that no row follows the head. Rows of other epochs there will be cleared.
     return afterHead.thenCompose(
         epoch ->
             epoch != 0 && !owner.hasEpoch(epoch)
@@ -124,12 +125,12 @@ public final class SettledReads {
                         tail ->
                             epoch == 0
                                 ? checkAfterGap(persistenceId, owner, tail)
-                                : check(persistenceId, owner, tail)));
+                                : checkTail(persistenceId, owner, tail)));
   }
 
   /**
-   * If Cassandra has lost the row after the head, the stream must not seem to end there: the read
-   * of its events finds the gap.
+   * No row directly follows the head. If the owner has a later batch, Cassandra has lost that row.
+   * The stream must then not seem to end at the head, so that the read of its events finds the gap.
    */
   private CompletionStage<SettledStream> checkAfterGap(
       String persistenceId, StreamOwnership owner, Tail tail) {
@@ -142,7 +143,7 @@ public final class SettledReads {
     return isLaterBatch.thenCompose(
         later ->
             later
-                ? check(persistenceId, owner, tail)
+                ? checkTail(persistenceId, owner, tail)
                 : unlessLost(
                     persistenceId, owner, tail, false, () -> endAtHead(persistenceId, owner)));
   }
@@ -167,7 +168,7 @@ public final class SettledReads {
                     : intact.get());
   }
 
-  private CompletionStage<SettledStream> check(
+  private CompletionStage<SettledStream> checkTail(
       String persistenceId, StreamOwnership owner, Tail tail) {
     return tail.sequenceNr() <= owner.settledTo()
         ? unlessLost(persistenceId, owner, tail, false, () -> endAtHead(persistenceId, owner))
@@ -183,9 +184,7 @@ public final class SettledReads {
                         () -> checkBatch(persistenceId, owner, tail, whole)));
   }
 
-  /**
-   * @param whole the last batch; empty if some of its rows are missing
-   */
+  /** Judges the last batch. If rows of it are missing, {@code whole} is empty. */
   private CompletionStage<SettledStream> checkBatch(
       String persistenceId, StreamOwnership owner, Tail tail, Optional<StoredBatch> whole) {
     long beforeTail = Math.max(owner.settledTo(), tail.batchFirstSequenceNr() - 1);
@@ -194,7 +193,7 @@ public final class SettledReads {
     }
     LastBatch batch = LastBatch.of(whole.get());
     return batch
-        .readEvidence(storage, false)
+        .readEvidence(storage, /* isSealed= */ false)
         .thenCompose(evidence -> judge(batch, owner, evidence))
         .thenCompose(
             verdict ->

@@ -37,10 +37,7 @@ final class StreamCache {
     this.maxIdle = maxIdle;
   }
 
-  /**
-   * Returns the stream, and keeps it until {@link #release} has been called as often as this
-   * method.
-   */
+  /** Returns the stream, and pins it until the matching call of {@link #release}. */
   synchronized CachedStream acquire(String persistenceId) {
     CachedStream stream = pinned.get(persistenceId);
     if (stream == null) {

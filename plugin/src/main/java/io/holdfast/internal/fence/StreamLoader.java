@@ -66,7 +66,7 @@ final class StreamLoader {
   /** Makes this writer the stream's owner. */
   CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
     return isStillOwned(stream, asked)
-        .thenCompose(mine -> mine ? completedFuture(stream) : load(stream, true));
+        .thenCompose(mine -> mine ? completedFuture(stream) : load(stream, /* mayClaim= */ true));
   }
 
   /** See {@link Writer#read}. */
@@ -86,9 +86,7 @@ final class StreamLoader {
                         .thenCompose(row -> read(stream, row)));
   }
 
-  /**
-   * This node's own streams are recovered, so that a read decides the writes that it has in doubt.
-   */
+  /** Reads another writer's stream if it can. Recovers an own one, to decide writes in doubt. */
   private CompletionStage<FoundStream> read(CachedStream stream, Optional<StreamOwnership> row) {
     if (row.isEmpty()) {
       FoundStream absent = asRecovered(stream.foundNew());
@@ -103,7 +101,7 @@ final class StreamLoader {
         state ->
             state.isPresent()
                 ? completedFuture(new FoundStream(state.get(), false))
-                : load(stream, row, true).thenApply(StreamLoader::asRecovered));
+                : load(stream, row, /* mayClaim= */ true).thenApply(StreamLoader::asRecovered));
   }
 
   private static FoundStream asRecovered(CachedStream stream) {
@@ -117,15 +115,12 @@ final class StreamLoader {
         : completedFuture(false);
   }
 
-  /**
-   * Returns the stream, and reads it again if it was forgotten. Only a recovery takes over a
-   * stream.
-   */
+  /** Returns the stream, reading it if it was forgotten. Fails if it needs a recovery. */
   CompletionStage<CachedStream> loaded(CachedStream stream) {
     if (mustBeClaimed(stream)) {
       return refuse(stream);
     }
-    return stream.isKnown() ? completedFuture(stream) : load(stream, false);
+    return stream.isKnown() ? completedFuture(stream) : load(stream, /* mayClaim= */ false);
   }
 
   /**
@@ -135,7 +130,9 @@ final class StreamLoader {
    */
   CompletionStage<CachedStream> reloaded(CachedStream stream) {
     return StorageException.withoutEffect(
-        stream.epoch() == 0 && !stream.isInDoubt() ? load(stream, false) : loaded(stream));
+        stream.epoch() == 0 && !stream.isInDoubt()
+            ? load(stream, /* mayClaim= */ false)
+            : loaded(stream));
   }
 
   CompletionStage<CachedStream> loadedForWrite(CachedStream stream) {
@@ -159,21 +156,22 @@ final class StreamLoader {
     }
     StreamOwnership current = row.get();
     if (current.isOwnedBy(id) && !stream.isInDoubt() && !stream.isLost(current.epoch())) {
-      return goOn(stream, current, mayClaim);
+      return resumeEpoch(stream, current, mayClaim);
     }
-    return mayClaim ? claim.run(stream, current) : follow(stream, current);
+    return mayClaim ? claim.run(stream, current) : takeFromPredecessor(stream, current);
   }
 
   /**
    * Claims a stream that the predecessor owns and knows. The stream's actor needs no recovery if
    * nothing has happened to the stream meanwhile. Fails for all other streams.
    */
-  private CompletionStage<CachedStream> follow(CachedStream stream, StreamOwnership current) {
+  private CompletionStage<CachedStream> takeFromPredecessor(
+      CachedStream stream, StreamOwnership current) {
     StreamLoader former = predecessor;
     return former == null || stream.isInDoubt() || !current.isOwnedBy(former.id)
         ? refuse(stream)
         : former
-            .standing(stream.persistenceId)
+            .stateAfterOperations(stream.persistenceId)
             .thenCompose(
                 known ->
                     known.epoch() == current.epoch()
@@ -187,7 +185,7 @@ final class StreamLoader {
    * The state of a stream after all operations that are in flight on it. Fails if the stream must
    * be recovered. A replaced writer only reads for this, so it may be sealed.
    */
-  private CompletionStage<RecoveredStream> standing(String persistenceId) {
+  private CompletionStage<RecoveredStream> stateAfterOperations(String persistenceId) {
     return cache.inOrder(
         persistenceId, stream -> loaded(stream).thenApply(CachedStream::recovered));
   }
@@ -230,17 +228,17 @@ final class StreamLoader {
    * writer has claimed the stream in between, its events may not be settled, and are left to a
    * claim.
    */
-  private CompletionStage<CachedStream> goOn(
+  private CompletionStage<CachedStream> resumeEpoch(
       CachedStream stream, StreamOwnership current, boolean mayClaim) {
     if (stream.isKnown() && stream.epoch() == current.epoch()) {
       return completedFuture(stream);
     }
     return stream
         .readTail(storage, current)
-        .thenCompose(tail -> goOnAfter(tail, stream, current, mayClaim));
+        .thenCompose(tail -> resumeIfUnchanged(tail, stream, current, mayClaim));
   }
 
-  private CompletionStage<CachedStream> goOnAfter(
+  private CompletionStage<CachedStream> resumeIfUnchanged(
       Tail tail, CachedStream stream, StreamOwnership current, boolean mayClaim) {
     return storage
         .readOwnership(stream.persistenceId)

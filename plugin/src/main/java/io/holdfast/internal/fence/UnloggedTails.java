@@ -21,6 +21,10 @@ import java.util.stream.Collectors;
 /**
  * Finds out whether the feed may lack the last batch of a stream. If the feed has that batch, it
  * has all earlier ones. Changes nothing. Thread-safe.
+ *
+ * <p>A log's last row names a position, {@link LogRow#deletableTo}, below which each issued batch
+ * has a <em>certain</em> outcome: it is logged unless it is recorded as unlogged. So one small read
+ * decides such a batch, and only a writer's latest batches need a {@link LogProof}.
  */
 final class UnloggedTails {
   private final FenceStorage<?> storage;
@@ -40,8 +44,8 @@ final class UnloggedTails {
       Map<String, StreamOwnership> streams) {
     return storage
         .readLastBatches(streams)
-        .thenCompose(this::certain)
-        .thenCompose(this::logged)
+        .thenCompose(this::idsWithCertainOutcome)
+        .thenCompose(this::withoutRecordedUnlogged)
         .thenApply(
             logged -> {
               Map<String, StreamOwnership> rest = new HashMap<>(streams);
@@ -51,7 +55,7 @@ final class UnloggedTails {
         .exceptionally(failure -> streams);
   }
 
-  private CompletionStage<Set<String>> logged(Set<String> certain) {
+  private CompletionStage<Set<String>> withoutRecordedUnlogged(Set<String> certain) {
     return certain.isEmpty()
         ? completedFuture(certain)
         : storage
@@ -63,7 +67,7 @@ final class UnloggedTails {
                         .collect(Collectors.toSet()));
   }
 
-  private CompletionStage<Set<String>> certain(List<StoredBatch> batches) {
+  private CompletionStage<Set<String>> idsWithCertainOutcome(List<StoredBatch> batches) {
     Set<String> certain = ConcurrentHashMap.newKeySet();
     return Stages.tryEach(
             batches,
@@ -77,7 +81,7 @@ final class UnloggedTails {
   }
 
   /**
-   * Searches the logs from the batch at the stream's head, if a certain writer has written it. An
+   * Searches the logs from the batch at the stream's head, if the given writer has written it. An
    * owner that has written since then has completed its claim, so nothing is unproved.
    */
   CompletionStage<LogProof.Result> proveHead(
@@ -137,9 +141,6 @@ final class UnloggedTails {
         : storage.readBatch(persistenceId, last);
   }
 
-  /**
-   * Searches the log only for the latest batches of a writer. One small read decides the others.
-   */
   private CompletionStage<Boolean> isUnlogged(StoredBatch batch, StreamOwnership row) {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
       return completedFuture(false); // written without the feed

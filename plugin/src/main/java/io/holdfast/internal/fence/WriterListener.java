@@ -39,9 +39,7 @@ public interface WriterListener {
    */
   default void claimRepeated(String persistenceId, int attempt) {}
 
-  /**
-   * A request to a stream that this writer had recovered found that another writer has taken it.
-   */
+  /** A request has found that another writer has taken a stream that this one had recovered. */
   default void lost(String persistenceId) {}
 
   /** A row of the writer's log has been stored. */

@@ -22,9 +22,7 @@ public record WriterSettings(
     int maxRememberedStreams,
     boolean trustsSeals,
     Duration minVoidDelay) {
-  /**
-   * The highest value of {@code maxOpenLogRows}. A log may lack as many rows when its writer dies.
-   */
+  /** The limit of {@code maxOpenLogRows}. A log may lack as many rows when its writer dies. */
   public static final int MOST_OPEN_LOG_ROWS = 100;
 
   /** The settings of a writer with the default delay for early entries. */

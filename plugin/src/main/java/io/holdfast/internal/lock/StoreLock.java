@@ -55,8 +55,7 @@ public record StoreLock(Storage storage, String keyspace) {
                     "Keyspace '%s' is locked by `holdfast %s`. %s."
                         .formatted(keyspace, found.holder(), LockState.REMEDY));
               }
-              // The new generation shuts all builds out, and a restore may bring an earlier
-              // version.
+              // No minimum version: all nodes are shut out, and a restore may bring an older one.
               return new LockState(generation, command, 0);
             });
     stopWriters();

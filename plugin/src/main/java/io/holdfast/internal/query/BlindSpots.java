@@ -18,9 +18,10 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
- * Finds the filters that name an entity type or a category of which a reader {@linkplain
- * RowEvents#takes takes} no row. Only rows tell who has written them. So it remembers what the
- * readers of this node have met, and otherwise looks at the latest events. Thread-safe.
+ * Explains why a reader gets no events. An event store {@linkplain RowEvents#takes takes} no rows
+ * of persistent actors, and the reverse. A filter has a <em>blind spot</em> if its entity type or
+ * category has only rows of the other kind. Only the rows show their kind, so this class remembers
+ * what this node's readers have met, and otherwise reads the latest events. Thread-safe.
  */
 final class BlindSpots {
   private static final int LATEST_EVENTS = 100;
@@ -30,7 +31,7 @@ final class BlindSpots {
   private final RowEvents events;
 
   /** For the names in a filter that has matched rows: whether one of these rows was taken. */
-  private final Map<Set<String>, Boolean> taken = new ConcurrentHashMap<>();
+  private final Map<Set<String>, Boolean> wasAnyTaken = new ConcurrentHashMap<>();
 
   BlindSpots(ActorSystem system, Feed feed, RowEvents events) {
     this.system = system;
@@ -47,13 +48,13 @@ final class BlindSpots {
   /** Tells whether a row of a filter is taken, and remembers that. */
   Predicate<FeedRow> taking(FeedFilter filter) {
     Set<String> names = namesIn(filter);
-    if (names.isEmpty() || taken.getOrDefault(names, false)) {
+    if (names.isEmpty() || wasAnyTaken.getOrDefault(names, false)) {
       return item -> events.takes(item.row());
     }
     return item -> {
       boolean takes = events.takes(item.row());
-      if (!taken.getOrDefault(names, false)) {
-        taken.merge(names, takes, Boolean::logicalOr);
+      if (!wasAnyTaken.getOrDefault(names, false)) {
+        wasAnyTaken.merge(names, takes, Boolean::logicalOr);
       }
       return takes;
     };
@@ -62,20 +63,23 @@ final class BlindSpots {
   /** See {@link StoredStreams#blindSpot}. */
   CompletionStage<Optional<String>> find(FeedFilter filter) {
     Set<String> names = namesIn(filter);
-    if (names.isEmpty() || taken.getOrDefault(names, false)) {
+    if (names.isEmpty() || wasAnyTaken.getOrDefault(names, false)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    FeedFilter any = filter.anyEventType();
-    return feed.findLatest(any, Instant.MAX, LATEST_EVENTS)
+    FeedFilter ofAnyType = filter.anyEventType();
+    return feed.findLatest(ofAnyType, Instant.MAX, LATEST_EVENTS)
         .thenApply(time -> time.map(FeedOffset::since).orElse(FeedOffset.beginning()))
         .thenCompose(
             from ->
                 Stages.on(
                     system.dispatcher(),
-                    feed.current(any, from).filter(taking(any)::test).take(1).run(system)))
+                    feed.current(ofAnyType, from)
+                        .filter(taking(ofAnyType)::test)
+                        .take(1)
+                        .run(system)))
         .thenApply(
             done ->
-                taken.getOrDefault(names, true)
+                wasAnyTaken.getOrDefault(names, true)
                     ? Optional.empty()
                     : Optional.of(
                         "it gets no events of %s, because each was %s. Change its name then, so that it begins anew"

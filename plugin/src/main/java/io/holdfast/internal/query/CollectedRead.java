@@ -51,24 +51,24 @@ record CollectedRead(
   }
 
   private CompletionStage<Page> readOn(
-      EventPages pages, PageBuilder result, Reservation room, long before) {
+      EventPages pages, PageBuilder result, Reservation room, long heldBefore) {
     return pages
-        .read(room.bytes() - before)
+        .read(room.bytes() - heldBefore)
         .thenComposeAsync(
             page -> {
               boolean wantsMore = page.rows().stream().allMatch(row -> result.add(events.of(row)));
               if (!wantsMore || !pages.hasNext()) {
                 return completedFuture(result.build(pages.goneTo()));
               }
-              long held = before + page.heldBytes();
-              long row = pages.size().rowBytes();
-              if (room.resize(
-                  new Need(
-                      held + row, Math.max(room.bytes(), held + pages.next().need().most())))) {
+              long held = heldBefore + page.heldBytes();
+              long rowBytes = pages.size().rowBytes();
+              long wanted = Math.max(room.bytes(), held + pages.next().need().most());
+              if (room.resize(new Need(held + rowBytes, wanted))) {
                 return readOn(pages, result, room, held);
               }
-              return room.reserve(
-                      Need.of(row + Math.max(held + held / 2, Math.min(GROWTH * held, fullBytes))))
+              // Grow up to the size of a full result, but always by at least half.
+              long grown = Math.max(held + held / 2, Math.min(GROWTH * held, fullBytes));
+              return room.reserve(Need.of(rowBytes + grown))
                   .thenCompose(admitted -> open.get())
                   .thenCompose(again -> readOn(again, builders.get(), room, 0));
             },

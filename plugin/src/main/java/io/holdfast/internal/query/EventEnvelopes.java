@@ -120,8 +120,8 @@ public final class EventEnvelopes {
   }
 
   /**
-   * In the feed, also the last part has an offset within its event, since only that tells its
-   * number. A query of one id continues at whole events, so its offset moves with the last part.
+   * The offset of one part of a split event. In the feed it has the part's number, even for the
+   * last part. A query of one id resumes at whole events, so only the last part moves its offset.
    */
   private static Offset afterPart(EventRow row, Offset after, int part, int parts) {
     if (parts == 1) {
@@ -138,9 +138,7 @@ public final class EventEnvelopes {
         .thenApply(found -> Option.apply(found.orElse(null)));
   }
 
-  /**
-   * The events of a row without envelopes. Fails with the exception of the serializer or adapter.
-   */
+  /** A row's events without envelopes. Fails with the exception of the serializer or adapter. */
   CompletableFuture<List<Object>> events(EventRow row) {
     return row.payload(objects).thenApply(payload -> adapted(payload, row.manifest()));
   }

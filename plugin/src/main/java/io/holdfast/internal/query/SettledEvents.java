@@ -54,46 +54,31 @@ public final class SettledEvents {
   public Source<EventRow, NotUsed> current(String persistenceId, long from, long to) {
     return PageSource.of(
         () ->
-            settle(persistenceId, to)
+            awaitSettled(persistenceId, to)
                 .thenCompose(
                     settled ->
                         open(persistenceId, SequenceNrRange.of(from, to, settled), Use.byConsumer())
-                            .thenApply(
-                                pages -> new CurrentPages(persistenceId, settled, to, pages))),
-        CurrentPages::next,
+                            .thenApply(pages -> new CurrentPages(settled, pages))),
+        current -> nextPage(persistenceId, to, current),
         current -> current.pages().close());
   }
 
   /** Emits the settled events, then fails if there are others. */
-  private final class CurrentPages {
-    private final String persistenceId;
-    private final SettledStream settled;
-    private final long to;
-    private final ReadAhead<EventRow> pages;
-
-    CurrentPages(String persistenceId, SettledStream settled, long to, ReadAhead<EventRow> pages) {
-      this.persistenceId = persistenceId;
-      this.settled = settled;
-      this.to = to;
-      this.pages = pages;
-    }
-
-    ReadAhead<EventRow> pages() {
-      return pages;
-    }
-
-    CompletionStage<Optional<List<EventRow>>> next() {
-      return pages
-          .next()
-          .thenApply(
-              page -> {
-                if (page.isEmpty() && !isEnough(settled, to)) {
-                  throw unsettled(persistenceId, settled);
-                }
-                return page;
-              });
-    }
+  private CompletionStage<Optional<List<EventRow>>> nextPage(
+      String persistenceId, long to, CurrentPages current) {
+    return current
+        .pages()
+        .next()
+        .thenApply(
+            page -> {
+              if (page.isEmpty() && !isEnough(current.settled(), to)) {
+                throw unsettled(persistenceId, current.settled());
+              }
+              return page;
+            });
   }
+
+  private record CurrentPages(SettledStream settled, ReadAhead<EventRow> pages) {}
 
   /**
    * The events up to {@code to}, including future ones.
@@ -179,11 +164,9 @@ public final class SettledEvents {
     }
   }
 
-  /**
-   * One event of the feed. Empty if it is deleted and not kept, was rejected or is not stored yet.
-   */
+  /** One event of the feed. Empty if it is deleted and not kept, rejected, or not yet stored. */
   public CompletionStage<Optional<EventRow>> find(String persistenceId, long sequenceNr) {
-    return settle(persistenceId, sequenceNr)
+    return awaitSettled(persistenceId, sequenceNr)
         .thenCompose(
             settled -> {
               if (!isEnough(settled, sequenceNr)) {
@@ -206,7 +189,7 @@ public final class SettledEvents {
 
   /** A stream with all events that were acknowledged before the call. */
   CompletionStage<SettledStream> whole(String persistenceId) {
-    return settle(persistenceId, Long.MAX_VALUE)
+    return awaitSettled(persistenceId, Long.MAX_VALUE)
         .thenApply(
             settled -> {
               if (!settled.complete()) {
@@ -233,7 +216,7 @@ public final class SettledEvents {
             settled.sequenceNr()));
   }
 
-  private CompletionStage<SettledStream> settle(String persistenceId, long to) {
+  private CompletionStage<SettledStream> awaitSettled(String persistenceId, long to) {
     return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
         .until(clocks.now(), () -> reads.read(persistenceId), settled -> isEnough(settled, to));
   }
@@ -244,8 +227,7 @@ public final class SettledEvents {
    * subscribers is therefore not read any more.
    */
   private CompletionStage<SettledStream> poll(String persistenceId, long next) {
-    // This must precede the read. Otherwise a write between the two would be noticed one interval
-    // later.
+    // Listen before the read, or a write between the two would be noticed an interval later.
     CompletableFuture<Void> written = storage.nextWrite(persistenceId);
     return reads
         .read(persistenceId)

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
  * candidate enters all of them with one conditional write, when no further ones come. The others
  * wait, and take its place if nothing happens.
  *
- * <p>Waiting only avoids contention. Each candidate has seen that others have all lower numbers,
- * and the condition covers all numbers from there to its own. So nobody is listed twice.
+ * <p>Waiting only avoids contention. Nobody is listed twice: a candidate for number n has seen that
+ * others have all numbers below n, and the write requires that all its numbers from n on are free.
  */
 record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant startedAt) {
 
@@ -46,13 +46,13 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
    * @param failures of its conditional writes
    * @param hasRivals whether others have taken a number for which it was a candidate
    */
-  private record Round(int failures, boolean hasRivals) {
-    Round lost() {
-      return new Round(failures, true);
+  private record Progress(int failures, boolean hasRivals) {
+    Progress lost() {
+      return new Progress(failures, true);
     }
 
-    Round failed() {
-      return new Round(failures + 1, hasRivals);
+    Progress failed() {
+      return new Progress(failures + 1, hasRivals);
     }
   }
 
@@ -71,14 +71,14 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
             page ->
                 page.isEmpty() && from > RegisteredWriter.FIRST_NUMBER
                     ? run(RegisteredWriter.FIRST_NUMBER)
-                    : search(from, page, new Round(0, false)));
+                    : search(from, page, new Progress(/* failures= */ 0, /* hasRivals= */ false)));
   }
 
-  private CompletionStage<Long> search(long from, Round round) {
-    return storage.readWriters(from).thenCompose(page -> search(from, page, round));
+  private CompletionStage<Long> search(long from, Progress progress) {
+    return storage.readWriters(from).thenCompose(page -> search(from, page, progress));
   }
 
-  private CompletionStage<Long> search(long from, List<RegisteredWriter> page, Round round) {
+  private CompletionStage<Long> search(long from, List<RegisteredWriter> page, Progress progress) {
     for (RegisteredWriter entry : page) {
       if (entry.id().equals(writer)) {
         return completedFuture(entry.number());
@@ -87,18 +87,19 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
     return page.isEmpty()
         ? storage
             .propose(writer, from, startedAt)
-            .thenCompose(done -> awaitTurn(from, new Seen(0, clocks.now(), 0), round))
-        : search(from + page.size(), round);
+            .thenCompose(done -> awaitTurn(from, new Seen(0, clocks.now(), 0), progress))
+        : search(from + page.size(), progress);
   }
 
-  /** A writer that enters too early makes all that are still on their way begin again. */
-  private CompletionStage<Long> awaitTurn(long number, Seen seen, Round round) {
+  /** Polls until this writer's turn. Entering early would make later candidates begin again. */
+  private CompletionStage<Long> awaitTurn(long number, Seen seen, Progress progress) {
     return storage
         .readCandidates(number)
         .thenCompose(
             found -> {
               if (found.isEmpty()) {
-                return search(number, round.lost());
+                // The number is taken. Another candidate may have entered this writer, too.
+                return search(number, progress.lost());
               }
               List<Candidate> queue = new ArrayList<>(found.get());
               queue.sort(Comparator.comparing(Candidate::startedAt).thenComparing(Candidate::id));
@@ -106,54 +107,54 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
               int size = Math.min(queue.size(), MAX_TOGETHER);
               Moment since = size > seen.candidates() ? clocks.now() : seen.since();
               boolean isDue = clocks.remaining(delay(rank), since).isZero();
-              if (rank < 0 || (size == 1 && (isDue || !round.hasRivals()))) {
-                return enterAlone(number, round);
+              if (rank < 0 || (size == 1 && (isDue || !progress.hasRivals()))) {
+                return enterAlone(number, progress);
               } else if (isDue) {
                 Collections.swap(queue, 0, rank);
-                return enterAll(queue.subList(0, size), number, round);
+                return enterAll(queue.subList(0, size), number, progress);
               }
               Seen now = new Seen(size, since, seen.polls() + 1);
               return clocks
                   .pause(POLLS.after(now.polls()))
-                  .thenCompose(passed -> awaitTurn(number, now, round));
+                  .thenCompose(passed -> awaitTurn(number, now, progress));
             });
   }
 
-  /** The earliest candidate waits a moment for further ones. */
+  /** Rank 0 waits one poll for others. Rank 1 waits one timeout, 2–3 wait two, 4–7 three. */
   private static Duration delay(int rank) {
     return rank <= 0
         ? POLLS.first()
         : TIMEOUT.multipliedBy(Integer.SIZE - Integer.numberOfLeadingZeros(rank));
   }
 
-  private CompletionStage<Long> enterAlone(long number, Round round) {
-    return entered(
+  private CompletionStage<Long> enterAlone(long number, Progress progress) {
+    return afterEntering(
         storage.enter(writer, number, startedAt).thenApply(writer::equals),
         number,
-        round,
-        () -> search(number + 1, round.lost()));
+        progress,
+        () -> search(number + 1, progress.lost()));
   }
 
   /** If the write is refused although the number is free, that number is a gap in the list. */
-  private CompletionStage<Long> enterAll(List<Candidate> queue, long number, Round round) {
-    return entered(
+  private CompletionStage<Long> enterAll(List<Candidate> queue, long number, Progress progress) {
+    return afterEntering(
         storage.enterAll(queue, number),
         number,
-        round,
+        progress,
         () ->
             storage
                 .readWriters(number)
                 .thenCompose(
                     page ->
                         page.isEmpty()
-                            ? enterAlone(number, round)
-                            : search(number, page, round.lost())));
+                            ? enterAlone(number, progress)
+                            : search(number, page, progress.lost())));
   }
 
-  private CompletionStage<Long> entered(
+  private CompletionStage<Long> afterEntering(
       CompletionStage<Boolean> write,
       long number,
-      Round round,
+      Progress progress,
       Supplier<CompletionStage<Long>> refused) {
     return write
         .<CompletionStage<Long>>handle(
@@ -161,8 +162,8 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
               if (failure == null) {
                 return applied ? completedFuture(number) : refused.get();
               }
-              return round.failures() + 1 < ATTEMPTS
-                  ? search(number, round.failed())
+              return progress.failures() + 1 < ATTEMPTS
+                  ? search(number, progress.failed())
                   : failedFuture(failure);
             })
         .thenCompose(next -> next);

@@ -96,9 +96,7 @@ public final class CommitLog {
   @GuardedBy("this")
   private final List<BatchCopy> copies = new ArrayList<>();
 
-  /**
-   * The time within which a write is expected to end: twice that of the last row, within limits.
-   */
+  /** The expected duration of a write: twice that of the last row, within limits. */
   private volatile Duration writeTime = MARKER_DELAY;
 
   /** The position that the awaited marker would have; 0 if no marker is awaited. */
@@ -108,19 +106,14 @@ public final class CommitLog {
   /** Whether a stream has been taken since the last row was made. */
   private volatile boolean expectsBatch;
 
-  /**
-   * Set when the log accepts no more batches; completes when everything that is to be logged is
-   * logged.
-   */
+  /** Set when the log accepts no more batches; completes when the accepted ones are logged. */
   @GuardedBy("this")
   private @Nullable CompletableFuture<Void> ending;
 
   @GuardedBy("this")
   private boolean closed;
 
-  /**
-   * Whether a row without an answer is no longer sent again, so that no later row can be decided.
-   */
+  /** Whether an unanswered row is retried no more, so that no later row can be decided. */
   @GuardedBy("this")
   private boolean abandoned;
 
@@ -178,9 +171,9 @@ public final class CommitLog {
   }
 
   /**
-   * Completes when the writer is on the list of writers. A writer must be before it leaves a batch
-   * unlogged: nobody would notice its death otherwise. Fails with effect {@code NONE}, also if the
-   * log has ended.
+   * Completes when the writer is on the list of writers. A writer must be listed before it leaves a
+   * batch unlogged: nobody would notice its death otherwise. Fails with effect {@code NONE}, also
+   * if the log has ended.
    */
   public CompletionStage<?> register() {
     synchronized (this) {
@@ -211,7 +204,7 @@ public final class CommitLog {
     if (!enabled) {
       return fenced;
     }
-    return answer(enter(entry, copy, false), fenced);
+    return answer(enter(entry, copy, /* isEarly= */ false), fenced);
   }
 
   /**
@@ -231,7 +224,7 @@ public final class CommitLog {
     if (!enabled) {
       return stored.thenCompose(rows -> append(entry, copy, fence.get()));
     }
-    Pending batch = enter(entry, copy, true);
+    Pending batch = enter(entry, copy, /* isEarly= */ true);
     return stored
         .whenComplete(
             (rows, failure) -> {
@@ -240,7 +233,10 @@ public final class CommitLog {
               }
             })
         .thenCompose(
-            rows -> keep(batch) ? answer(batch, fence.get()) : append(entry, copy, fence.get()));
+            rows ->
+                keepEarlyEntry(batch)
+                    ? answer(batch, fence.get())
+                    : append(entry, copy, fence.get()));
   }
 
   private Pending enter(LogEntry entry, @Nullable BatchCopy copy, boolean isEarly) {
@@ -260,18 +256,18 @@ public final class CommitLog {
   }
 
   private CompletionStage<Void> answer(Pending batch, CompletionStage<Void> fenced) {
-    fenced.whenComplete((passed, failure) -> fenced(batch, failure));
+    fenced.whenComplete((passed, failure) -> onFenceRead(batch, failure));
     return batch.answer;
   }
 
   /** Notes that the rows of an early entry are stored. Returns false if it is void already. */
-  private synchronized boolean keep(Pending batch) {
+  private synchronized boolean keepEarlyEntry(Pending batch) {
     batch.awaitsRows = false;
     return !batch.decided;
   }
 
   /** Voids the early entries whose rows are overdue, so that one slow stream holds up no other. */
-  private void withdraw(OpenRow row) {
+  private void voidOverdueEntries(OpenRow row) {
     synchronized (this) {
       List<Pending> overdue = row.awaitingRows();
       if (overdue.isEmpty()) {
@@ -336,7 +332,7 @@ public final class CommitLog {
         });
   }
 
-  private void fenced(Pending batch, @Nullable Throwable failure) {
+  private void onFenceRead(Pending batch, @Nullable Throwable failure) {
     if (failure != null) {
       fail(List.of(batch), failure);
       return;
@@ -364,13 +360,13 @@ public final class CommitLog {
         return;
       }
       boolean adopts = backlog.hasAdoptions();
-      row = make(next.namesAllDependencies() ? backlog.take() : List.of(), adopts);
+      row = makeRow(next.namesAllDependencies() ? backlog.take() : List.of(), adopts);
     }
     insert(row);
   }
 
   @GuardedBy("this")
-  private OpenRow make(List<Pending> taken, boolean adopts) {
+  private OpenRow makeRow(List<Pending> taken, boolean adopts) {
     List<LogEntry> logged = taken.stream().flatMap(one -> one.entries.stream()).toList();
     Moment now = clocks.now();
     OpenRow row = new OpenRow(next.make(logged, adopts, deletableTo(), now.wall()), now, taken);
@@ -415,7 +411,7 @@ public final class CommitLog {
               if (failure == null) {
                 onRowStored.accept(row.row);
                 registration.stored(row.row.position());
-                stored(row);
+                onStored(row);
               } else if (isReplaced(row, failure)) {
                 fail(row.waiting, StorageException.ofUnknownEffect(failure));
                 insert(row);
@@ -563,7 +559,7 @@ public final class CommitLog {
     failed.forEach(batch -> batch.answer.completeExceptionally(Stages.unwrap(failure)));
   }
 
-  private void stored(OpenRow stored) {
+  private void onStored(OpenRow stored) {
     List<Pending> acknowledged = new ArrayList<>();
     long nanos = Math.min(MAX_WRITE_TIME.toNanos(), 2 * clocks.nanosSince(stored.made));
     writeTime = Duration.ofNanos(Math.max(MARKER_DELAY.toNanos(), nanos));
@@ -587,7 +583,7 @@ public final class CommitLog {
     }
     if (awaitsRows) {
       Duration delay = Duration.ofNanos(Math.max(minVoidDelay.toNanos(), nanos));
-      clocks.pause(delay).thenAccept(paused -> withdraw(stored));
+      clocks.pause(delay).thenAccept(paused -> voidOverdueEntries(stored));
     }
     closeDecidedRows();
     acknowledged.forEach(batch -> batch.answer.complete(null));
@@ -618,7 +614,10 @@ public final class CommitLog {
       }
       markerPosition = next.position();
     }
-    clocks.pause(MARKER_DELAY).thenCompose(paused -> yieldToBatches()).thenAccept(paused -> mark());
+    clocks
+        .pause(MARKER_DELAY)
+        .thenCompose(paused -> yieldToBatches())
+        .thenAccept(paused -> sendMarker());
   }
 
   /** Notes that a batch will probably follow a write. This affects only the timing of markers. */
@@ -626,7 +625,7 @@ public final class CommitLog {
     expectsBatch = true;
   }
 
-  /** A batch in flight brings a row soon, and a marker would cost it a sync. */
+  /** Delays the marker for a coming batch, whose row publishes the outcomes and saves a sync. */
   private CompletionStage<?> yieldToBatches() {
     // An expected batch is one write further away.
     Duration more = expectsBatch ? writeTime : writeTime.minus(MARKER_DELAY);
@@ -640,11 +639,11 @@ public final class CommitLog {
     return yields ? clocks.pause(more) : completedFuture(null);
   }
 
-  private void mark() {
+  private void sendMarker() {
     OpenRow marker = null;
     synchronized (this) {
       if (next.position() == markerPosition && next.hasOutcomes()) {
-        marker = make(List.of(), true);
+        marker = makeRow(List.of(), /* adopts= */ true);
       }
       markerPosition = 0;
     }

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 
 /**
- * Reads the finished entries that {@link KnownWriters} lacks, when a reader needs them.
- * Thread-safe.
+ * Reads old entries of the list of writers on demand. {@link KnownWriters} begins with a summary,
+ * which leaves finished writers out, but a reader with an old offset needs them. Thread-safe.
  */
 public record EarlierWriters(WriterStorage storage, KnownWriters known) {
 
@@ -75,15 +75,15 @@ public record EarlierWriters(WriterStorage storage, KnownWriters known) {
               CompletionStage<?> all = completedFuture(null);
               for (RegisteredWriter entry : page) {
                 if (entry.number() < end && !known.contains(entry.number())) {
-                  all = all.thenCompose(done -> ended(entry)).thenApply(missing::add);
+                  all = all.thenCompose(done -> withEnd(entry)).thenApply(missing::add);
                 }
               }
               return all.thenCompose(done -> readMissing(from + page.size(), missing));
             });
   }
 
-  /** The summary says that the log has ended. An entry that was restored or made again may not. */
-  private CompletionStage<RegisteredWriter> ended(RegisteredWriter entry) {
+  /** The summary implies that this log has ended. A restored entry may lack the end, so read it. */
+  private CompletionStage<RegisteredWriter> withEnd(RegisteredWriter entry) {
     return entry.end().isPresent()
         ? completedFuture(entry)
         : storage

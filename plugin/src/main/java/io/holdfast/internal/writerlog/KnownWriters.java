@@ -15,9 +15,11 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 
 /**
- * The list of all writers, as far as it has been read. It only grows; a writer in it stops being
- * living when its log ends. If it was begun with a summary, it lacks finished entries until {@link
- * EarlierWriters} reads them. Thread-safe.
+ * The list of all writers, as far as it has been read. It only grows. Thread-safe.
+ *
+ * <p>A writer is <em>living</em> until its log ends, and <em>finished</em> once it also needs no
+ * more sweep. A node begins with a <em>summary</em>: one late entry, and all unfinished ones before
+ * it. {@link EarlierWriters} reads the others on demand.
  */
 public final class KnownWriters {
   private final Map<Long, RegisteredWriter> byNumber = new ConcurrentHashMap<>();
@@ -29,9 +31,8 @@ public final class KnownWriters {
   /** All entries from this number on are known; 0 before the list is begun. */
   private volatile long completeFrom;
 
-  /** How many entries have become finished since the last summary. */
   @GuardedBy("this")
-  private int finished;
+  private int finishedSinceSummary;
 
   /** Readers that need the same earlier entries share one read. */
   final OneByOne earlierReads = new OneByOne();
@@ -56,15 +57,11 @@ public final class KnownWriters {
     return number != null && living.contains(number);
   }
 
-  /**
-   * The writers from {@code first} up to {@code end}, {@code end} excluded, whose logs have not
-   * ended.
-   */
+  /** The living writers with numbers from {@code first} to below {@code end}. */
   public List<RegisteredWriter> living(long first, long end) {
     return living.subSet(first, end).stream().map(this::get).toList();
   }
 
-  /** The writers whose logs have not ended. */
   public List<RegisteredWriter> living() {
     return living(RegisteredWriter.FIRST_NUMBER, Long.MAX_VALUE);
   }
@@ -99,7 +96,7 @@ public final class KnownWriters {
     }
     if (writer.isFinished()) {
       unfinished.remove(number);
-      finished++;
+      finishedSinceSummary++;
     } else {
       unfinished.add(number);
     }
@@ -139,10 +136,10 @@ public final class KnownWriters {
 
   /** A new summary; empty unless it saves a starting node this number of entries. */
   synchronized List<RegisteredWriter> takeSummary(int leastSaving) {
-    if (finished < leastSaving) {
+    if (finishedSinceSummary < leastSaving) {
       return List.of();
     }
-    finished = 0;
+    finishedSinceSummary = 0;
     return Stream.concat(unfinished.headSet(last).stream(), Stream.of(last))
         .map(this::get)
         .toList();

@@ -56,9 +56,7 @@ public final class LogDeletion {
                             end -> moveBegin(writer, begin.position(), end, needed, before)));
   }
 
-  /**
-   * Rows from the limit on allow no deletion, because a claim would take their batches for logged.
-   */
+  /** The log's end, but at most its limit: deleting later rows would make them count as proof. */
   private CompletionStage<Long> readEnd(UUID writer) {
     return storage
         .readLogEnd(writer)
@@ -76,11 +74,11 @@ public final class LogDeletion {
               if (wanted <= begin) {
                 return completedFuture(new Begin(begin, deletable <= begin));
               }
-              CompletionStage<Long> old =
+              CompletionStage<Long> oldEnoughTo =
                   last.get(0).loggedAt().isBefore(before)
                       ? completedFuture(wanted)
                       : firstSince(storage, writer, before, begin, wanted);
-              return old.thenCompose(
+              return oldEnoughTo.thenCompose(
                   to ->
                       (to == begin ? completedFuture(null) : storage.beginLogAt(writer, to))
                           .thenApply(done -> new Begin(to, to == deletable)));

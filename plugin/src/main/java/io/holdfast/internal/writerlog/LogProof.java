@@ -97,7 +97,8 @@ public final class LogProof {
   }
 
   /**
-   * A batch of the present epoch needs no check. Before a log ends without it, a sweep claims its
+   * Accepts an entry as proof if it is below its log's limit, after which readers may take no row.
+   * A batch of the present epoch needs no check: before its log is closed, a sweep claims its
    * stream.
    */
   private CompletionStage<Result> checkLimit(

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A row of one writer's log. A row with entries logs batches whose writes had been answered, or
- * were in flight if they have one row. It is <em>final</em> once a later row decides it. A row
- * without entries is final immediately.
+ * A row of one writer's log. Each entry stands for a batch that is stored; an <em>early</em> entry,
+ * for a single event that may be in flight. A later row <em>decides</em> the entries: each is
+ * acknowledged or void. The row is then <em>final</em>. A row without entries is final immediately.
  *
  * @param position 1, 2, 3, … without gaps
  * @param entries the batches of one round

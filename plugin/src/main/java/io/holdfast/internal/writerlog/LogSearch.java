@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  * kilobytes, so the pages begin small, and grow to half of the rows that were read. Thread-safe.
  */
 public final class LogSearch {
-  /**
-   * The most rows of a log that are searched for one batch. Its entry is at its log position or
-   * soon after.
-   */
+  /** The most rows to search for a batch. Its entry is at its log position or soon after. */
   private static final int MAX_ROWS = 1_000;
 
   /** The fewest rows that can show an outcome: one with the entry, and one that decides it. */
@@ -107,12 +104,12 @@ public final class LogSearch {
     return find(new Query(writer, from, to, Long.MAX_VALUE, wanted), from, null);
   }
 
-  private CompletionStage<Optional<Found>> find(Query query, long position, @Nullable Found open) {
+  private CompletionStage<Optional<Found>> find(Query query, long position, @Nullable Found soFar) {
     return storage
         .readLog(query.writer(), position, query.pageRows(position))
         .thenCompose(
             rows -> {
-              Found found = scan(rows, query.wanted(), open);
+              Found found = scan(rows, query.wanted(), soFar);
               return rows.isEmpty() || query.endsWith(rows.get(rows.size() - 1), found)
                   ? completedFuture(Optional.ofNullable(found))
                   : find(query, position + rows.size(), found);
@@ -151,9 +148,13 @@ public final class LogSearch {
     return row.entries().stream().mapToInt(LogEntry::sizeInBytes).sum() <= SMALL_ROW_BYTES;
   }
 
+  /**
+   * Continues a search through more rows: finds the entry, and then the row that decides it. A void
+   * entry does not end the search, because a slow batch is logged again.
+   */
   private static @Nullable Found scan(
-      List<LogRow> rows, Predicate<LogEntry> wanted, @Nullable Found open) {
-    Found found = open != null && open.outcome() == Outcome.OPEN ? open.with(rows) : open;
+      List<LogRow> rows, Predicate<LogEntry> wanted, @Nullable Found soFar) {
+    Found found = soFar != null && soFar.outcome() == Outcome.OPEN ? soFar.with(rows) : soFar;
     for (LogRow row : rows) {
       if (found != null && found.outcome() == Outcome.OPEN && row.settledTo() > found.position()) {
         boolean isVoid =

@@ -38,10 +38,10 @@ public final class MergedLogs {
   public record Taken(UUID writer, LogRow row, Set<Integer> voided) {
     /** Passes the row's valid entries, with their indexes in the row. */
     public void forEach(ObjIntConsumer<LogEntry> action) {
-      List<LogEntry> told = row.entries().isEmpty() ? row.adopted() : row.entries();
-      for (int i = 0; i < told.size(); i++) {
+      List<LogEntry> batches = row.entries().isEmpty() ? row.adopted() : row.entries();
+      for (int i = 0; i < batches.size(); i++) {
         if (voided.isEmpty() || !voided.contains(i)) {
-          action.accept(told.get(i), i);
+          action.accept(batches.get(i), i);
         }
       }
     }
@@ -57,7 +57,7 @@ public final class MergedLogs {
   /** The rows that were read of one log and not taken yet. */
   private static final class Log {
     long position;
-    long settledTo;
+    long decidedTo;
     final Deque<LogRow> rows = new ArrayDeque<>();
     final Map<Long, Set<Integer>> voided = new TreeMap<>();
 
@@ -69,7 +69,7 @@ public final class MergedLogs {
     }
 
     boolean isFinal(LogRow row) {
-      return row.entries().isEmpty() || row.position() < settledTo;
+      return row.entries().isEmpty() || row.position() < decidedTo;
     }
   }
 
@@ -133,7 +133,7 @@ public final class MergedLogs {
             "row %s of log %s instead of %s".formatted(row.position(), writer, nextToRead(writer)));
       }
       log.rows.add(row);
-      log.settledTo = Math.max(log.settledTo, row.settledTo());
+      log.decidedTo = Math.max(log.decidedTo, row.settledTo());
       log.voided.putAll(row.voided());
     }
   }
@@ -154,10 +154,13 @@ public final class MergedLogs {
 
   private boolean mayBeTaken(Log log) {
     LogRow row = log.rows.peek();
-    return row != null && row.position() < log.end && log.isFinal(row) && isBehind(row);
+    return row != null
+        && row.position() < log.end
+        && log.isFinal(row)
+        && areDependenciesReached(row);
   }
 
-  private boolean isBehind(LogRow row) {
+  private boolean areDependenciesReached(LogRow row) {
     return row.after().entrySet().stream()
         .allMatch(needed -> isReached(needed.getKey(), needed.getValue()));
   }
@@ -175,7 +178,7 @@ public final class MergedLogs {
   private Taken take(UUID writer, Log log) {
     LogRow row = log.rows.remove();
     assert log.isFinal(row) : TRUE_ANSWERS.violated("a reader takes only final rows", row);
-    assert row.position() == log.position && isBehind(row)
+    assert row.position() == log.position && areDependenciesReached(row)
         : WHOLE_FEED.violated("a reader takes a row after all that precede it", row);
     log.position++;
     Set<Integer> voided = requireNonNull(log.voided.getOrDefault(row.position(), Set.of()));
@@ -184,7 +187,7 @@ public final class MergedLogs {
   }
 
   /**
-   * The next row of a log, if it is the last one that was read and is not final.
+   * The next row of a log, if none of the rows that were read decides it.
    *
    * @return empty if the row must wait for other logs in any case
    */
@@ -193,7 +196,7 @@ public final class MergedLogs {
     return row == null
             || row.position() >= log(writer).end
             || log(writer).isFinal(row)
-            || !isBehind(row)
+            || !areDependenciesReached(row)
         ? Optional.empty()
         : Optional.of(row);
   }
@@ -206,7 +209,7 @@ public final class MergedLogs {
   public Taken decide(UUID writer, Set<Integer> voided) {
     Log log = log(writer);
     LogRow row = log.rows.element();
-    log.settledTo = Math.max(log.settledTo, row.position() + 1);
+    log.decidedTo = Math.max(log.decidedTo, row.position() + 1);
     log.voided.put(row.position(), voided);
     return take(writer, log);
   }

@@ -25,9 +25,9 @@ final class NextRow {
   private long position = LogRow.FIRST_POSITION;
 
   /** The position after the last decided row that has entries. */
-  private long settledTo = LogRow.FIRST_POSITION;
+  private long decidedTo = LogRow.FIRST_POSITION;
 
-  /** The value of {@code settledTo} in the last row that was made. */
+  /** The value of {@code decidedTo} in the last row that was made. */
   private long publishedTo = LogRow.FIRST_POSITION;
 
   /** When the last row was made. This time never goes back. */
@@ -53,11 +53,11 @@ final class NextRow {
 
   /** Notes the outcome of the earliest open row. */
   void decide(OpenRow open) {
-    assert open.isDecided() && open.row.position() >= settledTo
+    assert open.isDecided() && open.row.position() >= decidedTo
         : WHOLE_FEED.violated(
             "rows become final in order, when all their batches are decided", this);
     if (!open.row.entries().isEmpty()) {
-      settledTo = open.row.position() + 1;
+      decidedTo = open.row.position() + 1;
     }
     if (!open.voided.isEmpty()) {
       voided.put(open.row.position(), Set.copyOf(open.voided));
@@ -66,7 +66,7 @@ final class NextRow {
 
   /** Whether readers wait for an outcome that no row has published. */
   boolean hasOutcomes() {
-    return settledTo > publishedTo;
+    return decidedTo > publishedTo;
   }
 
   /** Makes the row, and moves on to the next position. */
@@ -80,14 +80,14 @@ final class NextRow {
         new LogRow(
             position++,
             adopts ? List.of() : batches,
-            settledTo,
+            decidedTo,
             voided,
             takeAfter(),
             adopts ? batches : List.of(),
             deletableTo,
             loggedAt);
     voided.clear();
-    publishedTo = settledTo;
+    publishedTo = decidedTo;
     return row;
   }
 
@@ -106,6 +106,6 @@ final class NextRow {
   /** All state but the time. */
   @Override
   public String toString() {
-    return position + " " + settledTo + " " + publishedTo + voided + after;
+    return position + " " + decidedTo + " " + publishedTo + voided + after;
   }
 }

@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A row that was made and is not decided yet. Guarded by its {@link CommitLog}. */
+/**
+ * A log row that is in flight, or whose batches are not all acknowledged or void yet. Guarded by
+ * its {@link CommitLog}.
+ */
 final class OpenRow {
   LogRow row;
   final Moment made;
@@ -16,7 +19,7 @@ final class OpenRow {
   final Set<Integer> voided = new TreeSet<>();
   boolean stored;
 
-  /** Whether all rows before this one are stored as well. */
+  /** Whether this row and all earlier ones are stored, so that readers can reach it. */
   boolean stands;
 
   int undecided;

@@ -27,7 +27,7 @@ final class Pending {
     this.bytes = entries.stream().mapToInt(LogEntry::sizeInBytes).sum();
   }
 
-  /** Decides whether the batch is to be acknowledged now. The answer is true only once. */
+  /** True, only once, when the fence is passed and the log is stored up to the batch's row. */
   boolean acknowledge() {
     if (decided || !fencePassed || row == null || !row.stands) {
       return false;

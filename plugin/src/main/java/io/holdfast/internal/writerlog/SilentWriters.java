@@ -18,9 +18,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Watches the list of writers for those that are not finished and send no heartbeats, and keeps the
- * list's summary. Silence begins by this node's monotonic clock. It only says when to sweep and to
- * close, both of which are safe at any time. Thread-safe.
+ * Finds writers that have probably died, and keeps the summary of the list of writers. Thread-safe.
+ *
+ * <p>Each {@link #look} adds the elapsed time to the silence of the writers whose heartbeat is
+ * unchanged. A silence passes three <em>stages</em>. Each calls for a sweep, and from the second on
+ * the log may be closed. Both are safe at any time, so a wrong suspicion only costs work.
  */
 public final class SilentWriters {
   /** A writer is silent if its heartbeat has not changed for this time. */
@@ -34,7 +36,7 @@ public final class SilentWriters {
       List.of(TIMEOUT, Duration.ofMinutes(3), Duration.ofHours(4));
 
   /** Writers that die together have sent their last heartbeats within this time. */
-  private static final Duration TOGETHER = Duration.ofSeconds(12);
+  private static final Duration SHARED_SWEEP_WINDOW = Duration.ofSeconds(12);
 
   /** The number of finished entries that are worth a new summary. */
   private static final int SUMMARY_STEP = 100;
@@ -144,13 +146,13 @@ public final class SilentWriters {
 
   /** A writer that is about to begin a stage begins it now, so that it shares the sweep. */
   private static Seen joinStage(Seen writer) {
-    int next = stage(writer.silence().plus(TOGETHER));
+    int next = stage(writer.silence().plus(SHARED_SWEEP_WINDOW));
     return next > stage(writer.silence()) ? new Seen(writer.entry(), STAGES.get(next - 1)) : writer;
   }
 
   /**
-   * Nodes may restart more often than a stage takes, so an old heartbeat skips stages. The last
-   * sweep must not come early: it allows for clocks that differ by days.
+   * The stage that is due, if any. A restart resets the measured silence, so the heartbeat's age
+   * counts, too. Clocks may differ, so only an age of days leads to the last stage.
    */
   private Optional<Silence> silence(Seen writer) {
     RegisteredWriter entry = writer.entry();
@@ -159,11 +161,11 @@ public final class SilentWriters {
       return Optional.empty();
     }
     Duration age = Duration.between(entry.lastHeartbeat(), clocks.wall().instant());
-    int byAge =
+    int stageByAge =
         age.compareTo(WriterRegistration.MAX_SILENCE) > 0
             ? STAGES.size()
             : Math.min(stage(age), STAGES.size() - 1);
-    return Optional.of(new Silence(entry.id(), entry.lastHeartbeat(), Math.max(stage, byAge)))
+    return Optional.of(new Silence(entry.id(), entry.lastHeartbeat(), Math.max(stage, stageByAge)))
         .filter(silence -> entry.end().isEmpty() || silence.isLast());
   }
 }

@@ -66,18 +66,19 @@ public final class WriterListReader {
         .readEntries(numbers)
         .thenCompose(
             found -> {
-              List<RegisteredWriter> same =
+              List<RegisteredWriter> confirmed =
                   found.stream()
                       .filter(
                           one ->
                               one.number() <= last && one.id().equals(known.get(one.number()).id()))
                       .toList();
-              if (same.size() < numbers.size() - 1) {
+              // All numbers but last + 1 must still have their writers, or the list was replaced.
+              if (confirmed.size() < numbers.size() - 1) {
                 replace(known);
                 return readNew();
               }
-              add(known, same);
-              return found.size() > same.size() ? readNew(known) : completedFuture(null);
+              add(known, confirmed);
+              return found.size() > confirmed.size() ? readNew(known) : completedFuture(null);
             });
   }
 

@@ -43,10 +43,7 @@ final class WriterRegistration {
   @GuardedBy("this")
   private @Nullable CompletableFuture<Long> number;
 
-  /**
-   * When this writer's latest successful report to the others began. They cannot have seen it
-   * earlier.
-   */
+  /** When the latest successful heartbeat began. Others cannot have seen it earlier. */
   @GuardedBy("this")
   private Moment lastHeard;
 
@@ -54,7 +51,7 @@ final class WriterRegistration {
   private Moment lastHeartbeat;
 
   @GuardedBy("this")
-  private Moment lastSearch;
+  private Moment lastSearchForDead;
 
   /** The latest time that this writer has put into its entry. */
   @GuardedBy("this")
@@ -82,7 +79,7 @@ final class WriterRegistration {
     this.clocks = clocks;
     this.lastHeard = clocks.now();
     this.lastHeartbeat = lastHeard;
-    this.lastSearch = lastHeard;
+    this.lastSearchForDead = lastHeard;
   }
 
   /**
@@ -104,7 +101,7 @@ final class WriterRegistration {
     }
     CompletableFuture<Long> result = registered;
     searchFrom()
-        .thenCompose(new Candidacy(storage, clocks, writer, report())::run)
+        .thenCompose(new Candidacy(storage, clocks, writer, nextHeartbeatTime())::run)
         .whenComplete((known, failure) -> Stages.complete(result, known, failure));
     return result;
   }
@@ -146,10 +143,8 @@ final class WriterRegistration {
     return number != null && clocks.hasPassed(MAX_OWN_SILENCE, lastHeard);
   }
 
-  /**
-   * The time for the entry. It changes even if the clock stands still: see {@link SilentWriters}.
-   */
-  private synchronized Instant report() {
+  /** Grows even if the clock stands still, because {@link SilentWriters} looks for a change. */
+  private synchronized Instant nextHeartbeatTime() {
     Instant now = clocks.wall().instant();
     Instant least = reported.plusMillis(1);
     reported = now.isAfter(least) ? now : least;
@@ -162,13 +157,11 @@ final class WriterRegistration {
     }
   }
 
-  /**
-   * Must be called every few seconds. Reports that this writer is alive, and retires dead writers.
-   */
+  /** Must be called every few seconds. Sends heartbeats, and retires dead writers. */
   CompletionStage<Void> maintain() {
     CompletableFuture<Long> registered;
     boolean isDue;
-    boolean searches;
+    boolean retiresDead;
     synchronized (this) {
       registered = number;
       if (registered == null || !registered.isDone()) {
@@ -180,21 +173,23 @@ final class WriterRegistration {
         idleAt = storedTo;
       }
       isDue = (becomesIdle || clocks.hasPassed(HEARTBEAT_INTERVAL, lastHeartbeat)) && !isExpired();
-      searches = clocks.hasPassed(SEARCH_INTERVAL, lastSearch);
+      retiresDead = clocks.hasPassed(SEARCH_INTERVAL, lastSearchForDead);
       lastHeartbeat = isDue ? clocks.now() : lastHeartbeat;
-      lastSearch = searches ? clocks.now() : lastSearch;
+      lastSearchForDead = retiresDead ? clocks.now() : lastSearchForDead;
     }
     if (registered.isCompletedExceptionally()) {
       return number().thenAccept(known -> {});
     }
     CompletionStage<Void> recorded = isDue ? heartbeat(registered) : completedFuture(null);
-    return searches ? recorded.thenCompose(done -> retireDead()) : recorded;
+    return retiresDead ? recorded.thenCompose(done -> retireDead()) : recorded;
   }
 
   private CompletionStage<Void> heartbeat(CompletableFuture<Long> registered) {
     Moment began = clocks.now();
     return registered
-        .thenCompose(own -> heartbeats.run(() -> storage.heartbeat(writer, own, report(), idleAt)))
+        .thenCompose(
+            own ->
+                heartbeats.run(() -> storage.heartbeat(writer, own, nextHeartbeatTime(), idleAt)))
         .thenCompose(
             isThere -> {
               if (isThere) {
@@ -205,10 +200,7 @@ final class WriterRegistration {
             });
   }
 
-  /**
-   * Registers again after the entry was deleted, because readers find the log only through an
-   * entry.
-   */
+  /** Replaces a deleted entry, because readers find the log only through an entry. */
   private CompletionStage<Long> registerAgain(CompletableFuture<Long> former) {
     synchronized (this) {
       if (number == former) {

@@ -120,6 +120,7 @@ public final class SharedPages<K, V> {
       Collection<K> keys, Moment since, Function<List<K>, CompletionStage<Map<K, V>>> read) {
     Map<K, Page<V>> found = new HashMap<>();
     List<K> unread = new ArrayList<>();
+    // The pages are registered under the lock, but their read begins outside it.
     CompletableFuture<List<K>> begin = new CompletableFuture<>();
     CompletionStage<Map<K, V>> answer = begin.thenCompose(read);
     synchronized (this) {
@@ -128,7 +129,7 @@ public final class SharedPages<K, V> {
         Page<V> page = find(key, since);
         if (page == null) {
           unread.add(key);
-          page = add(key, now, answer.thenApply(all -> requireNonNull(all.get(key))));
+          page = add(key, now, answer.thenApply(byKey -> requireNonNull(byKey.get(key))));
         }
         found.put(key, page);
       }
@@ -153,13 +154,13 @@ public final class SharedPages<K, V> {
 
   /** Drops pages that are too old, and the oldest ones beyond a weight. */
   public synchronized void trimTo(long limit) {
-    for (Iterator<Page<V>> all = pages.values().iterator(); all.hasNext(); ) {
-      Page<V> oldest = all.next();
+    for (Iterator<Page<V>> byAge = pages.values().iterator(); byAge.hasNext(); ) {
+      Page<V> oldest = byAge.next();
       if (weight <= limit && !isOld(oldest)) {
         return;
       }
       weight -= oldest.weight;
-      all.remove();
+      byAge.remove();
     }
   }
 

@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all logs for one reader. It sends the requests that its {@link LogMerge} need, and emits
+ * Reads all logs for one reader. It sends the requests that its {@link LogMerge} needs, and emits
  * the rows that are ready together, except those without any wanted entry. It knows neither Pekko
  * nor Cassandra, so that a simulation can run it. All calls come from its {@link Host}.
  */
@@ -86,10 +86,10 @@ public final class LogCursor {
 
   // The writers with a request in flight: for rows, for their entry in the list.
   private final Set<UUID> reading = new HashSet<>();
-  private final Set<UUID> lookedFor = new HashSet<>();
+  private final Set<UUID> findingInList = new HashSet<>();
 
   /** Null until the beginning is checked. */
-  private @Nullable LogMerge opened;
+  private @Nullable LogMerge openedMerge;
 
   private boolean hasTimer;
   private boolean isStopped;
@@ -117,7 +117,7 @@ public final class LogCursor {
   public void start() {
     // Listens before the first read, so that no later row is missed.
     logs.listen(listener, lanes);
-    // The end of a range comes with the writers before it.
+    // A range with an end has read the list of writers already.
     CompletionStage<?> listed =
         range.end().isPresent() ? completedFuture(null) : logs.readWriters();
     then(
@@ -132,7 +132,8 @@ public final class LogCursor {
         .addAll(
             awaited.stream().filter(one -> selection.filter().selects(one.entry())).toList(),
             Verdict.IN_DOUBT);
-    opened = new LogMerge(range.end().map(FeedSnapshot::writers).orElse(known), range, positions);
+    openedMerge =
+        new LogMerge(range.end().map(FeedSnapshot::writers).orElse(known), range, positions);
   }
 
   /** Can be repeated. */
@@ -168,6 +169,7 @@ public final class LogCursor {
                 }));
   }
 
+  /** Adds the offset at which the reader can resume, if it stands between two rows. */
   private Throwable interrupted(Throwable failure) {
     return failure instanceof StorageException reason && positions.usedPart() == null
         ? new FeedInterruptedException(
@@ -175,44 +177,47 @@ public final class LogCursor {
         : failure;
   }
 
-  /** Must be called at each new demand. */
+  /** Requests, emits and ends as far as possible. Runs after each demand, answer and wake-up. */
   public void goOn() {
-    LogMerge open = opened;
-    if (open == null || isStopped) {
+    LogMerge merge = openedMerge;
+    if (merge == null || isStopped) {
       return;
-    } else if (logs.writers() != open.writers()) {
+    } else if (logs.writers() != merge.writers()) {
       fail(LogCache.listReplaced());
       return;
     }
-    readAll(open);
+    readAll(merge);
     if (host.hasDemand()) {
       undecidedRows.askForAwaited();
     }
-    boolean hasMore = host.hasDemand() && emit(open);
-    if (open.isAtEnd() && undecidedRows.mayEnd()) {
+    boolean hasMore = host.hasDemand() && emit(merge);
+    if (merge.isAtEnd() && undecidedRows.mayEnd()) {
       stop();
       host.complete();
     } else if (hasMore) {
       wake();
-    } else if (host.hasDemand() && open.isBehind()) {
-      waitBehind(open);
+    } else if (host.hasDemand() && merge.isBehind()) {
+      handleBlockedRows(merge);
     }
   }
 
   /** The reader wants more, and there are rows, but none can be taken now. */
-  private void waitBehind(LogMerge open) {
-    Optional<Duration> undecided = undecidedRows.askForRows(open);
-    List<UUID> lacking = open.lacking();
+  private void handleBlockedRows(LogMerge merge) {
+    Optional<Duration> recheckDelay = undecidedRows.askForRows(merge);
+    List<UUID> lacking = merge.lacking();
     lacking.stream()
         .filter(id -> !reading.contains(id))
-        .forEach(id -> stalls.notFound(id, open.nextToRead(id)));
-    if (undecided.isEmpty() && lacking.isEmpty() && reading.isEmpty() && lookedFor.isEmpty()) {
+        .forEach(id -> stalls.notFound(id, merge.nextToRead(id)));
+    if (recheckDelay.isEmpty()
+        && lacking.isEmpty()
+        && reading.isEmpty()
+        && findingInList.isEmpty()) {
       stalls.unexplained(positions.current());
     }
     if (!hasTimer) {
       hasTimer = true;
       then(
-          node.clocks().pause(undecided.orElse(node.settings().settleDelay())),
+          node.clocks().pause(recheckDelay.orElse(node.settings().settleDelay())),
           passed -> hasTimer = false);
     }
   }
@@ -221,27 +226,27 @@ public final class LogCursor {
    * Emits the rows that can be taken. Returns whether it has moved on without emitting, so that no
    * demand will follow.
    */
-  private boolean emit(LogMerge open) {
+  private boolean emit(LogMerge merge) {
     List<WantedRow> rows = new ArrayList<>();
-    boolean hasMoved = undecidedRows.passDecided(open, rows);
+    boolean hasMoved = undecidedRows.passDecided(merge, rows);
     if (hasMoved) {
-      readAll(open);
+      readAll(merge);
     }
     long room = Math.min(EMITTED_SIZE, node.settings().maxEventsAhead());
     for (int count = 0, counted = 0; count < MAX_ROWS_AT_ONCE; count++) {
       while (counted < rows.size()) {
         room -= rows.get(counted++).size();
       }
-      Taken taken = room > 0 ? open.take(reading).orElse(null) : null;
+      Taken taken = room > 0 ? merge.take(reading).orElse(null) : null;
       if (taken == null) {
         break;
       }
       hasMoved = true;
-      selection.pass(taken, List.of(), open, rows);
-      if (open.ids().contains(taken.writer())) {
-        read(open, taken.writer());
+      selection.pass(taken, List.of(), merge, rows);
+      if (merge.ids().contains(taken.writer())) {
+        read(merge, taken.writer());
       } else {
-        readAll(open);
+        readAll(merge);
       }
     }
     if (!rows.isEmpty()) {
@@ -250,18 +255,19 @@ public final class LogCursor {
     return rows.isEmpty() && hasMoved;
   }
 
-  private void readAll(LogMerge open) {
-    open.update(id -> lookFor(open, id));
-    open.ids().forEach(id -> read(open, id));
+  private void readAll(LogMerge merge) {
+    merge.update(id -> findInList(merge, id));
+    merge.ids().forEach(id -> read(merge, id));
   }
 
-  private void lookFor(LogMerge open, UUID id) {
-    if (lookedFor.add(id)) {
+  /** Finds a writer on whose log a row depends, and which this node does not know yet. */
+  private void findInList(LogMerge merge, UUID id) {
+    if (findingInList.add(id)) {
       then(
           logs.find(id),
           found -> {
-            lookedFor.remove(id);
-            if (open.writers().numberOf(id).orElse(0) > range.lastWriter()) {
+            findingInList.remove(id);
+            if (merge.writers().numberOf(id).orElse(0) > range.lastWriter()) {
               fail(
                   new StorageException(
                       "the entry of writer %s in the table 'writers' was deleted and has been made again; read once more"
@@ -272,23 +278,23 @@ public final class LogCursor {
     }
   }
 
-  private void read(LogMerge open, UUID id) {
-    if (reading.contains(id) || !open.needsRows(id)) {
+  private void read(LogMerge merge, UUID id) {
+    if (reading.contains(id) || !merge.needsRows(id)) {
       return;
     }
-    long next = open.nextToRead(id);
-    Optional<List<LogRow>> latest = logs.latest(id, next).filter(lanes::areIn);
-    boolean isThere = next < Math.max(open.storedTo(id), logs.storedTo(id));
-    if (latest.isPresent() && !(latest.get().isEmpty() && isThere)) {
-      open.add(id, latest.get());
+    long next = merge.nextToRead(id);
+    Optional<List<LogRow>> cached = logs.latest(id, next).filter(lanes::areIn);
+    boolean isKnownStored = next < Math.max(merge.storedTo(id), logs.storedTo(id));
+    if (cached.isPresent() && !(cached.get().isEmpty() && isKnownStored)) {
+      merge.add(id, cached.get());
       return;
     }
     reading.add(id);
     then(
-        logs.readShared(id, next, isThere, began, lanes),
+        logs.readShared(id, next, isKnownStored, began, lanes),
         rows -> {
           reading.remove(id);
-          open.add(id, rows);
+          merge.add(id, rows);
         });
   }
 }

@@ -37,7 +37,7 @@ public final class Stalls {
   private final Consumer<Throwable> fail;
   private final WaitListener listener;
 
-  /** By cause. Each names a position, so a cause that is seen twice has lasted in between. */
+  /** By the message of the cause. It names a position, so the same message means no progress. */
   private final Map<String, Stall> stalls = new RecentEntries<>(MAX_REMEMBERED);
 
   public Stalls(
@@ -54,25 +54,25 @@ public final class Stalls {
   }
 
   public void inDoubt(String stream, String events) {
-    note(
+    reportIfLasting(
         "stream '%s' has been claimed by another writer, and whether %s are part of its history is not decided. A node that reads the stream completes that claim within a minute, if it can write; try again"
             .formatted(stream, events));
   }
 
   void unrevoked(UUID writer, LogRow row, int index) {
-    note(
+    reportIfLasting(
         "%s names events of stream '%s' that are not stored, and Cassandra refuses this node's write that would rule them out; check Cassandra's disks and this role's permissions"
             .formatted(name(writer, row.position()), row.entries().get(index).persistenceId()));
   }
 
   void notFound(UUID writer, long position) {
-    note(
+    reportIfLasting(
         "%s is needed, but cannot be read; check Cassandra's health, and run 'holdfast verify'"
             .formatted(name(writer, position)));
   }
 
   void unexplained(LogPositions positions) {
-    note(
+    reportIfLasting(
         "no row can be taken after the offset %s, although there are more; run 'holdfast verify'"
             .formatted(FeedPosition.of(positions)));
   }
@@ -81,7 +81,7 @@ public final class Stalls {
     return "row %s of the log of writer %s".formatted(position, writer);
   }
 
-  private void note(String cause) {
+  private void reportIfLasting(String cause) {
     Clocks clocks = node.clocks();
     Duration timeout = node.settings().settleTimeout();
     Stall stall = stalls.computeIfAbsent(cause, first -> new Stall(clocks.now(), null));

@@ -29,8 +29,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets one reader past the rows that their writers do not decide, by asking the streams. It asks
- * only for the entries that the reader wants, so no other stream can hold the reader up. Not
+ * Gets one reader past the last rows of a silent writer, which no later row decides. The reader
+ * waits for {@code settle-delay}, asks the entries' streams for their {@link Verdict}s, and then
+ * passes the row. Entries whose events may still arrive become {@link AwaitedEntries}. It asks only
+ * for the entries that the reader wants, so no other stream can hold the reader up. Not
  * thread-safe.
  */
 final class UndecidedRows {
@@ -48,7 +50,7 @@ final class UndecidedRows {
     Moment since;
 
     long logEnd;
-    boolean isAsked;
+    boolean isInFlight;
 
     /** By index; null until the reader can pass the row with them. */
     @Nullable List<Verdict> verdicts;
@@ -66,7 +68,7 @@ final class UndecidedRows {
   private final Stalls stalls;
   private final Steps steps;
   private final Map<UUID, Wait> waits = new HashMap<>();
-  private boolean asksForAwaited;
+  private boolean isAskingForAwaited;
 
   /** The last row that was asked for although its writer might have decided it. */
   private @Nullable Wait lastSilent;
@@ -86,18 +88,18 @@ final class UndecidedRows {
    *
    * @return when to call again; empty if no log waits at an undecided row
    */
-  Optional<Duration> askForRows(LogMerge open) {
-    forgetDecided(open);
+  Optional<Duration> askForRows(LogMerge merge) {
+    forgetDecided(merge);
     Duration delay = node.settings().settleDelay();
     Duration soonest = delay;
     Wait longestSilent = null;
-    for (UUID id : open.ids()) {
-      Optional<LogRow> row = open.undecided(id);
+    for (UUID id : merge.ids()) {
+      Optional<LogRow> row = merge.undecided(id);
       if (row.isPresent()) {
-        Wait wait = waitAt(open, id, row.get());
+        Wait wait = waitAt(merge, id, row.get());
         Duration left = node.clocks().remaining(delay, wait.since);
-        if (open.isReadWhole(id)) {
-          ask(open, wait);
+        if (merge.isReadWhole(id)) {
+          ask(merge, wait);
         } else if (!left.isZero()) {
           soonest = Collections.min(List.of(soonest, left));
         } else if (longestSilent == null || longestSilent.since.isAfter(wait.since)) {
@@ -105,43 +107,43 @@ final class UndecidedRows {
         }
       }
     }
-    if (longestSilent != null && (lastSilent == null || !lastSilent.isAsked)) {
+    if (longestSilent != null && (lastSilent == null || !lastSilent.isInFlight)) {
       lastSilent = longestSilent;
-      ask(open, longestSilent);
+      ask(merge, longestSilent);
     }
     return waits.isEmpty() ? Optional.empty() : Optional.of(soonest);
   }
 
-  private Wait waitAt(LogMerge open, UUID id, LogRow row) {
+  private Wait waitAt(LogMerge merge, UUID id, LogRow row) {
     Wait wait = waits.computeIfAbsent(id, first -> new Wait(id, row, node.clocks().now()));
-    if (wait.logEnd != open.nextToRead(id)) {
-      wait.logEnd = open.nextToRead(id);
+    if (wait.logEnd != merge.nextToRead(id)) {
+      wait.logEnd = merge.nextToRead(id);
       wait.since = node.clocks().now();
     }
     return wait;
   }
 
-  private void forgetDecided(LogMerge open) {
-    waits.entrySet().removeIf(one -> !isNext(open, one.getKey(), one.getValue()));
+  private void forgetDecided(LogMerge merge) {
+    waits.entrySet().removeIf(one -> !isNext(merge, one.getKey(), one.getValue()));
   }
 
-  private static boolean isNext(LogMerge open, UUID id, Wait wait) {
-    return open.undecided(id).filter(row -> row.position() == wait.row.position()).isPresent();
+  private static boolean isNext(LogMerge merge, UUID id, Wait wait) {
+    return merge.undecided(id).filter(row -> row.position() == wait.row.position()).isPresent();
   }
 
-  private void ask(LogMerge open, Wait wait) {
-    if (wait.isAsked) {
+  private void ask(LogMerge merge, Wait wait) {
+    if (wait.isInFlight) {
       return;
     }
     UUID id = wait.writer;
-    wait.isAsked = true;
+    wait.isInFlight = true;
     wait.since = node.clocks().now();
     steps.then(
         node.verdicts()
-            .decideRow(id, wait.row, index -> selection.needs(open.numberOf(id), wait.row, index)),
+            .decideRow(id, wait.row, index -> selection.needs(merge.numberOf(id), wait.row, index)),
         verdicts -> {
-          wait.isAsked = false;
-          if (isNext(open, id, wait)) {
+          wait.isInFlight = false;
+          if (isNext(merge, id, wait)) {
             verdicts.ifPresentOrElse(
                 found -> answered(id, wait, found), () -> stalls.notFound(id, wait.row.position()));
           }
@@ -151,9 +153,10 @@ final class UndecidedRows {
   private void answered(UUID id, Wait wait, List<Verdict> verdicts) {
     for (int index = 0; index < verdicts.size(); index++) {
       Verdict verdict = verdicts.get(index);
-      if (!verdict.isFinal()
-          && !(verdict == Verdict.UNREVOKED && wait.row.entries().get(index).mayBeEarly())) {
-        stalled(id, wait.row, index, verdict);
+      boolean canBeAwaited =
+          verdict == Verdict.UNREVOKED && wait.row.entries().get(index).mayBeEarly();
+      if (!verdict.isFinal() && !canBeAwaited) {
+        reportStall(id, wait.row, index, verdict);
         return;
       }
     }
@@ -161,7 +164,7 @@ final class UndecidedRows {
   }
 
   /** A missing batch is no stall: within seconds, the reader tries to revoke it. */
-  private void stalled(UUID id, LogRow row, int index, Verdict verdict) {
+  private void reportStall(UUID id, LogRow row, int index, Verdict verdict) {
     if (verdict == Verdict.IN_DOUBT) {
       stalls.inDoubt(id, row, index);
     } else if (verdict == Verdict.UNREVOKED) {
@@ -171,39 +174,40 @@ final class UndecidedRows {
 
   /** Asks whether the events of awaited entries have arrived. */
   void askForAwaited() {
-    List<Awaited> open = asksForAwaited ? List.of() : awaited.with(verdict -> !verdict.isFinal());
-    if (open.isEmpty()) {
+    List<Awaited> undecided =
+        isAskingForAwaited ? List.of() : awaited.with(verdict -> !verdict.isFinal());
+    if (undecided.isEmpty()) {
       return;
     }
-    asksForAwaited = true;
+    isAskingForAwaited = true;
     Map<EntryPlace, Verdict> found = new ConcurrentHashMap<>();
     steps.then(
         Stages.tryEach(
-            open,
+            undecided,
             one ->
                 node.verdicts()
                     .decide(one.writer(), one.row(), one.place().index())
                     .thenAccept(verdict -> found.put(one.place(), verdict))),
         done -> {
-          asksForAwaited = false;
-          for (Awaited one : open) {
+          isAskingForAwaited = false;
+          for (Awaited one : undecided) {
             Verdict verdict = requireNonNull(found.get(one.place()));
             awaited.update(one, verdict);
-            if (awaited.contains(one.place()) && holdsUp(verdict)) {
-              stalled(one.writer(), one.row(), one.place().index(), verdict);
+            if (awaited.contains(one.place()) && delaysEnd(verdict)) {
+              reportStall(one.writer(), one.row(), one.place().index(), verdict);
             }
           }
         });
   }
 
-  /** An event that was missing after the reader's start was not acknowledged before it. */
-  private static boolean holdsUp(Verdict verdict) {
+  /** A reader with an end owes only events acknowledged before its start; a missing one is not. */
+  private static boolean delaysEnd(Verdict verdict) {
     return verdict == Verdict.VALID || verdict == Verdict.IN_DOUBT;
   }
 
   /** Whether a reader that has taken all rows of its range has all of its events. */
   boolean mayEnd() {
-    return awaited.with(UndecidedRows::holdsUp).isEmpty();
+    return awaited.with(UndecidedRows::delaysEnd).isEmpty();
   }
 
   /**
@@ -212,16 +216,16 @@ final class UndecidedRows {
    * @param wanted gets their events
    * @return whether it has passed a row
    */
-  boolean passDecided(LogMerge open, List<WantedRow> wanted) {
+  boolean passDecided(LogMerge merge, List<WantedRow> wanted) {
     if (selection.positions().usedPart() == null) {
       selection.deliver(awaited.with(Verdict.VALID::equals), wanted);
     }
-    forgetDecided(open);
+    forgetDecided(merge);
     boolean hasPassed = false;
     for (Map.Entry<UUID, Wait> one : waits.entrySet()) {
       List<Verdict> verdicts = one.getValue().verdicts;
-      if (verdicts != null && isNext(open, one.getKey(), one.getValue())) {
-        pass(open, one.getKey(), one.getValue().row, verdicts, wanted);
+      if (verdicts != null && isNext(merge, one.getKey(), one.getValue())) {
+        pass(merge, one.getKey(), one.getValue().row, verdicts, wanted);
         hasPassed = true;
       }
     }
@@ -229,7 +233,7 @@ final class UndecidedRows {
   }
 
   private void pass(
-      LogMerge open, UUID id, LogRow row, List<Verdict> verdicts, List<WantedRow> wanted) {
+      LogMerge merge, UUID id, LogRow row, List<Verdict> verdicts, List<WantedRow> wanted) {
     Set<Integer> leftOut = new HashSet<>();
     List<Awaited> missing = new ArrayList<>();
     for (int index = 0; index < verdicts.size(); index++) {
@@ -237,9 +241,10 @@ final class UndecidedRows {
         leftOut.add(index);
       }
       if (verdicts.get(index) == Verdict.UNREVOKED) {
-        missing.add(new Awaited(new EntryPlace(open.numberOf(id), row.position(), index), id, row));
+        missing.add(
+            new Awaited(new EntryPlace(merge.numberOf(id), row.position(), index), id, row));
       }
     }
-    selection.pass(open.decide(id, leftOut), missing, open, wanted);
+    selection.pass(merge.decide(id, leftOut), missing, merge, wanted);
   }
 }

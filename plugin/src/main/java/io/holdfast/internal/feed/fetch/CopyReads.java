@@ -91,12 +91,12 @@ public final class CopyReads {
   }
 
   /**
-   * The number of copies that a read of the row brings in. It is 0 if only a few of many batches
-   * are wanted, unless other readers may want the rest.
+   * The number of copies that a read of the row brings in, wanted or not. It is 0 if reading the
+   * streams is cheaper: few of the batches are wanted, and few readers could share the rest.
    */
   public int copiesOf(WantedRow row) {
-    long users = (long) row.parts().size() * Math.max(1, readers.getAsInt());
-    return storage.readsCopies() && users * COPIES_PER_STREAM_READ >= row.copies()
+    long savedStreamReads = (long) row.parts().size() * Math.max(1, readers.getAsInt());
+    return storage.readsCopies() && savedStreamReads * COPIES_PER_STREAM_READ >= row.copies()
         ? row.copies()
         : 0;
   }
@@ -156,8 +156,9 @@ public final class CopyReads {
     }
 
     /**
-     * Afterwards, only those batches are missing whose copies may have arrived after their pages
-     * were read: the batches of one place are acknowledged in several rounds.
+     * Takes the missing batches from pages whose read began after {@code since}. The copies of one
+     * place are stored at different times, so a page from before this lookup may lack some. Only
+     * these batches stay missing, and a second call looks for them in fresh pages.
      */
     CompletionStage<Void> find(Moment since) {
       Set<Key> places = new LinkedHashSet<>();
@@ -169,9 +170,10 @@ public final class CopyReads {
       if (places.isEmpty()) {
         return completedFuture(null);
       }
-      Map<Key, Page<StoredCopies>> mine =
+      Map<Key, Page<StoredCopies>> neededPages =
           pages.shareAll(places, since, unread -> readPlaces(unread, lanes));
-      return Stages.all(mine.values(), page -> page.content()).thenRun(() -> take(mine));
+      return Stages.all(neededPages.values(), page -> page.content())
+          .thenRun(() -> take(neededPages));
     }
 
     private Key keyOf(LogEntry batch) {
@@ -212,14 +214,15 @@ public final class CopyReads {
         .with(tables -> tables.copies().read(keys.stream().map(Key::place).toList(), lanes))
         .exceptionally(failure -> Map.of())
         .thenApply(
-            all -> {
-              count(all);
+            read -> {
+              count(read);
               return keys.stream()
-                  .collect(
-                      Collectors.toMap(
-                          key -> key,
-                          key -> all.getOrDefault(key.place(), StoredCopies.none(key.place()))));
+                  .collect(Collectors.toMap(key -> key, key -> copiesAt(key.place(), read)));
             });
+  }
+
+  private static StoredCopies copiesAt(CopyPlace place, Map<CopyPlace, StoredCopies> read) {
+    return read.getOrDefault(place, StoredCopies.none(place));
   }
 
   private void count(Map<CopyPlace, StoredCopies> read) {

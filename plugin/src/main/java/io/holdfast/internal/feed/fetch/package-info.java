@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Stage 6 of the feed: reads the events of a page from their copies, or else from their streams.
- */
+/** Stage 6 of the feed: reads a page's events from their copies, or else from their streams. */
 @NullMarked
 package io.holdfast.internal.feed.fetch;
 

@@ -19,10 +19,7 @@ final class CachedLogTail {
   private long end;
   private boolean hasMore;
 
-  /**
-   * The read that began at the end of these rows, at {@code readFrom}. The end may have moved
-   * since.
-   */
+  /** The read in flight, if any. It began at {@code readFrom}, which was the end at that time. */
   @Nullable CompletableFuture<List<LogRow>> reading;
 
   long readFrom;
@@ -36,18 +33,12 @@ final class CachedLogTail {
     return end;
   }
 
-  /**
-   * Whether there were rows after the last one when that was read. Then nobody waits at the end:
-   * readers that come there read on.
-   */
+  /** Whether storage had further rows. A reader at the end must then read on, and not wait. */
   boolean hasMore() {
     return hasMore;
   }
 
-  /**
-   * Adds rows that were read from a position on. Returns whether readers that wait at the end must
-   * go on.
-   */
+  /** Adds a page that was read from a position on. Returns whether to wake the readers. */
   boolean add(long from, LogPage page) {
     boolean isNews = add(page.rows());
     if (from + page.rows().size() == end) {
@@ -56,10 +47,7 @@ final class CachedLogTail {
     return isNews || hasMore;
   }
 
-  /**
-   * Adds the rows that follow the last one. If there are too many then, the first ones go. Returns
-   * whether a row was added.
-   */
+  /** Appends rows, and drops the oldest beyond the limits. Returns whether a row was added. */
   boolean add(List<LogRow> more) {
     long before = end;
     for (LogRow row : more) {

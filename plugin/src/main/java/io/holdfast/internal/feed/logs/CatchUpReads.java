@@ -57,23 +57,20 @@ final class CatchUpReads {
             () -> {
               isOwn.set(true);
               Moment began = clocks.now();
-              return ownRead
-                  .get()
-                  .thenApply(
-                      rows -> {
-                        for (int i = 1; i < rows.size(); i++) {
-                          pages.add(
-                              new Key(writer, from + i),
-                              began,
-                              completedFuture(rows.subList(i, rows.size())));
-                        }
-                        return rows;
-                      });
+              return ownRead.get().thenApply(rows -> shareSuffixes(writer, from, began, rows));
             })
         .exceptionallyCompose(
             failure -> isOwn.get() ? failedFuture(failure) : completedFuture(List.<LogRow>of()))
         .thenCompose(
             rows -> rows.isEmpty() && !isOwn.get() ? ownRead.get() : completedFuture(rows));
+  }
+
+  /** Lets readers join in the middle of a page. Each suffix weighs only its first row. */
+  private List<LogRow> shareSuffixes(UUID writer, long from, Moment began, List<LogRow> rows) {
+    for (int i = 1; i < rows.size(); i++) {
+      pages.add(new Key(writer, from + i), began, completedFuture(rows.subList(i, rows.size())));
+    }
+    return rows;
   }
 
   void clear() {

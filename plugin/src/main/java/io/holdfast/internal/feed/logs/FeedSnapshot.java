@@ -44,11 +44,12 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
   }
 
   /**
-   * Takes a snapshot of the present ends of all logs. The ends are read twice. Rows before the
-   * first ends existed when the second read began, so everything that they depend on is before the
-   * second ends. Rows between the first and the second ends may depend on later rows of other logs;
-   * those rows are added. If a row may depend on a log that was begun in the meantime, the snapshot
-   * is taken again.
+   * Takes a snapshot of the present ends of all logs. They cannot be read at one instant, so a row
+   * before one end may depend on a row after another, and a reader would never get past it. So the
+   * ends are read twice. Rows before the first ends existed when the second read began, so
+   * everything that they depend on is before the second ends. Rows between the first and the second
+   * ends may depend on later rows of other logs; those rows are added. If a row may depend on a log
+   * that was begun in the meantime, the snapshot is taken again.
    */
   public static CompletionStage<FeedSnapshot> atPresent(LogReads storage, LogCache logs) {
     return logs.readWriters().thenCompose(writers -> atPresent(storage, logs, writers));
@@ -77,10 +78,10 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
 
   private static CompletionStage<FeedSnapshot> snapshot(
       LogReads storage, LogCache logs, EndsWithDependencies complete) {
-    UUID later = complete.again;
-    return later == null
+    UUID retryCause = complete.retryBecauseOf;
+    return retryCause == null
         ? completedFuture(new FeedSnapshot(complete.writers, complete.last, complete.ends))
-        : logs.find(later).thenCompose(writers -> atPresent(storage, logs, writers));
+        : logs.find(retryCause).thenCompose(writers -> atPresent(storage, logs, writers));
   }
 
   private static CompletionStage<Map<UUID, Long>> ends(
@@ -110,7 +111,7 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
      * A writer because of which the snapshot must be taken again: a row depends on it and it was
      * not in the list, or rows of its log were deleted before their dependencies were read.
      */
-    @Nullable UUID again;
+    @Nullable UUID retryBecauseOf;
 
     final Deque<Unread> unread = new ArrayDeque<>();
 
@@ -139,7 +140,7 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
                 } else if (end == null
                     && position > LogRow.FIRST_POSITION
                     && writers.numberOf(writer).orElse(Long.MAX_VALUE) > last) {
-                  again = writer;
+                  retryBecauseOf = writer;
                 }
               });
     }
@@ -177,7 +178,7 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
         .thenCompose(
             begin -> {
               if (missing.from() < begin.position()) {
-                ends.again = missing.writer();
+                ends.retryBecauseOf = missing.writer();
               }
               return addDependencies(storage, ends);
             });

@@ -13,10 +13,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 final class Listeners {
   /** Up to this many readers are always woken immediately. */
-  private static final int FEW = 10;
+  private static final int FEW_READERS = 10;
 
   private static final Duration PAUSE_PER_READER = Duration.ofNanos(250_000);
-  private static final int MAX_COUNTED = 200;
+  private static final int READERS_AT_LONGEST_PAUSE = 200;
 
   private final Clocks clocks;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -25,7 +25,7 @@ final class Listeners {
   private boolean isPausing;
 
   @GuardedBy("this")
-  private boolean isDue;
+  private boolean wakesAfterPause;
 
   Listeners(Clocks clocks) {
     this.clocks = clocks;
@@ -47,24 +47,24 @@ final class Listeners {
   void wake() {
     int readers = listeners.size();
     synchronized (this) {
-      isDue = isPausing;
+      wakesAfterPause = isPausing;
       if (isPausing) {
         return;
       }
-      isPausing = readers > FEW;
+      isPausing = readers > FEW_READERS;
     }
-    if (readers > FEW) {
+    if (readers > FEW_READERS) {
       clocks
-          .pause(PAUSE_PER_READER.multipliedBy(Math.min(readers, MAX_COUNTED)))
-          .whenComplete((passed, failure) -> paused());
+          .pause(PAUSE_PER_READER.multipliedBy(Math.min(readers, READERS_AT_LONGEST_PAUSE)))
+          .whenComplete((passed, failure) -> endPause());
     }
     listeners.forEach(Runnable::run);
   }
 
-  private void paused() {
+  private void endPause() {
     synchronized (this) {
       isPausing = false;
-      if (!isDue) {
+      if (!wakesAfterPause) {
         return;
       }
     }

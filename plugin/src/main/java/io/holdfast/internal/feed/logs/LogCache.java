@@ -2,6 +2,7 @@
 package io.holdfast.internal.feed.logs;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.feed.ExpiredOffsetException;
@@ -47,10 +48,7 @@ import org.slf4j.LoggerFactory;
 public final class LogCache {
   private static final Logger LOG = LoggerFactory.getLogger(LogCache.class);
 
-  /**
-   * The time without a heartbeat after which a writer is probably dead. Living writers send one
-   * each minute.
-   */
+  /** The time without a heartbeat after which a writer is probably dead. */
   private static final Duration SILENCE = Duration.ofMinutes(3);
 
   private final LogStorage storage;
@@ -128,9 +126,7 @@ public final class LogCache {
     wantedLanes.remove(listener);
   }
 
-  /**
-   * The lanes that any reader wants. Rows that were read before a reader came may lack its lanes.
-   */
+  /** The lanes that any reader wants. Rows that were cached before it came may lack its lanes. */
   public Lanes lanes() {
     return wantedLanes.values().stream().reduce(Lanes.NONE, Lanes::with);
   }
@@ -206,36 +202,36 @@ public final class LogCache {
    * @return empty if the rows must be {@linkplain #read read}
    */
   public synchronized Optional<List<LogRow>> latest(UUID writer, long from) {
-    CachedLogTail latest = tails.get(writer);
-    return latest == null ? Optional.empty() : latest.from(from);
+    CachedLogTail tail = tails.get(writer);
+    return tail == null ? Optional.empty() : tail.from(from);
   }
 
   /**
    * Reads the rows of a log from a position on. The list is empty only if there is no row at that
    * position. Fails with an {@link ExpiredOffsetException} if there was one.
    *
-   * @param isThere whether a row is known to be at that position. A read that is in flight may have
-   *     begun before the row was stored
+   * @param isKnownStored whether a row is known to be at that position. A read that is in flight
+   *     may have begun before the row was stored
    */
-  CompletionStage<List<LogRow>> read(UUID writer, long from, boolean isThere) {
+  CompletionStage<List<LogRow>> read(UUID writer, long from, boolean isKnownStored) {
     CompletableFuture<List<LogRow>> joined;
     synchronized (this) {
-      CachedLogTail latest = tails.get(writer);
-      boolean isOther =
-          latest != null && latest.reading != null && (isThere || latest.readFrom != from);
+      CachedLogTail tail = tails.get(writer);
+      boolean cannotJoin =
+          tail != null && tail.reading != null && (isKnownStored || tail.readFrom != from);
       boolean mayBeDeleted = from < storedTo(writer);
-      if (latest == null || latest.end() != from || isOther || mayBeDeleted) {
+      if (tail == null || tail.end() != from || cannotJoin || mayBeDeleted) {
         return readAlone(writer, from);
       }
-      joined = latest.reading;
+      joined = tail.reading;
       if (joined != null) {
         return joined;
       }
       joined = new CompletableFuture<>();
-      latest.reading = joined;
-      latest.readFrom = from;
+      tail.reading = joined;
+      tail.readFrom = from;
     }
-    return readOn(writer, from, joined);
+    return extendTail(writer, from, joined);
   }
 
   /** Reads a whole row that was stored. Fails if it is deleted or lost. */
@@ -245,14 +241,15 @@ public final class LogCache {
         .thenCompose(
             rows ->
                 rows.isEmpty()
-                    ? storage
-                        .readLogBegin(writer)
-                        .<LogRow>thenApply(
-                            begin -> {
-                              PositionChecks.requireKept(writer, position, begin.position());
-                              throw rowLost(writer, position);
-                            })
+                    ? requireNotDeleted(writer, position)
+                        .<LogRow>thenCompose(kept -> failedFuture(rowLost(writer, position)))
                     : completedFuture(rows.get(0)));
+  }
+
+  private CompletionStage<Void> requireNotDeleted(UUID writer, long position) {
+    return storage
+        .readLogBegin(writer)
+        .thenAccept(begin -> PositionChecks.requireKept(writer, position, begin.position()));
   }
 
   private static DamageException rowLost(UUID writer, long position) {
@@ -267,17 +264,11 @@ public final class LogCache {
         .thenCompose(
             page ->
                 page.rows().isEmpty()
-                    ? storage
-                        .readLogBegin(writer)
-                        .thenApply(
-                            begin -> {
-                              PositionChecks.requireKept(writer, from, begin.position());
-                              return page;
-                            })
+                    ? requireNotDeleted(writer, from).thenApply(kept -> page)
                     : completedFuture(page))
         .thenApply(
             page -> {
-              if (update(writer, from, page)) {
+              if (replaceTailIfLater(writer, from, page)) {
                 listeners.wake();
               }
               followHints(writer);
@@ -293,24 +284,24 @@ public final class LogCache {
    * @param lanes those with which it listens
    */
   public CompletionStage<List<LogRow>> readShared(
-      UUID writer, long from, boolean isThere, Moment since, Lanes lanes) {
-    boolean isKnownInPart = latest(writer, from).filter(rows -> !rows.isEmpty()).isPresent();
+      UUID writer, long from, boolean isKnownStored, Moment since, Lanes lanes) {
+    boolean hasCachedLanes = latest(writer, from).filter(rows -> !rows.isEmpty()).isPresent();
     // A reader that begins later could not use the rows of a lone one.
     CompletionStage<List<LogRow>> shared =
         listeners.size() <= 1
-            ? read(writer, from, isThere)
-            : pages.read(writer, from, since, () -> read(writer, from, isThere));
+            ? read(writer, from, isKnownStored)
+            : pages.read(writer, from, since, () -> read(writer, from, isKnownStored));
     return shared
         .thenCompose(rows -> lanes.areIn(rows) ? completedFuture(rows) : readAlone(writer, from))
         .thenCompose(
             rows ->
-                rows.isEmpty() && isThere
+                rows.isEmpty() && isKnownStored
                     ? readRow(writer, from).thenApply(List::of)
                     : completedFuture(rows))
-        // The rest of the row has not reached a quorum yet, and the reader asks again immediately.
+        // The row's other lanes have no quorum yet. Without a pause, the reader would spin.
         .thenCompose(
             rows ->
-                rows.isEmpty() && isKnownInPart
+                rows.isEmpty() && hasCachedLanes
                     ? clocks.pause(settings.pollInterval()).thenApply(passed -> rows)
                     : completedFuture(rows));
   }
@@ -337,17 +328,17 @@ public final class LogCache {
             });
   }
 
-  private CompletionStage<List<LogRow>> readOn(
+  private CompletionStage<List<LogRow>> extendTail(
       UUID writer, long from, CompletableFuture<List<LogRow>> result) {
     readPage(writer, from)
         .whenComplete(
             (page, failure) -> {
               boolean isNews = false;
               synchronized (this) {
-                CachedLogTail latest = tails.get(writer);
-                if (latest != null) {
-                  latest.reading = null;
-                  isNews = failure == null && latest.add(from, page);
+                CachedLogTail tail = tails.get(writer);
+                if (tail != null) {
+                  tail.reading = null;
+                  isNews = failure == null && tail.add(from, page);
                 }
               }
               if (isNews) {
@@ -365,28 +356,28 @@ public final class LogCache {
    * whether the other readers must be told. After the last reader has gone, nothing is stored:
    * nobody would follow the log from there on, or forget the rows.
    */
-  private synchronized boolean update(UUID writer, long from, LogPage page) {
-    CachedLogTail latest = tails.get(writer);
+  private synchronized boolean replaceTailIfLater(UUID writer, long from, LogPage page) {
+    CachedLogTail tail = tails.get(writer);
     long end = from + page.rows().size();
-    if (!polling || !writers.known().isLiving(writer) || (latest != null && latest.end() >= end)) {
+    if (!polling || !writers.known().isLiving(writer) || (tail != null && tail.end() >= end)) {
       return false;
     }
     CachedLogTail later = new CachedLogTail(from);
     later.add(from, page);
-    if (latest != null) {
-      later.reading = latest.reading;
-      later.readFrom = latest.readFrom;
+    if (tail != null) {
+      later.reading = tail.reading;
+      later.readFrom = tail.readFrom;
     }
     tails.put(writer, later);
-    return latest != null;
+    return tail != null;
   }
 
   /** This actor system has stored a row. */
   public void written(UUID writer, LogRow row) {
     boolean isNews;
     synchronized (this) {
-      CachedLogTail latest = tails.get(writer);
-      isNews = latest != null && latest.add(List.of(row));
+      CachedLogTail tail = tails.get(writer);
+      isNews = tail != null && tail.add(List.of(row));
     }
     if (isNews) {
       listeners.wake();
@@ -422,28 +413,25 @@ public final class LogCache {
     long end;
     CompletionStage<List<LogRow>> earlier;
     synchronized (this) {
-      CachedLogTail latest = tails.get(writer);
-      if (latest == null || latest.end() >= hinted || latest.end() < storedTo(writer)) {
+      CachedLogTail tail = tails.get(writer);
+      if (tail == null || tail.end() >= hinted || tail.end() < storedTo(writer)) {
         return;
       }
-      end = latest.end();
-      earlier = latest.reading;
-      if (earlier == null && latest.hasMore()) {
+      end = tail.end();
+      earlier = tail.reading;
+      if (earlier == null && tail.hasMore()) {
         return;
       }
     }
     if (earlier != null) {
-      // It may have begun before the row was stored.
+      // The read in flight may have begun before the row was stored.
       earlier.whenComplete((rows, failure) -> followHints(writer));
     } else {
-      read(writer, end, false);
+      read(writer, end, /* isKnownStored= */ false);
     }
   }
 
-  /**
-   * Returns whether the last reader has gone. Nobody follows the logs then, so their rows are
-   * forgotten.
-   */
+  /** Stops polling and empties the cache if no reader is left. Returns whether it did. */
   synchronized boolean stopIfUnused() {
     polling = listeners.size() > 0;
     if (!polling) {
@@ -454,7 +442,7 @@ public final class LogCache {
     return !polling;
   }
 
-  /** Reads the first position of a log that has no row. */
+  /** Reads the position after the last row of a log. */
   CompletionStage<Long> readEnd(RegisteredWriter writer) {
     long near = Math.max(writer.idleAt(), hintedEnds.getOrDefault(writer.id(), 0L));
     return near == 0 ? storage.readLogEnd(writer.id()) : table.readEnd(writer.id(), near);
@@ -487,11 +475,9 @@ public final class LogCache {
             begin -> {
               boolean isForgotten;
               synchronized (this) {
-                CachedLogTail latest = tails.get(writer);
+                CachedLogTail tail = tails.get(writer);
                 isForgotten =
-                    latest != null
-                        && latest.end() < begin.position()
-                        && tails.remove(writer, latest);
+                    tail != null && tail.end() < begin.position() && tails.remove(writer, tail);
               }
               if (isForgotten) {
                 listeners.wake();
@@ -501,9 +487,7 @@ public final class LogCache {
 
   /** The position of the next row of a log; empty if no reader waits for it. */
   synchronized OptionalLong endOf(RegisteredWriter writer) {
-    CachedLogTail latest = tails.get(writer.id());
-    return latest == null || latest.hasMore()
-        ? OptionalLong.empty()
-        : OptionalLong.of(latest.end());
+    CachedLogTail tail = tails.get(writer.id());
+    return tail == null || tail.hasMore() ? OptionalLong.empty() : OptionalLong.of(tail.end());
   }
 }

@@ -20,15 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for rows that no notification has announced, while a node has readers. One read of the list
- * of writers tells which logs may have grown. A writer may die between a row and its report, so the
- * other logs are read, too, but only one now and then. Polls follow each other, so they need no
- * lock.
+ * Looks for rows that no notification has announced, while a node has readers. Polls follow each
+ * other, so they need no lock.
+ *
+ * <p>Each poll reads the logs of active writers that send no notifications. A <em>full</em> poll,
+ * which is rarer, reads those of all active writers. A log <em>rests</em> if its writer is silent
+ * or has reported it as idle. That writer may have added a row and died before it could say so. So
+ * the resting logs are <em>sampled</em>: read in turn, one at each interval.
  */
 final class LogPolls {
   private static final Logger LOG = LoggerFactory.getLogger(LogPolls.class);
 
-  /** How often one of the logs is read that should not have grown. */
   private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
 
   /** How often to check whether rows were deleted that readers still wait for. */
@@ -63,7 +65,7 @@ final class LogPolls {
     if (logs.stopIfUnused()) {
       return;
     }
-    boolean isFull = isDue(Task.FULL_POLL, settings.hintedPollInterval());
+    boolean isFull = startIfDue(Task.FULL_POLL, settings.hintedPollInterval());
     if (!isFull
         && logs.writers().living().stream()
             .noneMatch(
@@ -84,7 +86,7 @@ final class LogPolls {
   }
 
   private CompletionStage<Void> readLogs(boolean isFull) {
-    boolean checksDeletions = isFull && isDue(Task.DELETIONS, DELETION_INTERVAL);
+    boolean checksDeletions = isFull && startIfDue(Task.DELETIONS, DELETION_INTERVAL);
     List<CompletableFuture<?>> reads = new ArrayList<>();
     List<RegisteredWriter> resting = new ArrayList<>();
     for (RegisteredWriter writer : logs.writers().living()) {
@@ -94,7 +96,7 @@ final class LogPolls {
         reads.add(read(writer, checksDeletions));
       }
     }
-    if (!resting.isEmpty() && isDue(Task.SAMPLE, SAMPLE_INTERVAL)) {
+    if (!resting.isEmpty() && startIfDue(Task.SAMPLE, SAMPLE_INTERVAL)) {
       RegisteredWriter writer = resting.get(Math.floorMod(samples++, resting.size()));
       reads.add(read(writer, !isIdle(writer)));
     }
@@ -110,13 +112,13 @@ final class LogPolls {
     OptionalLong end = logs.endOf(writer);
     return end.isEmpty()
         ? completedFuture(null)
-        : logs.read(writer.id(), end.getAsLong(), false)
+        : logs.read(writer.id(), end.getAsLong(), /* isKnownStored= */ false)
             .<Void>thenCompose(
                 rows -> checksDeletion ? logs.forgetDeleted(writer.id()) : completedFuture(null))
             .toCompletableFuture();
   }
 
-  private boolean isDue(Task task, Duration interval) {
+  private boolean startIfDue(Task task, Duration interval) {
     boolean isDue =
         clocks.remaining(interval, lastRuns.computeIfAbsent(task, first -> clocks.now())).isZero();
     if (isDue) {

@@ -41,30 +41,31 @@ final class PositionChecks {
    * @return the writers; fails with a {@link ForeignOffsetException}
    */
   CompletionStage<KnownWriters> requireReachable(LogPositions positions) {
-    long named = positions.nextWriter() - 1;
+    long lastNamedWriter = positions.nextWriter() - 1;
     KnownWriters writers = logs.writers();
-    return (writers.last() > 0 && named <= writers.last()
+    return (writers.last() > 0 && lastNamedWriter <= writers.last()
             ? completedFuture(writers)
             : logs.readWriters())
         .thenCompose(
             known -> {
-              if (named > known.last()) {
+              if (lastNamedWriter > known.last()) {
                 throw new ForeignOffsetException(
                     FeedPosition.of(positions),
                     String.format(
                         Locale.ROOT,
                         "names %,d writers, but this feed has had only %,d",
-                        named,
+                        lastNamedWriter,
                         known.last()));
               }
-              return withNeeded(known, positions)
-                  .thenCompose(all -> requireRows(known, positions))
+              return readNeededWriters(known, positions)
+                  .thenCompose(all -> requireLastUsedRows(known, positions))
                   .thenApply(checked -> known);
             });
   }
 
-  /** A reader of all durable states looks for uncertain writes in every log. */
-  private CompletionStage<KnownWriters> withNeeded(KnownWriters known, LogPositions positions) {
+  /** A scan needs all writers: one of durable states looks for uncertain writes in every log. */
+  private CompletionStage<KnownWriters> readNeededWriters(
+      KnownWriters known, LogPositions positions) {
     EarlierWriters earlier = new EarlierWriters(storage, known);
     return positions.streams() == null
         ? earlier.read(
@@ -74,7 +75,7 @@ final class PositionChecks {
         : earlier.readAll();
   }
 
-  private CompletionStage<Void> requireRows(KnownWriters known, LogPositions positions) {
+  private CompletionStage<Void> requireLastUsedRows(KnownWriters known, LogPositions positions) {
     CompletionStage<Void> checked = completedFuture(null);
     for (Map.Entry<Long, Long> log : positions.positions().entrySet()) {
       long last = log.getValue() - 1;
@@ -95,7 +96,7 @@ final class PositionChecks {
     return checked;
   }
 
-  /** The row before a position may be deleted, but not the row at that position. */
+  /** The last used row is missing. That is fine if retention took it, and kept the next one. */
   private CompletionStage<Void> explainMissing(
       LogPositions positions, long number, UUID writer, long last) {
     long next = last + 1;
@@ -132,7 +133,7 @@ final class PositionChecks {
    */
   CompletionStage<Void> requireKept(LogPositions positions) {
     return logs.readWriters()
-        .thenCompose(known -> withNeeded(known, positions))
+        .thenCompose(known -> readNeededWriters(known, positions))
         .thenCompose(
             known -> {
               CompletionStage<Void> checked = completedFuture(null);
@@ -140,8 +141,9 @@ final class PositionChecks {
               for (long number : positions.unfinished(known.last()).toArray()) {
                 RegisteredWriter writer = known.get(number);
                 long needed = positions.firstNeeded(number);
-                boolean isFirst = needed == LogRow.FIRST_POSITION && writer.end().isPresent();
-                if (!(isFirst && unread++ >= CHECKED_UNREAD_LOGS)) {
+                boolean isEndedAndUnread =
+                    needed == LogRow.FIRST_POSITION && writer.end().isPresent();
+                if (!(isEndedAndUnread && unread++ >= CHECKED_UNREAD_LOGS)) {
                   checked =
                       checked
                           .thenCompose(kept -> storage.readLogBegin(writer.id()))

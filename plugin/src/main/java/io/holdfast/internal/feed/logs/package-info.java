@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Stage 1 of the feed: reads the list of writers and the rows of their logs, once for all readers
- * of a node.
- */
+/** Stage 1 of the feed: reads the list of writers and their logs, once for a node's readers. */
 @NullMarked
 package io.holdfast.internal.feed.logs;
 

@@ -24,40 +24,42 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.TimestampOffset;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a feed offset: how far the log of each writer has been read. Immutable. */
+/**
+ * The content of a feed offset; {@linkplain io.holdfast.internal.feed.offset the package} has an
+ * example. Immutable.
+ *
+ * <p>It has one of three forms. A <em>known</em> offset has {@code logPositions}. A <em>merged</em>
+ * one has an offset for each range of slices. The others are {@link #NOW}, {@link #STREAMS_FIRST}
+ * and a time, which the feed resolves to positions when a reader begins.
+ */
 public final class FeedPosition extends FeedOffset {
+  private static final int BETWEEN_EVENTS = 0;
   private static final String NOW_TEXT = "now";
   private static final String SINCE_TEXT = "since:";
   private static final String STREAMS_FIRST_TEXT = "streams-first";
 
   public static final FeedPosition BEGINNING =
       of(new LogPositions(LogPositions.FIRST_WRITER, NumberRanges.EMPTY, new TreeMap<>(), null));
-  public static final FeedPosition NOW = new FeedPosition(null, null, null, false);
-  public static final FeedPosition STREAMS_FIRST = new FeedPosition(null, null, null, true);
+  public static final FeedPosition NOW = unresolved(null, /* isStreamsFirst= */ false);
+  public static final FeedPosition STREAMS_FIRST = unresolved(null, /* isStreamsFirst= */ true);
 
   private static final Pattern STORE = Pattern.compile("([0-9a-f]{16}):(.*)");
   private static final String PARTS_TEXT = "@p";
   private static final Pattern PARTS = Pattern.compile("(.*)" + PARTS_TEXT + "([1-9][0-9]*)");
 
-  /**
-   * {@code null} if the offset names no store, such as the beginning, or if it was made by an
-   * earlier build.
-   */
+  /** {@code null} in offsets that fit any store, such as the beginning, or of earlier builds. */
   private final @Nullable String store;
 
   private final @Nullable LogPositions logPositions;
   private final @Nullable Instant since;
   private final boolean isStreamsFirst;
 
-  /**
-   * Above 0 within an event that is split when it is read: the number of its parts that are used.
-   * The log positions name that event.
-   */
-  private final int usedParts;
+  /** If the log positions name a split event, how many of its parts are used; otherwise 0. */
+  private final int usedEventParts;
 
   /**
-   * For the offset that comes with the last event of a row, the positions that name this event. It
-   * is no part of the offset's value.
+   * The offset after a row names no event, but {@link #afterPart} needs one. So it also carries the
+   * positions that name the row's last event. They are neither compared nor stored.
    */
   private final @Nullable LogPositions lastEvent;
 
@@ -68,25 +70,26 @@ public final class FeedPosition extends FeedOffset {
       @Nullable String store,
       @Nullable LogPositions logPositions,
       @Nullable Instant since,
-      boolean isStreamsFirst) {
-    this(store, logPositions, since, isStreamsFirst, 0, null, null);
-  }
-
-  private FeedPosition(
-      @Nullable String store,
-      @Nullable LogPositions logPositions,
-      @Nullable Instant since,
       boolean isStreamsFirst,
-      int usedParts,
+      int usedEventParts,
       @Nullable LogPositions lastEvent,
       @Nullable SliceOffsets merged) {
-    this.usedParts = usedParts;
+    this.usedEventParts = usedEventParts;
     this.lastEvent = lastEvent;
     this.merged = merged;
     this.store = store;
     this.logPositions = logPositions;
     this.since = since;
     this.isStreamsFirst = isStreamsFirst;
+  }
+
+  private static FeedPosition unresolved(@Nullable Instant since, boolean isStreamsFirst) {
+    return new FeedPosition(null, null, since, isStreamsFirst, 0, null, null);
+  }
+
+  private static FeedPosition known(
+      @Nullable String store, @Nullable LogPositions positions, int usedEventParts) {
+    return new FeedPosition(store, positions, null, false, usedEventParts, null, null);
   }
 
   /**
@@ -115,7 +118,7 @@ public final class FeedPosition extends FeedOffset {
 
   /** A position that names no store. */
   public static FeedPosition of(LogPositions logPositions) {
-    return new FeedPosition(null, logPositions, null, false);
+    return known(null, logPositions, BETWEEN_EVENTS);
   }
 
   static FeedPosition of(SliceOffsets merged) {
@@ -141,7 +144,7 @@ public final class FeedPosition extends FeedOffset {
     return merged == null ? this : merged.ofStream(streamId);
   }
 
-  private @Nullable LogPositions event() {
+  private @Nullable LogPositions positionsNamingEvent() {
     return logPositions != null && logPositions.namesEvent() ? logPositions : lastEvent;
   }
 
@@ -155,11 +158,10 @@ public final class FeedPosition extends FeedOffset {
     if (merged != null) {
       return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part));
     }
-    LogPositions event = event();
+    LogPositions event = positionsNamingEvent();
     return event == null
         ? this
-        : new FeedPosition(
-            store, event, null, false, event.namesEvent() ? part + 1 : 0, null, null);
+        : known(store, event, event.namesEvent() ? part + 1 : BETWEEN_EVENTS);
   }
 
   /** Names the same event, but awaits no entries. A reader from here on would miss their events. */
@@ -169,18 +171,17 @@ public final class FeedPosition extends FeedOffset {
     }
     return logPositions == null
         ? this
-        : new FeedPosition(
-            store, logPositions.awaiting(List.of()), null, false, usedParts, null, null);
+        : known(store, logPositions.awaiting(List.of()), usedEventParts);
   }
 
   /** Whether this position names a part of an event. A merged one never does. */
   public boolean isWithinEvent() {
-    return usedParts > 0;
+    return usedEventParts > 0;
   }
 
   /** The position after all parts of the event that this one is within. */
   public FeedPosition afterEvent() {
-    return new FeedPosition(store, logPositions, null, false);
+    return known(store, logPositions, BETWEEN_EVENTS);
   }
 
   /**
@@ -192,14 +193,12 @@ public final class FeedPosition extends FeedOffset {
     UsedPart used = before.usedPart();
     long sequenceNr =
         used == null ? requireNonNull(before.streams()).sequenceNr() : used.sequenceNr();
-    return sequenceNr == 0
-        ? Optional.empty()
-        : Optional.of(new FeedPosition(store, before, null, false));
+    return sequenceNr == 0 ? Optional.empty() : Optional.of(known(store, before, BETWEEN_EVENTS));
   }
 
   /** The number of used parts, if this is a position within an event of the stream; else 0. */
   public int usedParts(String streamId) {
-    return ofStream(streamId).usedParts;
+    return ofStream(streamId).usedEventParts;
   }
 
   /**
@@ -209,12 +208,12 @@ public final class FeedPosition extends FeedOffset {
    */
   public int usedParts(String streamId, FeedOffset after) {
     FeedPosition begin = ofStream(streamId);
-    if (begin.usedParts == 0) {
+    if (begin.usedEventParts == 0) {
       return 0;
     }
-    LogPositions event = of(after).ofStream(streamId).event();
+    LogPositions event = of(after).ofStream(streamId).positionsNamingEvent();
     return event != null && requireNonNull(begin.logPositions).namesSameEvent(event)
-        ? begin.usedParts
+        ? begin.usedEventParts
         : 0;
   }
 
@@ -225,7 +224,7 @@ public final class FeedPosition extends FeedOffset {
    */
   public FeedPosition in(String storeId) {
     return new FeedPosition(
-        storeId, logPositions, since, isStreamsFirst, usedParts, lastEvent, merged);
+        storeId, logPositions, since, isStreamsFirst, usedEventParts, lastEvent, merged);
   }
 
   /**
@@ -244,13 +243,10 @@ public final class FeedPosition extends FeedOffset {
     return this;
   }
 
-  /**
-   * See {@link FeedOffset#since(Instant)}. Events have whole milliseconds, so a fraction is left
-   * out.
-   */
+  /** See {@link FeedOffset#since(Instant)}. Rounds down to milliseconds, as events have them. */
   public static FeedPosition atTime(Instant time) {
     Instant begin = requireNonNull(time, "time").truncatedTo(ChronoUnit.MILLIS);
-    return new FeedPosition(null, null, begin, false);
+    return unresolved(begin, /* isStreamsFirst= */ false);
   }
 
   /** See {@link FeedOffset#parse}. */
@@ -290,7 +286,7 @@ public final class FeedPosition extends FeedOffset {
     if (!event.namesEvent()) {
       throw new IllegalArgumentException(text);
     }
-    return new FeedPosition(null, event, null, false, Integer.parseInt(parts.group(2)), null, null);
+    return known(null, event, Integer.parseInt(parts.group(2)));
   }
 
   /**
@@ -382,7 +378,7 @@ public final class FeedPosition extends FeedOffset {
   /** Where a reader begins. Empty if the offset has not been resolved, or is a merged one. */
   public Optional<LogPositions> logPositions() {
     return Optional.ofNullable(logPositions)
-        .map(positions -> usedParts == 0 ? positions : positions.beforeEvent());
+        .map(positions -> usedEventParts == 0 ? positions : positions.beforeEvent());
   }
 
   @Override
@@ -392,13 +388,13 @@ public final class FeedPosition extends FeedOffset {
         && Objects.equals(logPositions, offset.logPositions)
         && Objects.equals(since, offset.since)
         && isStreamsFirst == offset.isStreamsFirst
-        && usedParts == offset.usedParts
+        && usedEventParts == offset.usedEventParts
         && Objects.equals(merged, offset.merged);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(store, logPositions, since, isStreamsFirst, usedParts, merged);
+    return Objects.hash(store, logPositions, since, isStreamsFirst, usedEventParts, merged);
   }
 
   @Override
@@ -414,6 +410,6 @@ public final class FeedPosition extends FeedOffset {
     }
     return (store == null ? "" : store + ":")
         + LogPositionsText.format(logPositions)
-        + (usedParts > 0 ? PARTS_TEXT + usedParts : "");
+        + (usedEventParts > 0 ? PARTS_TEXT + usedEventParts : "");
   }
 }

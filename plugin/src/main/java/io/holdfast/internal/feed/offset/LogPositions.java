@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far all logs have been read. The log of a writer below {@code nextWriter} is finished if it
- * is neither in {@code unread} nor in {@code positions}. The logs from {@code nextWriter} on have
- * not been begun.
+ * How far all logs have been read; {@linkplain io.holdfast.internal.feed.offset the package} has an
+ * example. The log of a writer below {@code nextWriter} is finished if it is neither in {@code
+ * unread} nor in {@code positions}. The logs from {@code nextWriter} on have not been begun.
  *
  * @param nextWriter the number of the first writer that is not known
  * @param unread the numbers of the writers of whose logs no row has been used
@@ -65,10 +65,7 @@ public record LogPositions(
     return new LogPositions(nextWriter, unread, positions, null);
   }
 
-  /**
-   * The first position of a writer's log that a reader from here on needs; the highest number if it
-   * needs none.
-   */
+  /** The first row that a reader needs of a log; {@code Long.MAX_VALUE} if it is finished. */
   public long firstNeeded(long writer) {
     return writer >= nextWriter || unread.contains(writer)
         ? LogRow.FIRST_POSITION
@@ -124,12 +121,11 @@ public record LogPositions(
     return new LogPositions(nextWriter, unread, positions, null, null, awaited);
   }
 
-  /** The same positions, with other awaited entries. */
   public LogPositions awaiting(Collection<EntryPlace> entries) {
     return new LogPositions(nextWriter, unread, positions, usedPart, streams, List.copyOf(entries));
   }
 
-  /** The first rows that must be kept for a reader from here on, with those of awaited entries. */
+  /** Moves the positions back to the rows of awaited entries, which the reader still needs. */
   public LogPositions beforeAwaited() {
     LogPositions before = new LogPositions(nextWriter, unread, positions, null, streams, List.of());
     for (EntryPlace entry : awaited) {
@@ -139,10 +135,9 @@ public record LogPositions(
   }
 
   /**
-   * The same positions, but with one log that is read from a certain row on, unless it is read from
-   * an earlier one on already.
+   * Moves the position in one log back to a row. Never moves it forward.
    *
-   * @param end the first position of the log without a row; the highest number if it may still grow
+   * @param end the position after the log's last row; {@code Long.MAX_VALUE} if it may grow
    */
   public LogPositions withLogFrom(long writer, long position, long end) {
     if (writer >= nextWriter

@@ -54,7 +54,8 @@ final class LogPositionsText {
   private static EntryPlace awaited(String text, LogPositions positions) {
     String[] parts = text.split("\\.", -1);
     EntryPlace entry =
-        new EntryPlace(number(parts[0]), number(parts[1]), Integer.parseInt(parts[2]));
+        new EntryPlace(
+            positiveNumber(parts[0]), positiveNumber(parts[1]), Integer.parseInt(parts[2]));
     if (parts.length != 3
         || entry.index() < 0
         || entry.writer() >= positions.nextWriter()
@@ -64,33 +65,34 @@ final class LogPositionsText {
     return entry;
   }
 
+  /** Parses a string such as {@code 7:2.40,4-5@2.3.17}. The writers' numbers must ascend. */
   private static LogPositions positions(String text) {
     int at = text.indexOf('@');
     String logs = at < 0 ? text : text.substring(0, at);
     int colon = logs.indexOf(':');
-    long next = number(colon < 0 ? logs : logs.substring(0, colon));
+    long nextWriter = positiveNumber(colon < 0 ? logs : logs.substring(0, colon));
     NumberRanges unread = NumberRanges.EMPTY;
     SortedMap<Long, Long> positions = new TreeMap<>();
-    long last = 0;
+    long lastWriter = 0;
     for (String log : colon < 0 ? new String[0] : logs.substring(colon + 1).split(",", -1)) {
       boolean isRange = log.indexOf('-') >= 0;
       String[] parts = log.split(isRange ? "-" : "\\.", -1);
-      long first = number(parts[0]);
-      long second = number(parts[1]);
-      if (parts.length != 2 || first <= last) {
+      long writer = positiveNumber(parts[0]);
+      long positionOrLastWriter = positiveNumber(parts[1]);
+      if (parts.length != 2 || writer <= lastWriter) {
         throw new IllegalArgumentException(log);
       }
-      last = isRange ? second : first;
-      if (last < first || last >= next) {
+      lastWriter = isRange ? positionOrLastWriter : writer;
+      if (lastWriter < writer || lastWriter >= nextWriter) {
         throw new IllegalArgumentException(log);
       }
-      if (isRange || second == LogRow.FIRST_POSITION) {
-        unread = unread.with(first, last);
+      if (isRange || positionOrLastWriter == LogRow.FIRST_POSITION) {
+        unread = unread.with(writer, lastWriter);
       } else {
-        positions.put(first, second);
+        positions.put(writer, positionOrLastWriter);
       }
     }
-    LogPositions logPositions = new LogPositions(next, unread, positions, null);
+    LogPositions logPositions = new LogPositions(nextWriter, unread, positions, null);
     if (at < 0) {
       return logPositions;
     }
@@ -103,7 +105,8 @@ final class LogPositionsText {
   private static UsedPart usedPart(String text, LogPositions logPositions) {
     String[] parts = text.split("\\.", -1);
     UsedPart usedPart =
-        new UsedPart(number(parts[0]), Integer.parseInt(parts[1]), number(parts[2]));
+        new UsedPart(
+            positiveNumber(parts[0]), Integer.parseInt(parts[1]), positiveNumber(parts[2]));
     boolean isOpen =
         logPositions.positions().containsKey(usedPart.writer())
             || logPositions.unread().contains(usedPart.writer());
@@ -113,7 +116,7 @@ final class LogPositionsText {
     return usedPart;
   }
 
-  private static long number(String text) {
+  private static long positiveNumber(String text) {
     long number = Long.parseLong(text);
     if (number < 1) {
       throw new IllegalArgumentException(text);

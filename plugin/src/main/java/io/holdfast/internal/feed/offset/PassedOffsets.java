@@ -7,7 +7,12 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import java.util.stream.LongStream;
 
-/** Compares offsets as far as they have an order. */
+/**
+ * Tells whether a reader has passed an event, by comparing their {@linkplain
+ * io.holdfast.internal.feed.offset offsets}. An offset has a position in each log, so the reader
+ * must be at least as far in all of them. For example, {@code 3:1.9,2.5} has reached {@code
+ * 3:1.8,2.5}, but {@code 3:1.9,2.4} has not.
+ */
 public final class PassedOffsets {
   private PassedOffsets() {}
 
@@ -17,45 +22,49 @@ public final class PassedOffsets {
    */
   public static boolean hasPassed(FeedOffset reader, ParkedEvent event) {
     int slice = FeedFilter.sliceOf(event.streamId());
-    SliceRange own = new SliceRange(slice, slice);
-    FeedPosition at = FeedPosition.of(InstanceSlices.within(reader, own));
-    FeedPosition after = FeedPosition.of(InstanceSlices.within(event.offset(), own));
-    if (!at.isKnown() || !after.isKnown()) {
+    SliceRange eventSlice = new SliceRange(slice, slice);
+    FeedPosition readerOffset = FeedPosition.of(InstanceSlices.within(reader, eventSlice));
+    FeedPosition eventOffset = FeedPosition.of(InstanceSlices.within(event.offset(), eventSlice));
+    if (!readerOffset.isKnown() || !eventOffset.isKnown()) {
       return false;
     }
-    LogPositions needed = after.logPositions().orElseThrow();
+    LogPositions needed = eventOffset.logPositions().orElseThrow();
+    // One part of a split event is parked. The reader must be past it, or past the whole event.
     if (event.part().isPresent()) {
-      if (at.usedParts(event.streamId(), after) > event.part().getAsInt()) {
+      if (readerOffset.usedParts(event.streamId(), eventOffset) > event.part().getAsInt()) {
         return true;
       }
-      needed = afterEvent(needed, event);
+      needed = afterWholeEvent(needed, event);
     }
-    return isLater(at.logPositions().orElseThrow(), needed);
+    return hasReached(readerOffset.logPositions().orElseThrow(), needed);
   }
 
-  /** The positions of an offset within an event are those before that event. */
-  private static LogPositions afterEvent(LogPositions before, ParkedEvent event) {
+  /** Moves positions from just before an event to just after it, in the scan or in a log row. */
+  private static LogPositions afterWholeEvent(LogPositions before, ParkedEvent event) {
     UsedPart used = before.usedPart();
     return used == null
         ? before.withStreams(new StreamPlace(event.streamId(), event.version()))
         : before.at(new UsedPart(used.writer(), used.entry(), event.version()));
   }
 
-  private static boolean isLater(LogPositions reader, LogPositions event) {
-    StreamPlace reading = reader.streams();
-    StreamPlace read = event.streams();
-    if (reading != null) {
-      return read != null
-          && reading.persistenceId().equals(read.persistenceId())
-          && reading.sequenceNr() >= read.sequenceNr();
+  private static boolean hasReached(LogPositions reader, LogPositions event) {
+    StreamPlace readerScan = reader.streams();
+    StreamPlace eventScan = event.streams();
+    if (readerScan != null) {
+      // The reader still scans the streams. Only places in the same stream can be compared.
+      return eventScan != null
+          && readerScan.persistenceId().equals(eventScan.persistenceId())
+          && readerScan.sequenceNr() >= eventScan.sequenceNr();
     }
-    LongStream open = reader.unfinished(reader.nextWriter() - 1);
+    LongStream unfinishedLogs = reader.unfinished(reader.nextWriter() - 1);
     return reader.nextWriter() >= event.nextWriter()
-        && open.allMatch(writer -> reader.firstNeeded(writer) >= event.firstNeeded(writer))
-        && hasUsedPart(reader, event);
+        && unfinishedLogs.allMatch(
+            writer -> reader.firstNeeded(writer) >= event.firstNeeded(writer))
+        && hasReachedWithinRow(reader, event);
   }
 
-  private static boolean hasUsedPart(LogPositions reader, LogPositions event) {
+  /** If both stand in the same log row, compares their entries, and then their events. */
+  private static boolean hasReachedWithinRow(LogPositions reader, LogPositions event) {
     UsedPart needed = event.usedPart();
     if (needed == null
         || reader.firstNeeded(needed.writer()) > event.firstNeeded(needed.writer())) {

@@ -49,7 +49,7 @@ public record SliceOffsets(List<Range> ranges) {
         .forEach(
             (slices, offset) -> {
               FeedPosition position = FeedPosition.of(FeedPosition.convert(offset));
-              check(slices.min(), slices.max());
+              requireValidSlices(slices.min(), slices.max());
               ranges.addAll(
                   position
                       .merged()
@@ -60,10 +60,11 @@ public record SliceOffsets(List<Range> ranges) {
     return joined(ranges);
   }
 
-  private static void check(int min, int max) {
+  private static void requireValidSlices(int min, int max) {
     FeedFilter.all().slices(min, max);
   }
 
+  /** One offset for adjoining ranges. It is a plain one if all ranges are at the same place. */
   private static FeedPosition joined(List<Range> ranges) {
     if (ranges.isEmpty()) {
       throw new IllegalArgumentException("offsets is empty; give the offset of each range");
@@ -150,7 +151,7 @@ public record SliceOffsets(List<Range> ranges) {
       }
       int min = Integer.parseInt(range.group(1));
       int max = Integer.parseInt(range.group(2));
-      check(min, max);
+      requireValidSlices(min, max);
       ranges.add(new Range(min, max, FeedPosition.parse(range.group(3))));
     }
     return joined(ranges);

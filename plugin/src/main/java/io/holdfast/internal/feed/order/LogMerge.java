@@ -20,9 +20,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * The logs that one reader has begun and not finished, with the rows that it has read of them.
- * LogCache that have ended are begun a few at a time: the oldest first, and those that other logs
- * wait for. A log costs nothing until it is begun. Not thread-safe.
+ * Chooses the logs that one reader has open, and moves its positions; {@link MergedLogs} orders
+ * their rows. A log has <em>ended</em> when its writer is retired, and is <em>finished</em> when
+ * the reader has taken all its rows. Logs that have ended are begun a few at a time: the oldest
+ * first, and those that other logs wait for. A log costs nothing until it is begun. Not
+ * thread-safe.
  */
 public final class LogMerge {
   /** A log is read further when at most this many of its rows are left. */
@@ -36,7 +38,7 @@ public final class LogMerge {
   private final ReadingPositions positions;
   private final MergedLogs merged;
 
-  /** The numbers of the writers. */
+  /** The logs that are begun and not finished, with the numbers of their writers. */
   private final Map<UUID, Long> open = new HashMap<>();
 
   /** All ended logs of writers below this number have been begun. */
@@ -139,8 +141,8 @@ public final class LogMerge {
   }
 
   /**
-   * A closed log may have rows after its end, and readers take them until they learn of the end. A
-   * row that is used in part is always completed.
+   * Where the reader finishes a log; empty if it has not ended. The reader may have begun a row
+   * after the end of a closed log before it learned of that end. It then completes that row.
    */
   private OptionalLong endOf(UUID id) {
     long number = numberOf(id);

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Stage 3 of the feed: merges the rows of all logs for one reader, and keeps that reader's
- * positions.
- */
+/** Stage 3 of the feed: merges the rows of all logs for one reader, and keeps its positions. */
 @NullMarked
 package io.holdfast.internal.feed.order;
 

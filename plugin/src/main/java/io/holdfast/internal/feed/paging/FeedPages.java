@@ -68,7 +68,7 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
 
     private final WantedEvents wanted = cursors.get();
     private final ReadAhead<FeedRow> pages = new ReadAhead<>(budget, use, wanted, System::nanoTime);
-    private final Queue<FeedRow> left = new ArrayDeque<>();
+    private final Queue<FeedRow> restOfPage = new ArrayDeque<>();
     private boolean awaitsPage;
 
     Logic() {
@@ -100,6 +100,7 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
 
             @Override
             public void onUpstreamFailure(Throwable failure) {
+              // Resuming at the interruption's offset would skip the events that still wait here.
               failStage(
                   failure instanceof FeedInterruptedException interrupted && !isDone()
                       ? interrupted.reason()
@@ -129,8 +130,8 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
     }
 
     private void emit() {
-      if (!left.isEmpty()) {
-        push(out, left.remove());
+      if (!restOfPage.isEmpty()) {
+        push(out, restOfPage.remove());
       } else if (pages.hasNext()) {
         awaitsPage = true;
         pages.next().whenComplete((page, failure) -> callback.invoke(() -> arrived(page, failure)));
@@ -145,14 +146,14 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
         return;
       }
       awaitsPage = false;
-      page.ifPresent(left::addAll);
-      measurements.add(Quantity.FEED_EVENTS, left.size());
+      page.ifPresent(restOfPage::addAll);
+      measurements.add(Quantity.FEED_EVENTS, restOfPage.size());
       goOn();
     }
 
     /** Whether the events of all rows have been emitted. */
     private boolean isDone() {
-      return left.isEmpty() && !awaitsPage && !pages.hasNext();
+      return restOfPage.isEmpty() && !awaitsPage && !pages.hasNext();
     }
   }
 }

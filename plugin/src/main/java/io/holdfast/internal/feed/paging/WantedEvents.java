@@ -29,10 +29,14 @@ import java.util.function.LongConsumer;
 /**
  * The events that one reader has taken from the logs, as pages. They come from copies, or else from
  * their streams. Rows may be added while a page is read.
+ *
+ * <p>The sizes of events are unknown before the read. So a page takes as many batches as the {@link
+ * Estimate} allows, and reserves memory for them, its <em>room</em>. If they do not fit, the page
+ * is <em>cut</em>, and the remaining batches return to the queue.
  */
 public final class WantedEvents implements PageCursor<FeedRow> {
   /**
-   * The lessons of the previous page.
+   * The sizes to expect, judging by the previous page.
    *
    * @param eventBytes the average size of an event
    * @param maxEvents falls after a page was cut. Streams are read in parallel, but used in the
@@ -77,9 +81,9 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   }
 
   synchronized void add(WantedRow row) {
-    double share = (double) copies.copiesOf(row) / row.parts().size();
+    double copiesPerBatch = (double) copies.copiesOf(row) / row.parts().size();
     for (EntryPart part : row.parts()) {
-      unread.add(new WantedBatch(row, part, part.entry().copy() == null ? 0 : share));
+      unread.add(new WantedBatch(row, part, part.entry().copy() == null ? 0 : copiesPerBatch));
       size += unread.getLast().size();
     }
   }
@@ -120,7 +124,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     return new Request<>(
         operation,
         streams.need(ranges.ranges(), estimate.largestRow()),
-        room -> read(take(window), ranges, room, 0));
+        room -> read(take(window), ranges, room, /* heldByCopies= */ 0));
   }
 
   private CompletionStage<List<FeedRow>> withCopies(List<WantedBatch> batches, Reservation room) {

@@ -37,9 +37,7 @@ final class Window {
   /** For each batch without a copy, the index of its range. */
   private final int[] rangeOf;
 
-  /**
-   * @param copies see {@code CopyReads.Copied#batches}; empty if there are none
-   */
+  /** Takes the copies as {@code CopyReads.Copied#batches} has them, or an empty list for none. */
   Window(List<WantedBatch> batches, List<@Nullable List<EventRow>> copies) {
     this.batches = batches;
     this.copies = copies;
@@ -47,7 +45,7 @@ final class Window {
     Map<String, Integer> lastRanges = new HashMap<>();
     for (int i = 0; i < batches.size(); i++) {
       if (copyOf(i) == null) {
-        rangeOf[i] = add(batches.get(i).part(), lastRanges);
+        rangeOf[i] = addToRanges(batches.get(i).part(), lastRanges);
       }
     }
   }
@@ -56,7 +54,7 @@ final class Window {
     return copies.isEmpty() ? null : copies.get(batch);
   }
 
-  private int add(EntryPart part, Map<String, Integer> lastRanges) {
+  private int addToRanges(EntryPart part, Map<String, Integer> lastRanges) {
     String id = part.entry().persistenceId();
     long to = part.entry().lastSequenceNr();
     Integer last = lastRanges.get(id);
@@ -73,22 +71,24 @@ final class Window {
     return ranges;
   }
 
-  /** Puts the copies and the parts of the first ranges in the order of the batches. */
-  Page page(List<Part> read, FeedFilter filter) {
+  /** Collects the events in the order of the batches, up to the first one that was not read. */
+  Page page(List<Part> readOfRanges, FeedFilter filter) {
     List<FeedRow> events = new ArrayList<>();
     long bytes = 0;
     long deleted = 0;
-    int[] usedRows = new int[ranges.size()];
+    int[] nextRowOfRange = new int[ranges.size()];
     for (int i = 0; i < batches.size(); i++) {
       WantedBatch batch = batches.get(i);
-      long last = batch.part().entry().lastSequenceNr();
+      long lastSequenceNr = batch.part().entry().lastSequenceNr();
       List<EventRow> copy = copyOf(i);
       Part source =
           copy != null
-              ? new Part(copy, last, 0)
-              : rangeOf[i] < read.size() ? read.get(rangeOf[i]) : UNREAD;
-      int next = copy == null ? usedRows[rangeOf[i]] : 0;
-      for (; next < source.rows().size() && source.rows().get(next).sequenceNr() <= last; next++) {
+              ? new Part(copy, lastSequenceNr, 0)
+              : rangeOf[i] < readOfRanges.size() ? readOfRanges.get(rangeOf[i]) : UNREAD;
+      int next = copy == null ? nextRowOfRange[rangeOf[i]] : 0;
+      for (;
+          next < source.rows().size() && source.rows().get(next).sequenceNr() <= lastSequenceNr;
+          next++) {
         EventRow event = source.rows().get(next);
         if (event.sequenceNr() >= batch.part().fromSequenceNr()
             && filter.includes(event.persistenceId(), event.type(), event.tags())) {
@@ -97,13 +97,14 @@ final class Window {
         }
       }
       deleted +=
-          Math.max(0, Math.min(last, source.deletedTo()) - batch.part().fromSequenceNr() + 1);
-      if (source.readTo() < last) {
+          Math.max(
+              0, Math.min(lastSequenceNr, source.deletedTo()) - batch.part().fromSequenceNr() + 1);
+      if (source.readTo() < lastSequenceNr) {
         List<WantedBatch> rest = new ArrayList<>(batches.subList(i, batches.size()));
         rest.set(0, batch.inStreamFrom(source.readTo() + 1));
         return new Page(events, bytes, rest, deleted);
       } else if (copy == null) {
-        usedRows[rangeOf[i]] = next;
+        nextRowOfRange[rangeOf[i]] = next;
       }
     }
     return new Page(events, bytes, List.of(), deleted);

@@ -25,15 +25,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The early entries that one reader has passed without their events. A reader that cannot write
- * cannot revoke such an entry, but must still get the acknowledged events beside and behind it.
+ * The early entries that one reader has passed without their events. An early entry is logged while
+ * its event is in flight. If the event stays missing, a reader normally rules it out by revoking
+ * the writer. A reader that cannot write goes on instead, to get the other events.
  *
- * <p>Its offsets name these entries, so no event is lost that arrives later. Such an event is
- * delivered when its stream shows it, and at the latest before the stream's next one. Not
+ * <p>That reader's offsets name these entries, so no event is lost that arrives later. Such an
+ * event is delivered when its stream shows it, and at the latest before the stream's next one. Not
  * thread-safe.
  */
 public final class AwaitedEntries {
-  /** An entry, with its row. */
   public record Awaited(EntryPlace place, UUID writer, LogRow row) {
     public LogEntry entry() {
       return row.entries().get(place.index());
@@ -124,18 +124,18 @@ public final class AwaitedEntries {
       if (one.writer().equals(taken.writer()) && one.place().position() == taken.row().position()) {
         continue;
       }
-      long number = one.entry().lastSequenceNr();
+      long awaitedSequenceNr = one.entry().lastSequenceNr();
       Predicate<LogEntry> reaches =
           other ->
-              other.lastSequenceNr() >= number
+              other.lastSequenceNr() >= awaitedSequenceNr
                   && other.persistenceId().equals(one.entry().persistenceId());
       if (taken.entries().values().stream()
           .filter(reaches)
-          .anyMatch(other -> other.firstSequenceNr() <= number)) {
+          .anyMatch(other -> other.firstSequenceNr() <= awaitedSequenceNr)) {
         remove(one);
       } else if (Stream.concat(taken.row().entries().stream(), taken.row().adopted().stream())
           .filter(reaches)
-          .anyMatch(other -> other.firstSequenceNr() > number)) {
+          .anyMatch(other -> other.firstSequenceNr() > awaitedSequenceNr)) {
         due.add(one);
       }
     }

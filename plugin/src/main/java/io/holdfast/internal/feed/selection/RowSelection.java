@@ -19,10 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Selects the entries that one reader wants of a row, and gives them their offsets. Not
- * thread-safe.
- */
+/** Selects the entries that one reader wants of a row, with their offsets. Not thread-safe. */
 public record RowSelection(
     String storeId,
     EntryFilter filter,
@@ -77,7 +74,7 @@ public record RowSelection(
   private Optional<WantedRow> select(Taken taken, LogMerge logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
     long writer = logs.numberOf(taken.writer());
-    List<EntryPart> wanted = wanted(taken, writer);
+    List<EntryPart> wanted = wantedParts(taken, writer);
     if (wanted.isEmpty()) {
       logs.pass(taken);
       return Optional.empty();
@@ -98,16 +95,17 @@ public record RowSelection(
                     .in(storeId),
             FeedPosition.afterRow(storeId, positions.current(), before.at(lastEvent)),
             wanted,
-            copies(taken, wanted)));
+            countCopies(taken, wanted)));
   }
 
-  private List<EntryPart> wanted(Taken taken, long writer) {
+  private List<EntryPart> wantedParts(Taken taken, long writer) {
     UsedPart used = positions.usedPart();
     List<EntryPart> wanted = new ArrayList<>();
     taken.forEach(
         (entry, index) -> {
           long from = entry.firstSequenceNr();
           if (used != null && index <= used.entry()) {
+            // The reader resumes within this row: skip earlier entries, and the used events.
             from = index < used.entry() ? Long.MAX_VALUE : used.sequenceNr() + 1;
           }
           if (!isAwaited(writer, taken.row(), index) && filter.wants(entry, from)) {
@@ -117,7 +115,7 @@ public record RowSelection(
     return wanted;
   }
 
-  private static int copies(Taken taken, List<EntryPart> wanted) {
+  private static int countCopies(Taken taken, List<EntryPart> wanted) {
     int copies = 0;
     if (wanted.stream().anyMatch(part -> part.entry().copy() != null)) {
       for (LogEntry entry : taken.row().entries()) {

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Stage 4 of the feed: selects the batches of a row that one reader may want, and gives them
- * offsets.
- */
+/** Stage 4 of the feed: selects the batches that one reader may want, and gives them offsets. */
 @NullMarked
 package io.holdfast.internal.feed.selection;
 

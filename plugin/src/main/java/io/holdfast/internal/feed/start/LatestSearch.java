@@ -29,9 +29,9 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Finds the time at which the latest events begin. It reads the logs backwards and counts the
- * events of their entries, without reading an event. A log is read no further once its rows are
- * older than the result so far. For one search only.
+ * Finds the time from which a reader gets the last {@code wanted} events before a given time. It
+ * reads the logs backwards and counts the events of their entries, without reading an event. A log
+ * is read no further once its rows are older than the result so far. For one search only.
  */
 public final class LatestSearch {
   private static final int PARALLELISM = 16;
@@ -50,9 +50,8 @@ public final class LatestSearch {
   private final Instant before;
   private final int wanted;
 
-  /** The numbers of the events that were found, by the time of their rows. */
   @GuardedBy("this")
-  private final NavigableMap<Instant, Long> found = new TreeMap<>();
+  private final NavigableMap<Instant, Long> eventsByTime = new TreeMap<>();
 
   /** The result so far. It only grows. */
   @GuardedBy("this")
@@ -110,11 +109,11 @@ public final class LatestSearch {
         : end.thenCompose(to -> LogDeletion.firstSince(storage, writer.id(), before, first, to));
   }
 
-  private CompletionStage<Void> searchBack(UUID writer, long first, long to, long searched) {
+  private CompletionStage<Void> searchBack(UUID writer, long first, long to, long searchedEntries) {
     if (to <= first) {
       return completedFuture(null);
     }
-    long from = Math.max(first, to - (searched == 0 ? FIRST_ROWS : FURTHER_ROWS));
+    long from = Math.max(first, to - (searchedEntries == 0 ? FIRST_ROWS : FURTHER_ROWS));
     return read(writer, from, to, new ArrayList<>())
         .thenCompose(
             rows -> {
@@ -124,12 +123,15 @@ public final class LatestSearch {
               }
               count(rows);
               Instant oldest = rows.get(0).loggedAt();
-              long all =
-                  searched + rows.stream().mapToInt(row -> Math.max(1, row.entries().size())).sum();
-              if (all >= MAX_ENTRIES) {
+              long searchedNow =
+                  searchedEntries
+                      + rows.stream().mapToInt(row -> Math.max(1, row.entries().size())).sum();
+              if (searchedNow >= MAX_ENTRIES) {
                 beginNotBefore(oldest);
               }
-              return matters(oldest) ? searchBack(writer, first, from, all) : completedFuture(null);
+              return matters(oldest)
+                  ? searchBack(writer, first, from, searchedNow)
+                  : completedFuture(null);
             });
   }
 
@@ -152,13 +154,13 @@ public final class LatestSearch {
       for (LogEntry batch : row.entries()) {
         if (!batch.isState()
             && filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags())) {
-          found.merge(
+          eventsByTime.merge(
               row.loggedAt(), batch.lastSequenceNr() - batch.firstSequenceNr() + 1, Long::sum);
         }
       }
     }
     long events = 0;
-    for (Map.Entry<Instant, Long> logged : found.descendingMap().entrySet()) {
+    for (Map.Entry<Instant, Long> logged : eventsByTime.descendingMap().entrySet()) {
       events += logged.getValue();
       if (events >= wanted) {
         beginNotBefore(logged.getKey());

@@ -31,25 +31,23 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
- * Turns the present ends of the logs into the positions of a new reader. The events of rows that
- * are not final may still be acknowledged, and the reader would miss them. So it waits for these
- * rows.
+ * Turns the present ends of the logs into the positions of a new reader. A row before these ends
+ * may be <em>open</em>: no later row has decided it. Its events may be acknowledged after the
+ * reader's start, and the reader would miss them. So the start waits for open rows.
  *
  * @param limit how long to wait for a row, from when it was logged. After that, its writer has
  *     probably died
  */
 public record StartingPoint(
     FenceStorage<?> storage, LogQueries pages, Clocks clocks, Duration limit) {
-  /** A writer makes its last row final after some 10 ms. */
+  /** A writer decides its last row after some 10 ms. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
 
   CompletionStage<FeedSnapshot> await(FeedSnapshot place) {
     return await(place, (writer, row) -> completedFuture(null));
   }
 
-  /**
-   * @param ifOpen gets each row that is still not final after the wait
-   */
+  /** Waits for the open rows, and passes those that stay open to {@code ifOpen}. */
   private CompletionStage<FeedSnapshot> await(
       FeedSnapshot place, BiFunction<UUID, LogRow, CompletionStage<Void>> ifOpen) {
     Moment began = clocks.now();
@@ -102,6 +100,7 @@ public record StartingPoint(
         .thenApply(waited -> place.logPositions().awaiting(awaited));
   }
 
+  /** Whether the reader must await an entry's event, because it can be neither found nor voided. */
   private CompletionStage<Boolean> mayArrive(
       UUID writer, LogRow row, int index, EntryVerdicts verdicts) {
     LogEntry entry = row.entries().get(index);
@@ -129,10 +128,11 @@ public record StartingPoint(
   }
 
   /**
-   * The rows before an end that are not final.
+   * The open rows before an end. Each row says how far the log is decided, so the search begins at
+   * the last row and goes back to there.
    *
-   * @param from a row before the end. It moves back to the first row that may not be final
-   * @param first the rows before this position are final
+   * @param from the first row to read
+   * @param first the rows before this position are deleted
    */
   private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end, long first) {
     return readFrom(writer, from, new ArrayList<>())
@@ -141,13 +141,13 @@ public record StartingPoint(
               if (rows.isEmpty() && from + 1 < end) {
                 return readOpen(writer, from + 1, end, from + 1); // retention has deleted the row
               }
-              long settledTo =
+              long decidedTo =
                   Math.max(first, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
-              return settledTo < from
-                  ? readOpen(writer, settledTo, end, first)
+              return decidedTo < from
+                  ? readOpen(writer, decidedTo, end, first)
                   : completedFuture(
                       rows.stream()
-                          .filter(row -> row.position() >= settledTo && row.position() < end)
+                          .filter(row -> row.position() >= decidedTo && row.position() < end)
                           .filter(row -> !row.entries().isEmpty())
                           .toList());
             });

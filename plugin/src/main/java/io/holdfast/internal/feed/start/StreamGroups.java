@@ -63,9 +63,7 @@ public final class StreamGroups {
     }
   }
 
-  /**
-   * @param isDense whether many of the streams between the first and the last one are wanted
-   */
+  /** A group is dense if so many streams in its token range are wanted that a range read pays. */
   private record Group(Map<String, StreamOwnership> streams, boolean isDense) {}
 
   private final CassandraStorage storage;
@@ -100,18 +98,19 @@ public final class StreamGroups {
         .mapAsync(GROUPS_IN_FLIGHT, this::read);
   }
 
+  /** Divides the wanted streams of a page into groups of about equal size. */
   private List<Group> groups(List<StoredStream> page) {
     List<StoredStream> wanted =
         page.stream()
             .filter(row -> row.owner().isPresent() && filter.includesStream(row.persistenceId()))
             .toList();
-    int most = Math.min(maxStreams, firstRows.streamsAtOnce());
-    int count = (wanted.size() + most - 1) / most;
+    int maxGroupSize = Math.min(maxStreams, firstRows.streamsAtOnce());
+    int groupCount = (wanted.size() + maxGroupSize - 1) / maxGroupSize;
     List<Group> groups = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < groupCount; i++) {
       Map<String, StreamOwnership> streams = new LinkedHashMap<>();
       wanted
-          .subList(i * wanted.size() / count, (i + 1) * wanted.size() / count)
+          .subList(i * wanted.size() / groupCount, (i + 1) * wanted.size() / groupCount)
           .forEach(row -> streams.put(row.persistenceId(), row.owner().orElseThrow()));
       groups.add(new Group(streams, wanted.size() * RANGE_GAIN >= page.size()));
     }
@@ -123,13 +122,13 @@ public final class StreamGroups {
     return firstRows
         .read(group.streams())
         .thenCompose(found -> findSettled(found, new GroupChecks(ids, group.isDense())))
-        .exceptionally(StreamGroups::nothing)
+        .exceptionally(StreamGroups::leaveUnread)
         .thenApply(
             read -> ids.stream().map(id -> read.computeIfAbsent(id, Stream::unread)).toList());
   }
 
-  /** Cassandra may refuse for a group what it does for each stream: it limits keys in a query. */
-  private static Map<String, Stream> nothing(Throwable failure) {
+  /** After a failure, the streams are read one by one: Cassandra may limit the keys of a query. */
+  private static Map<String, Stream> leaveUnread(Throwable failure) {
     if (!(Stages.unwrap(failure) instanceof StorageException cause)) {
       throw new CompletionException(Stages.unwrap(failure));
     }

@@ -135,14 +135,15 @@ public final class StreamReads {
 
   private CompletionStage<SettledStream> awaitSettled(String persistenceId, WaitListener waits) {
     CompletableFuture<SettledStream> result = new CompletableFuture<>();
-    look(
+    pollUntilSettled(
         persistenceId,
         new Stalls(node, range.end().isPresent(), result::completeExceptionally, waits),
         result);
     return result;
   }
 
-  private void look(String persistenceId, Stalls stalls, CompletableFuture<SettledStream> result) {
+  private void pollUntilSettled(
+      String persistenceId, Stalls stalls, CompletableFuture<SettledStream> result) {
     settledReads
         .readBeforeLogs(persistenceId)
         .whenComplete(
@@ -153,7 +154,9 @@ public final class StreamReads {
               }
               stalls.inDoubt(persistenceId, "its last events");
               if (!result.isDone()) {
-                node.clocks().pause(PAUSE).thenRun(() -> look(persistenceId, stalls, result));
+                node.clocks()
+                    .pause(PAUSE)
+                    .thenRun(() -> pollUntilSettled(persistenceId, stalls, result));
               }
             });
   }

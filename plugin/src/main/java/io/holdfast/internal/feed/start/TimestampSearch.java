@@ -94,22 +94,22 @@ public final class TimestampSearch {
                     "a row that writer %s logged at %s is deleted"
                         .formatted(writer.id(), begin.loggedAt()));
               }
-              return search(writer, begin.position());
+              return searchFrom(writer, begin.position());
             })
         .thenApply(from -> new Begin(writer, from));
   }
 
-  private CompletionStage<Long> search(RegisteredWriter writer, long begin) {
+  private CompletionStage<Long> searchFrom(RegisteredWriter writer, long begin) {
     OptionalLong retired = writer.end();
     if (retired.isEmpty()) {
-      return storage.readLogEnd(writer.id()).thenCompose(end -> search(writer, begin, end));
+      return storage.readLogEnd(writer.id()).thenCompose(end -> bisect(writer, begin, end));
     }
     long end = retired.getAsLong();
-    return search(writer, Math.max(begin, end - 1), end)
-        .thenCompose(last -> last == end ? completedFuture(last) : search(writer, begin, last));
+    return bisect(writer, Math.max(begin, end - 1), end)
+        .thenCompose(last -> last == end ? completedFuture(last) : bisect(writer, begin, last));
   }
 
-  private CompletionStage<Long> search(RegisteredWriter writer, long low, long high) {
+  private CompletionStage<Long> bisect(RegisteredWriter writer, long low, long high) {
     return LogDeletion.firstSince(storage, writer.id(), time, low, high);
   }
 }

@@ -27,7 +27,7 @@ public record StateFilter(FeedFilter ids, @Nullable String tag) implements Entry
         FeedFilter.all().entityType(entityType).slices(minSlice, maxSlice), null);
   }
 
-  /** The log does not know the tag of a state that is deleted. */
+  /** The entry of a deletion has no tag, so it passes here; {@link #includes} checks the state. */
   @Override
   public boolean wants(LogEntry write, long from) {
     return write.isState()

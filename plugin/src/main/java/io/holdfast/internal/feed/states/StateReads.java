@@ -106,7 +106,7 @@ public final class StateReads {
 
   /**
    * The first position of a log that may have a write whose outcome is not certain. The last row
-   * says so of all writes that had been logged by then.
+   * has it as {@link LogRow#deletableTo}. {@link Long#MAX_VALUE} stands for none.
    */
   private CompletionStage<Pair<RegisteredWriter, Long>> firstUncertain(RegisteredWriter writer) {
     return (writer.end().isPresent()
@@ -124,8 +124,8 @@ public final class StateReads {
 
   /** {@link Long#MAX_VALUE} if the outcome of all writes was certain when the row was logged. */
   private static long uncertainFrom(LogRow last) {
-    boolean isAll = last.entries().isEmpty() && last.deletableTo() == last.position();
-    return isAll || last.deletableTo() == 0 ? Long.MAX_VALUE : last.deletableTo();
+    boolean isAllCertain = last.entries().isEmpty() && last.deletableTo() == last.position();
+    return isAllCertain || last.deletableTo() == 0 ? Long.MAX_VALUE : last.deletableTo();
   }
 
   /** One run of a source. */
@@ -161,7 +161,9 @@ public final class StateReads {
           .thenCompose(known -> logs.check(range.begin()))
           .thenCompose(
               writers ->
-                  (isFirst ? certain(range.begin(), writers) : completedFuture(range.begin()))
+                  (isFirst
+                          ? rewindToCertain(range.begin(), writers)
+                          : completedFuture(range.begin()))
                       .thenCompose(positions -> storedThenLogged(place, positions, writers)));
     }
 
@@ -178,7 +180,8 @@ public final class StateReads {
     }
 
     /** Moves the positions back to where the outcome of all earlier writes is certain. */
-    private CompletionStage<LogPositions> certain(LogPositions begin, KnownWriters writers) {
+    private CompletionStage<LogPositions> rewindToCertain(
+        LogPositions begin, KnownWriters writers) {
       return Stages.on(
           system.dispatcher(),
           Source.fromJavaStream(
@@ -199,15 +202,13 @@ public final class StateReads {
       return ids.ids()
           .filter(id -> filter.ids().includesStream(id) && !id.equals(place.persistenceId()))
           .mapAsync(PARALLEL_READS, id -> states.read(id, use).thenApply(StoredState::latest))
-          .filter(this::isNews)
-          .map(
-              state ->
-                  new StateChange(
-                      state,
-                      FeedPosition.of(
-                              positions.withStreams(
-                                  new StreamPlace(state.persistenceId(), state.revision())))
-                          .in(range.storeId())));
+          .filter(this::passIfNew)
+          .map(state -> new StateChange(state, offsetAfter(state, positions)));
+    }
+
+    private FeedOffset offsetAfter(DurableStateRow state, LogPositions positions) {
+      StreamPlace place = new StreamPlace(state.persistenceId(), state.revision());
+      return FeedPosition.of(positions.withStreams(place)).in(range.storeId());
     }
 
     private CompletionStage<Source<StateChange, NotUsed>> afterStored(
@@ -234,9 +235,9 @@ public final class StateReads {
           .mapAsync(
               PARALLEL_READS,
               write ->
-                  decided(write.entry(), write.met())
+                  awaitOutcome(write.entry(), write.met())
                       .thenApply(state -> new StateChange(state, write.offset())))
-          .filter(change -> isNews(change.state()));
+          .filter(change -> passIfNew(change.state()));
     }
 
     private static List<Write> writes(WantedRow row, Moment met) {
@@ -256,7 +257,7 @@ public final class StateReads {
       return passed.getOrDefault(write.persistenceId(), 0L) >= write.firstSequenceNr();
     }
 
-    private boolean isNews(DurableStateRow state) {
+    private boolean passIfNew(DurableStateRow state) {
       long before = passed.getOrDefault(state.persistenceId(), 0L);
       if (state.revision() <= before) {
         return false;
@@ -265,8 +266,8 @@ public final class StateReads {
       return filter.includes(state);
     }
 
-    /** The latest revision of a state when the outcome of a write is certain. */
-    private CompletionStage<DurableStateRow> decided(LogEntry write, Moment began) {
+    /** Reads a state once a write is decided. Waits only while it is the state's next revision. */
+    private CompletionStage<DurableStateRow> awaitOutcome(LogEntry write, Moment began) {
       return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
           .until(
               began,

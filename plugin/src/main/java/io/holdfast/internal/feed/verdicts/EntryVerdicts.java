@@ -27,8 +27,15 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Decides log entries that no later row has decided, once for all readers of an actor system.
- * Thread-safe.
+ * Tells readers whether to deliver the entries at the end of a silent writer's log. Thread-safe.
+ *
+ * <p>Normally a later log row says which entries were acknowledged. If the writer dies first, the
+ * {@link EntryResolver} must read each entry's stream. Its answer is a {@link Verdict}. This takes
+ * several requests, so the readers of a node share one {@link Inquiry} for each entry.
+ *
+ * <p>For example, a writer logs an early entry and dies before the event is stored. The verdict is
+ * {@code MISSING}, and readers ask again. After {@link #REVOCATION_DELAY}, the inquiry revokes the
+ * writer's epoch. The verdict is then {@code VOID}, which is final and needs no more reads.
  */
 public final class EntryVerdicts {
   private static final int MAX_REMEMBERED = 10_000;
@@ -36,18 +43,18 @@ public final class EntryVerdicts {
   /** How long a missing batch is awaited. A revocation would fail a write that is only slow. */
   private static final Duration REVOCATION_DELAY = Duration.ofSeconds(3);
 
-  private record Place(UUID writer, long position) {}
+  private record RowKey(UUID writer, long position) {}
 
-  private record Key(UUID writer, long position, int index) {}
+  private record EntryKey(UUID writer, long position, int index) {}
 
   private final FenceStorage<?> storage;
   private final Clocks clocks;
   private final Duration retryDelay;
-  private final Map<Key, Inquiry> inquiries =
+  private final Map<EntryKey, Inquiry> inquiries =
       Collections.synchronizedMap(new RecentEntries<>(MAX_REMEMBERED));
 
-  /** The rows that readers of some lanes have read whole, weighed by their entries. */
-  private final SharedPages<Place, List<LogRow>> wholeRows;
+  /** Shares the reads of {@link #readAllLanes}. */
+  private final SharedPages<RowKey, List<LogRow>> wholeRows;
 
   private final Moment created;
 
@@ -66,12 +73,10 @@ public final class EntryVerdicts {
    * ask again immediately.
    */
   public CompletionStage<Verdict> decide(UUID writer, LogRow row, int index) {
-    return inquiries
-        .computeIfAbsent(
-            new Key(writer, row.position(), index),
-            key -> new Inquiry(writer, row.entries().get(index)))
-        .looks
-        .get();
+    EntryKey key = new EntryKey(writer, row.position(), index);
+    Inquiry inquiry =
+        inquiries.computeIfAbsent(key, absent -> new Inquiry(writer, row.entries().get(index)));
+    return inquiry.sharedVerdict.get();
   }
 
   /**
@@ -84,56 +89,60 @@ public final class EntryVerdicts {
     Verdict[] verdicts = new Verdict[row.entries().size()];
     Arrays.fill(verdicts, Verdict.VOID);
     List<Integer> needed = IntStream.range(0, verdicts.length).filter(isNeeded).boxed().toList();
-    // Only a read of the whole row makes it durable.
-    CompletionStage<List<LogRow>> whole =
-        Lanes.ALL.areIn(List.of(row))
-            ? completedFuture(List.of(row))
-            : wholeRows.share(
-                new Place(writer, row.position()),
-                created,
-                () -> storage.readLog(writer, row.position(), 1));
-    return whole.thenCompose(
-        rows ->
-            rows.isEmpty()
-                ? clocks.pause(retryDelay).thenApply(passed -> Optional.<List<Verdict>>empty())
-                : Stages.tryEach(
-                        needed,
-                        index ->
-                            decide(writer, rows.get(0), index)
-                                .thenAccept(found -> verdicts[index] = found))
-                    .thenApply(done -> Optional.of(List.of(verdicts))));
+    return readAllLanes(writer, row)
+        .thenCompose(
+            rows ->
+                rows.isEmpty()
+                    ? clocks.pause(retryDelay).thenApply(passed -> Optional.<List<Verdict>>empty())
+                    : decideEntries(writer, rows.get(0), needed, verdicts));
   }
 
-  /** The looks at one entry, one at a time. */
+  /** A reader may have only some lanes of a row. Only a read of all makes the row durable. */
+  private CompletionStage<List<LogRow>> readAllLanes(UUID writer, LogRow row) {
+    RowKey key = new RowKey(writer, row.position());
+    return Lanes.ALL.areIn(List.of(row))
+        ? completedFuture(List.of(row))
+        : wholeRows.share(key, created, () -> storage.readLog(writer, row.position(), 1));
+  }
+
+  private CompletionStage<Optional<List<Verdict>>> decideEntries(
+      UUID writer, LogRow row, List<Integer> needed, Verdict[] verdicts) {
+    return Stages.tryEach(
+            needed, i -> decide(writer, row, i).thenAccept(found -> verdicts[i] = found))
+        .thenApply(done -> Optional.of(List.of(verdicts)));
+  }
+
+  /** The attempts to decide one entry. They run one at a time, with a backoff between them. */
   private final class Inquiry {
-    final SharedRead<Verdict> looks = new SharedRead<>(this::look);
+    final SharedRead<Verdict> sharedVerdict = new SharedRead<>(this::readVerdict);
     private final UUID writer;
     private final LogEntry entry;
     private final Moment began = clocks.now();
-    private volatile Verdict last = Verdict.MISSING;
-    private volatile CompletionStage<Void> rested = completedFuture(null);
+    private volatile Verdict lastVerdict = Verdict.MISSING;
+    private volatile CompletionStage<Void> backoff = completedFuture(null);
 
     Inquiry(UUID writer, LogEntry entry) {
       this.writer = writer;
       this.entry = entry;
     }
 
-    private CompletionStage<Verdict> look() {
-      return last.isFinal()
-          ? completedFuture(last)
-          : rested
-              .thenCompose(
-                  due ->
-                      new EntryResolver(storage, clocks.hasPassed(REVOCATION_DELAY, began))
-                          .decide(writer, entry))
-              .thenApply(
-                  found -> {
-                    last = found;
-                    if (!found.isFinal()) {
-                      rested = clocks.pause(retryDelay);
-                    }
-                    return found;
-                  });
+    private CompletionStage<Verdict> readVerdict() {
+      return lastVerdict.isFinal()
+          ? completedFuture(lastVerdict)
+          : backoff.thenCompose(due -> askStream()).thenApply(this::remember);
+    }
+
+    private CompletionStage<Verdict> askStream() {
+      boolean revokes = clocks.hasPassed(REVOCATION_DELAY, began);
+      return new EntryResolver(storage, revokes).decide(writer, entry);
+    }
+
+    private Verdict remember(Verdict found) {
+      lastVerdict = found;
+      if (!found.isFinal()) {
+        backoff = clocks.pause(retryDelay);
+      }
+      return found;
     }
   }
 }
