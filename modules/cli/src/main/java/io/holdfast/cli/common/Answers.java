@@ -30,15 +30,15 @@ public final class Answers {
   }
 
   /** The same as {@link #get(CompletionStage)}, with another timeout. */
-  public static <T> T get(CompletionStage<T> stage, Duration patience) {
+  public static <T> T get(CompletionStage<T> stage, Duration timeout) {
     try {
-      return stage.toCompletableFuture().get(patience.toNanos(), TimeUnit.NANOSECONDS);
+      return stage.toCompletableFuture().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : Stages.unwrap(e.getCause());
       throw cause instanceof RuntimeException failure ? failure : new IllegalStateException(cause);
     } catch (TimeoutException e) {
       throw new StorageException(
-          String.format(Locale.ROOT, "Cassandra gave no answer within %,d s", patience.toSeconds()),
+          String.format(Locale.ROOT, "Cassandra gave no answer within %,d s", timeout.toSeconds()),
           Effect.UNKNOWN,
           e);
     } catch (InterruptedException e) {

@@ -30,7 +30,7 @@ public final class ConnectionOptions {
    * How long a command waits for Cassandra, unless the application's configuration says something
    * else. Longer than a node does, because nobody retries a command that failed.
    */
-  private static final Map<String, Object> PATIENCE =
+  private static final Map<String, Object> TIMEOUTS =
       Map.of(
           Section.DEFAULT_STORE + ".cassandra.connect.timeout", "60 s",
           DRIVER + "advanced.connection.connect-timeout", "10 s",
@@ -160,7 +160,7 @@ public final class ConnectionOptions {
               ConfigFactory.parseMap(options, "the command line")
                   .withFallback(
                       file == null ? ConfigFactory.empty() : ConfigFactory.parseFile(file.toFile()))
-                  .withFallback(ConfigFactory.parseMap(PATIENCE)));
+                  .withFallback(ConfigFactory.parseMap(TIMEOUTS)));
       // Only now do the file's variables have their values.
       return config.hasPath(LOAD_BALANCING + "local-datacenter")
           ? config
@@ -177,7 +177,6 @@ public final class ConnectionOptions {
     return Optional.ofNullable(datacenter);
   }
 
-  /** Whether the command line names contact points. */
   public boolean namesContactPoints() {
     return !contactPoints.isEmpty();
   }

@@ -30,8 +30,8 @@ public final class EventLines {
 
   public ObjectNode write(EventRow row) {
     return row.content() instanceof StreamEvent stream
-        ? write(row, stream.data())
-        : write(row, ((ActorEvent) row.content()).event());
+        ? asJsonOrBytes(row, stream.data())
+        : ofActor(row, ((ActorEvent) row.content()).event());
   }
 
   /**
@@ -63,14 +63,14 @@ public final class EventLines {
     if (!contentType.equals(SerializedPayload.JSON)) {
       metadata = metadata.with(CONTENT_TYPE, contentType);
     }
-    return write(row, data.id(), data.type(), payload, metadata);
+    return cloudEvent(row, data.id(), data.type(), payload, metadata);
   }
 
-  private ObjectNode write(EventRow row, EventData data) {
+  private ObjectNode asJsonOrBytes(EventRow row, EventData data) {
     try {
       return asJson(row, data);
     } catch (SerializationException e) {
-      return write(
+      return cloudEvent(
           row,
           data.id(),
           data.type(),
@@ -80,12 +80,12 @@ public final class EventLines {
   }
 
   /** The event of a persistent actor. Its id is unique, as it ends with the sequence number. */
-  private ObjectNode write(EventRow row, SerializedObject event) {
+  private ObjectNode ofActor(EventRow row, SerializedObject event) {
     EventMetadata serializer = EventMetadata.empty().with("serializerid", event.serializerId());
     if (!event.manifest().isEmpty()) {
       serializer = serializer.with("serializermanifest", event.manifest());
     }
-    return write(
+    return cloudEvent(
         row,
         row.persistenceId() + "-" + row.sequenceNr(),
         row.type(),
@@ -93,7 +93,7 @@ public final class EventLines {
         serializer.with(CONTENT_TYPE, "application/octet-stream"));
   }
 
-  private ObjectNode write(
+  private ObjectNode cloudEvent(
       EventRow row, String id, String type, Object payload, EventMetadata metadata) {
     return writer.write(
         new StreamDomainEvent<>(

@@ -68,7 +68,7 @@ public abstract class HoldfastCommand implements Callable<Integer> {
     requireWritten(out);
   }
 
-  /** A writer keeps its errors for itself: a full disk, or a reader that has ended. */
+  /** A {@code PrintWriter} does not throw if the disk is full or the pipe is closed. So ask it. */
   private static void requireWritten(PrintWriter out) {
     if (out.checkError()) {
       throw new UncheckedIOException(new IOException("the output cannot be written"));

@@ -36,8 +36,8 @@ public final class LocalNode implements AutoCloseable {
   /** How often to look at a stream that is being taken over. */
   private static final int ATTEMPTS = 3;
 
-  /** How long to wait for room in the bytes that reads hold. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  /** How long a read waits while other reads hold all the memory for reads. */
+  private static final Duration READ_MEMORY_TIMEOUT = Duration.ofMinutes(1);
 
   private final ActorSystem system;
   private final Reads reads;
@@ -108,17 +108,15 @@ public final class LocalNode implements AutoCloseable {
     return system;
   }
 
-  /** The tables, as nodes use them. */
   public CassandraStorage storage() {
     return CassandraStorage.of(system, store);
   }
 
   /** The snapshots of persistent actors, as nodes use them. */
   public SnapshotStorage snapshots() {
-    return new SnapshotStorage(system, store, PATIENCE);
+    return new SnapshotStorage(system, store, READ_MEMORY_TIMEOUT);
   }
 
-  /** The keys of subjects, as nodes use them. */
   public SubjectKeyStore subjectKeys() {
     return new SubjectKeyStorage(system, store);
   }
@@ -156,7 +154,6 @@ public final class LocalNode implements AutoCloseable {
     return new StreamReader(system, store);
   }
 
-  /** The durable subscriptions. */
   public SubscriptionStore subscriptions() {
     return new CassandraSubscriptions(system, store);
   }

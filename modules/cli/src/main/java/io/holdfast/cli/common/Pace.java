@@ -37,17 +37,17 @@ public class Pace {
   }
 
   /** Counts rows that are read. Waits if there were too many in the last second. */
-  public void count(long more) {
-    rows.add(more);
-    long wait;
+  public void count(long newRows) {
+    rows.add(newRows);
+    long waitNanos;
     synchronized (this) {
       long now = System.nanoTime();
       dueNanos =
           Math.max(dueNanos, now - BURST_NANOS)
-              + more * TimeUnit.SECONDS.toNanos(1) / maxRowsPerSecond;
-      wait = dueNanos - now;
+              + newRows * TimeUnit.SECONDS.toNanos(1) / maxRowsPerSecond;
+      waitNanos = dueNanos - now;
     }
-    pause(Duration.ofNanos(Math.max(0, wait)));
+    pause(Duration.ofNanos(Math.max(0, waitNanos)));
   }
 
   public void pause(Duration time) {
@@ -56,12 +56,8 @@ public class Pace {
         throw new CancellationException("stopped");
       }
     } catch (InterruptedException e) {
-      throw interrupted();
+      Thread.currentThread().interrupt();
+      throw new CancellationException("interrupted");
     }
-  }
-
-  private static CancellationException interrupted() {
-    Thread.currentThread().interrupt();
-    return new CancellationException("interrupted");
   }
 }

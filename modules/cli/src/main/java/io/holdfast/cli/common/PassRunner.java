@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the parts of passes in parallel, and tells the progress. Runs one pass at a time. */
+/** Runs the parts of a {@link Pass} in parallel, and reports progress. One pass at a time. */
 public final class PassRunner {
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
@@ -43,8 +43,7 @@ public final class PassRunner {
    * Runs the parts of a pass that are not done. Blocks. After a failure, all reads end, and this
    * runner cannot be used any more.
    *
-   * @param done the parts that are done, which is also the lock of this object. Each part is added
-   *     at its end
+   * @param done the indexes of the finished parts. Workers add to it while they synchronize on it
    * @param isEnough whether no further part has to begin
    * @param meanwhile runs every few seconds
    * @throws RuntimeException the first failure of a part

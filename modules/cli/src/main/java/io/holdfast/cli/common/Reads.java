@@ -3,6 +3,7 @@ package io.holdfast.cli.common;
 
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.DamageException;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.fence.StreamOwnership;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -39,7 +39,7 @@ public final class Reads extends Pace {
   private final Duration moment;
 
   /**
-   * @param moment how long something must look wrong
+   * @param moment the time that a change in flight may take; see {@link #confirm}
    */
   public Reads(KeyspaceReader keyspace, int maxRowsPerSecond, Duration moment) {
     super(maxRowsPerSecond);
@@ -86,18 +86,7 @@ public final class Reads extends Pace {
   public <K, T> Map<K, T> getAll(
       Collection<K> keys, BiFunction<KeyspaceReader, K, CompletionStage<T>> read) {
     count(keys.size());
-    return get(
-        reader -> {
-          Map<K, CompletableFuture<T>> answers = new HashMap<>();
-          keys.forEach(key -> answers.put(key, read.apply(reader, key).toCompletableFuture()));
-          return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
-              .thenApply(
-                  done -> {
-                    Map<K, T> all = new HashMap<>();
-                    answers.forEach((key, answer) -> all.put(key, answer.join()));
-                    return all;
-                  });
-        });
+    return get(reader -> Stages.resultsByItem(keys, key -> read.apply(reader, key)));
   }
 
   private <T> List<T> next(TableScan<T> scan) {
@@ -126,26 +115,27 @@ public final class Reads extends Pace {
   }
 
   /**
-   * Checks suspects several times within a moment, and returns the last faults of those that have
-   * some each time. Ends early if none is left.
+   * Tells damage from a change in flight, which looks wrong only for a moment. Checks each suspect
+   * again and again, until it has no fault or the moment is over. Returns the faults that remain.
    *
    * @param check reads a suspect, and returns what is wrong with it
    */
   public <T, F> List<F> confirm(Collection<T> suspects, Function<T, List<F>> check) {
-    Map<T, List<F>> wrong = check(suspects, check);
+    Map<T, List<F>> wrong = faultsOf(suspects, check);
     Duration left = moment;
     Duration next = FIRST_PAUSE;
     while (!wrong.isEmpty() && !left.isZero()) {
       Duration pause = next.compareTo(left) < 0 ? next : left;
       pause(pause);
-      wrong = check(wrong.keySet(), check);
+      wrong = faultsOf(wrong.keySet(), check);
       left = left.minus(pause);
       next = next.multipliedBy(2);
     }
     return wrong.values().stream().flatMap(List::stream).toList();
   }
 
-  private static <T, F> Map<T, List<F>> check(Collection<T> suspects, Function<T, List<F>> check) {
+  private static <T, F> Map<T, List<F>> faultsOf(
+      Collection<T> suspects, Function<T, List<F>> check) {
     Map<T, List<F>> wrong = new LinkedHashMap<>();
     for (T suspect : suspects) {
       List<F> faults = check.apply(suspect);
@@ -156,7 +146,7 @@ public final class Reads extends Pace {
     return wrong;
   }
 
-  /** After this, every change is over that was in flight. */
+  /** Gives the changes that are in flight the time to end. */
   public void waitAMoment() {
     pause(moment);
   }

@@ -11,9 +11,9 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * The state in which a command has the store for itself. It refuses while it sees a node, and locks
- * out those that it cannot see. Closing unlocks the store, unless the changes of this run or of an
- * interrupted one are unfinished.
+ * Gives a command the store for itself. The command is refused while a node is known to run, and
+ * the store lock keeps out the nodes that cannot be seen. Closing unlocks the store, unless the
+ * changes of this run or of an interrupted one are unfinished.
  */
 public final class StoppedNodes implements AutoCloseable {
   private final ExclusiveUse store;
@@ -29,7 +29,7 @@ public final class StoppedNodes implements AutoCloseable {
   }
 
   /**
-   * Changes nothing, and so misses a node that is frozen or cut off.
+   * Checks that no node runs. It takes no lock, and so misses a node that is frozen or cut off.
    *
    * @param otherwise another remedy, as the end of a sentence; may be empty
    * @throws IllegalArgumentException if a node runs
@@ -96,7 +96,7 @@ public final class StoppedNodes implements AutoCloseable {
     }
   }
 
-  /** Lets the command's own nodes in. */
+  /** Identifies this use of the lock. The command's own nodes need it to start. */
   public UUID generation() {
     return generation;
   }

@@ -36,17 +36,15 @@ final class TableRanges<T> {
           new TokenRange(
               TokenRange.part(first, PARTS).after(),
               TokenRange.part(first + size - 1, PARTS).upTo());
-      if (empty.computeIfAbsent(around, this::look)) {
+      if (empty.computeIfAbsent(around, this::hasNoRows)) {
         return true;
       }
     }
     return false;
   }
 
-  /**
-   * A large range may have more tombstones than Cassandra reads. Its parts are then read anyway.
-   */
-  private boolean look(TokenRange range) {
+  /** False if the read fails, as with too many tombstones. The range's parts are then scanned. */
+  private boolean hasNoRows(TokenRange range) {
     return reads.get(
         keyspace ->
             scan.apply(range).next().handle((rows, failure) -> failure == null && rows.isEmpty()));

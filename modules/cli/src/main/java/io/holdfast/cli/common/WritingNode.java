@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  */
 public final class WritingNode implements AutoCloseable {
   /** About as many requests as a change takes. */
-  private static final int REQUESTS = 10;
+  private static final int REQUESTS_PER_CHANGE = 10;
 
   /** The most events of a batch, unless the partitions are smaller. */
   private static final int MAX_BATCH_SIZE = 100;
@@ -36,7 +36,7 @@ public final class WritingNode implements AutoCloseable {
   private static final int STREAMS = 1_000;
 
   /** If Cassandra does not answer in this time, nodes will end the writer's log after some days. */
-  private static final Duration LOG_END = Duration.ofMinutes(1);
+  private static final Duration LOG_END_TIMEOUT = Duration.ofMinutes(1);
 
   private final LocalNode node;
   private final Reads reads;
@@ -56,8 +56,8 @@ public final class WritingNode implements AutoCloseable {
             storage,
             Clocks.system(),
             new WriterSettings(
-                2,
-                reads.keyspace().hasFeed() ? 2 : 0,
+                /* maxOverlappingFenceReads= */ 2,
+                /* maxOpenLogRows= */ reads.keyspace().hasFeed() ? 2 : 0,
                 maxBatchSize(reads.keyspace()),
                 STREAMS,
                 trustsSeals),
@@ -70,7 +70,8 @@ public final class WritingNode implements AutoCloseable {
 
   /** Starts a node whose writer has the given id, a fresh time UUID. */
   public static WritingNode start(Reads reads, UUID writerId, WriterListener listener) {
-    return new WritingNode(LocalNode.start(reads.keyspace()), reads, writerId, listener, true);
+    return new WritingNode(
+        LocalNode.start(reads.keyspace()), reads, writerId, listener, /* trustsSeals= */ true);
   }
 
   /** Starts a node that makes only full claims: a damaged keyspace may contradict its seals. */
@@ -80,7 +81,7 @@ public final class WritingNode implements AutoCloseable {
         reads,
         CassandraStorage.newWriterId(),
         WriterListener.NONE,
-        false);
+        /* trustsSeals= */ false);
   }
 
   /** The most sequence numbers that the writer takes in a batch. */
@@ -114,17 +115,17 @@ public final class WritingNode implements AutoCloseable {
   }
 
   /**
-   * Waits for the answer to a request, at the limited rate. The request must be one that can be
-   * retried: it is, if it fails. Once it has begun, it also ends after {@link Reads#stop}.
+   * Sends a write or a read at the limited rate, and waits for its answer. A failed request is
+   * retried, so it must be idempotent. {@link Reads#stop} does not cancel a request in flight.
    */
   public <T> T change(Supplier<CompletionStage<T>> request) {
-    reads.count(REQUESTS);
+    reads.count(REQUESTS_PER_CHANGE);
     return reads.get(keyspace -> request.get());
   }
 
   /**
    * Whether the feed has a stream's last batch. A command that failed or was killed may have stored
-   * the batch without logging it. To take the stream over logs it.
+   * the batch without logging it. A takeover of the stream then logs it.
    */
   public boolean isLogged(String id, SettledStream found) {
     if (!reads.keyspace().hasFeed() || found.sequenceNr() == found.deletedTo()) {
@@ -149,7 +150,7 @@ public final class WritingNode implements AutoCloseable {
   @Override
   public void close() {
     try (node) {
-      Answers.get(writer.end().thenCompose(ended -> writer.seal()), LOG_END);
+      Answers.get(writer.end().thenCompose(ended -> writer.seal()), LOG_END_TIMEOUT);
     } finally {
       writer.close(); // retries nothing any more
     }

@@ -32,24 +32,24 @@ public final class Batches {
     List<Batch<EventRow>> batches = new ArrayList<>();
     EventRow next = rows.get(0);
     if (next.sequenceNr() - after > maxSize) {
-      // The writer might skip this gap, and the copy would have more deleted than the original.
+      // Fill the gap. Otherwise the writer might skip its numbers, which then count as deleted.
       batches.add(Batch.ofFillers(next.persistenceId(), after + 1, next.sequenceNr() - 1));
     }
     int first = 0;
     long bytes = 0;
     for (int i = 0; i < rows.size(); i++) {
       EventRow row = rows.get(i);
-      long more = row.sizeInBytes() + row.tags().stream().mapToLong(String::length).sum();
-      EventRow begin = rows.get(first);
+      long rowBytes = row.sizeInBytes() + row.tags().stream().mapToLong(String::length).sum();
+      EventRow firstOfBatch = rows.get(first);
       if (i > first
-          && (bytes + more > MAX_BYTES
-              || row.sequenceNr() - begin.sequenceNr() >= maxSize
-              || !Objects.equals(transaction(row), transaction(begin)))) {
+          && (bytes + rowBytes > MAX_BYTES
+              || row.sequenceNr() - firstOfBatch.sequenceNr() >= maxSize
+              || !Objects.equals(transaction(row), transaction(firstOfBatch)))) {
         batches.add(batch(rows.subList(first, i)));
         first = i;
         bytes = 0;
       }
-      bytes += more;
+      bytes += rowBytes;
     }
     if (first < rows.size()) {
       batches.add(batch(rows.subList(first, rows.size())));

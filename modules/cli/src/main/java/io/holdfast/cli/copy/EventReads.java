@@ -28,7 +28,8 @@ public record EventReads(CassandraStorage storage, Reads reads) {
         Answers.get(
             storage.readEvents(
                 streamId,
-                new EventPages.Range(from, to, Long.MAX_VALUE, storage.pageSize(), false),
+                new EventPages.Range(
+                    from, to, Long.MAX_VALUE, storage.pageSize(), /* reverse= */ false),
                 Use.byNode()))) {
       for (Optional<List<EventRow>> page = Answers.get(pages.next());
           page.isPresent();

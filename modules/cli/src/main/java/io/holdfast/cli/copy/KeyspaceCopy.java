@@ -15,21 +15,27 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
+import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
+import io.holdfast.internal.cassandra.table.TableScan;
+import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Copies the keys of all subjects, all streams, and then the latest snapshot of each persistent
@@ -39,7 +45,7 @@ final class KeyspaceCopy {
 
   private static final int ATTEMPTS = 3;
 
-  /** After so many, the reason is not a single stream. */
+  /** The copy fails at this many problems, because their cause is then not in single streams. */
   private static final int MAX_PROBLEMS = 10_000;
 
   /** The most bytes of a snapshot in one row. */
@@ -82,52 +88,36 @@ final class KeyspaceCopy {
       StreamCopy copy = new StreamCopy(from, source, to);
       PassRunner runner = new PassRunner(source, threads, progress);
       ErasureLog erasures = new ErasureLog(to.node().subjectKeys());
-      run(
-          runner,
-          to,
-          Pass.overRanges(
-              "Keys of subjects",
-              source,
-              source.keyspace()::scanSubjectKeys,
-              range ->
-                  source.forEachPage(
-                      range,
-                      page ->
-                          page.forEach(key -> copyKey(to.node().subjectKeys(), erasures, key)))));
-      run(
-          runner,
-          to,
-          Pass.overRanges(
-              "Streams",
-              source,
-              source.keyspace()::scanStreams,
-              range ->
-                  source.forEachPage(range, page -> page.forEach(stream -> copy(copy, stream)))));
-      run(
-          runner,
-          to,
-          Pass.overRanges(
-              "Deleted snapshots",
-              target,
-              target.keyspace()::scanLatestSnapshots,
-              range ->
-                  target.forEachPage(
-                      range, page -> page.forEach(copied -> deleteSnapshots(to, copied)))));
-      run(
-          runner,
-          to,
-          Pass.overRanges(
-              "Snapshots",
-              source,
-              source.keyspace()::scanLatestSnapshots,
-              range ->
-                  source.forEachPage(
-                      range, page -> page.forEach(latest -> copySnapshot(from, to, latest)))));
+      List<Pass> passes =
+          List.of(
+              overRows(
+                  "Keys of subjects",
+                  source,
+                  source.keyspace()::scanSubjectKeys,
+                  key -> copyKey(to.node().subjectKeys(), erasures, key)),
+              overRows(
+                  "Streams",
+                  source,
+                  source.keyspace()::scanStreams,
+                  stream -> copyStream(copy, stream)),
+              overRows(
+                  "Deleted snapshots",
+                  target,
+                  target.keyspace()::scanLatestSnapshots,
+                  copied -> deleteSnapshots(to, copied)),
+              overRows(
+                  "Snapshots",
+                  source,
+                  source.keyspace()::scanLatestSnapshots,
+                  latest -> copySnapshot(from, to, latest)));
+      passes.forEach(pass -> runner.run(pass, new BitSet(), () -> false, to::maintain));
     }
   }
 
-  private static void run(PassRunner runner, WritingNode to, Pass pass) {
-    runner.run(pass, new BitSet(), () -> false, to::maintain);
+  private static <T> Pass overRows(
+      String title, Reads reads, Function<TokenRange, TableScan<T>> scan, Consumer<T> action) {
+    return Pass.overRanges(
+        title, reads, scan, range -> reads.forEachPage(range, page -> page.forEach(action)));
   }
 
   /** An erased subject is erased in the target as well, which may have its key from before. */
@@ -144,15 +134,16 @@ final class KeyspaceCopy {
           }
           StoredKey stored = Answers.get(keys.create(key));
           if (stored.isErased()) {
-            add(id, "it is erased in the target, so its events cannot be read there");
+            addProblem(id, "it is erased in the target, so its events cannot be read there");
           } else if (!Objects.equals(stored.createdAt(), key.createdAt())
               && !key.subject().equals(StoredKey.MASTER_KEY_CHECK)) {
-            add(id, "the target has another key for it, so the copied events cannot be read there");
+            addProblem(
+                id, "the target has another key for it, so the copied events cannot be read there");
           }
         });
   }
 
-  private void copy(StreamCopy copy, StoredStream stream) {
+  private void copyStream(StreamCopy copy, StoredStream stream) {
     if (stream.owner().isEmpty()) {
       return;
     }
@@ -165,12 +156,12 @@ final class KeyspaceCopy {
           if (outcome.problem().isEmpty()) {
             streams.increment();
           } else {
-            add(id, outcome.problem());
+            addProblem(id, outcome.problem());
           }
         });
   }
 
-  /** Tries again after a failure. A stream that stays unreadable does not keep others away. */
+  /** Retries after a failure. The last failure becomes the id's problem, and other ids go on. */
   private void tryTo(String id, Runnable copy) {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -180,7 +171,7 @@ final class KeyspaceCopy {
         throw e;
       } catch (StorageException | IllegalStateException e) {
         if (attempt == ATTEMPTS || DamageException.in(e).isPresent()) {
-          add(id, String.valueOf(e.getMessage()));
+          addProblem(id, String.valueOf(e.getMessage()));
           return;
         }
         source.waitAMoment();
@@ -188,7 +179,7 @@ final class KeyspaceCopy {
     }
   }
 
-  private void add(String id, String problem) {
+  private void addProblem(String id, String problem) {
     problems.put(id, problem);
     if (problems.size() >= MAX_PROBLEMS) {
       throw new StorageException(
@@ -201,7 +192,7 @@ final class KeyspaceCopy {
     }
   }
 
-  /** A snapshot that the actor has deleted since the last copy would bring its old state back. */
+  /** Deletes copied snapshots that the source has deleted. They would bring an old state back. */
   private void deleteSnapshots(WritingNode to, StoredSnapshot copied) {
     String id = copied.persistenceId();
     if (problems.containsKey(id) || source.owner(id).isEmpty()) {
@@ -210,11 +201,7 @@ final class KeyspaceCopy {
     tryTo(
         id,
         () -> {
-          long latest =
-              source
-                  .get(keyspace -> keyspace.readLatestSnapshot(id))
-                  .map(StoredSnapshot::sequenceNr)
-                  .orElse(-1L);
+          long latest = latestSnapshotNr(source, id);
           if (latest < copied.sequenceNr()) {
             Answers.get(
                 to.snapshots().delete(id, SnapshotCriteria.between(latest + 1, Long.MAX_VALUE)));
@@ -239,25 +226,27 @@ final class KeyspaceCopy {
               owner.isEmpty()
                   ? Long.MAX_VALUE
                   : target.get(keyspace -> keyspace.readHighestSequenceNr(id, owner.get()));
-          long found =
-              target
-                  .get(keyspace -> keyspace.readLatestSnapshot(id))
-                  .map(StoredSnapshot::sequenceNr)
-                  .orElse(-1L);
+          long found = latestSnapshotNr(target, id);
           if (found < Math.min(highest, latest.sequenceNr())) {
-            Answers.get(
-                from.snapshots()
-                    .load(
-                        id,
-                        SnapshotCriteria.between(found + 1, highest),
-                        row -> {
-                          if (row.isEmpty()) {
-                            return completedFuture(null);
-                          }
-                          snapshots.increment();
-                          return to.snapshots().save(row.get(), CHUNK_BYTES);
-                        }));
+            SnapshotCriteria missing = SnapshotCriteria.between(found + 1, highest);
+            Answers.get(from.snapshots().load(id, missing, row -> save(to, row)));
           }
         });
+  }
+
+  private CompletionStage<Void> save(WritingNode to, Optional<SnapshotRow> row) {
+    if (row.isEmpty()) {
+      return completedFuture(null);
+    }
+    snapshots.increment();
+    return to.snapshots().save(row.get(), CHUNK_BYTES);
+  }
+
+  /** Returns -1 if the actor has no snapshot. */
+  private static long latestSnapshotNr(Reads reads, String id) {
+    return reads
+        .get(keyspace -> keyspace.readLatestSnapshot(id))
+        .map(StoredSnapshot::sequenceNr)
+        .orElse(-1L);
   }
 }

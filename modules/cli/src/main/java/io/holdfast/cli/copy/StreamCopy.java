@@ -71,28 +71,30 @@ final class StreamCopy {
     }
     SettledStream found = target.node().settled(id);
     long first = original.deletedTo() + 1;
-    EventDigest wanted = new EventDigest();
+    EventDigest originalDigest = new EventDigest();
+    // The target's events must be the beginning of the original.
     if (found.sequenceNr() <= original.sequenceNr()) {
-      originals.forEachPage(id, first, found.sequenceNr(), page -> page.forEach(wanted::add));
+      originals.forEachPage(
+          id, first, found.sequenceNr(), page -> page.forEach(originalDigest::add));
     }
     if (found.sequenceNr() > original.sequenceNr()
         || found.deletedTo() > original.deletedTo()
-        || !copies.digest(id, first, found.sequenceNr()).equals(wanted.value())) {
+        || !copies.digest(id, first, found.sequenceNr()).equals(originalDigest.value())) {
       return different(id, original, 0, "the target has other events in this stream");
     }
     long written = 0;
     if (!isComplete(original, found) || !target.isLogged(id, found)) {
-      written = write(id, original, found, wanted);
+      written = write(id, original, found, originalDigest);
       SettledStream copy = target.node().settled(id);
       if (!isComplete(original, copy)
-          || !copies.digest(id, first, copy.sequenceNr()).equals(wanted.value())) {
+          || !copies.digest(id, first, copy.sequenceNr()).equals(originalDigest.value())) {
         return different(id, original, written, "the copy differs from the original");
       }
     }
     return new Outcome(written, original.complete() ? "" : IN_DOUBT);
   }
 
-  /** The original may have changed while it was compared. Then that is the reason. */
+  /** Reports a difference. Throws for a retry if a deletion in the source may have caused it. */
   private Outcome different(String id, SettledStream original, long written, String problem) {
     if (source.settled(id).deletedTo() != original.deletedTo()) {
       throw new StorageException(
@@ -112,7 +114,8 @@ final class StreamCopy {
   }
 
   /** Writes what the target lacks, and returns the number of events. */
-  private long write(String id, SettledStream original, SettledStream found, EventDigest wanted) {
+  private long write(
+      String id, SettledStream original, SettledStream found, EventDigest originalDigest) {
     RecoveredStream begun = begin(id, original, found);
     int maxBatchSize = WritingNode.maxBatchSize(target.reads().keyspace());
     long[] written = new long[1];
@@ -122,7 +125,7 @@ final class StreamCopy {
         begun.highestSequenceNr() + 1,
         original.sequenceNr(),
         page -> {
-          page.forEach(wanted::add);
+          page.forEach(originalDigest::add);
           target.reads().count(page.size());
           List<Batch<EventRow>> batches = Batches.of(page, highest[0], maxBatchSize);
           batches.forEach(this::commit);
@@ -145,7 +148,7 @@ final class StreamCopy {
 
   /**
    * Stores that the batch's transaction, if it has one, is committed. Without that, the next owner
-   * of the stream would take the batch for one that never was history.
+   * of the stream would take the batch for a part of an undecided transaction, and remove it.
    */
   private void commit(Batch<EventRow> batch) {
     UUID transaction = batch.transaction();
@@ -173,7 +176,7 @@ final class StreamCopy {
     if (begun.highestSequenceNr() >= original.deletedTo()) {
       return begun;
     }
-    // All that the target has is deleted, and perhaps more that it never had.
+    // The source has deleted beyond the copy's end. Empty the copy, and skip the missing numbers.
     if (begun.highestSequenceNr() > begun.deletedTo()) {
       Answers.get(target.writer().deleteTo(id, begun.highestSequenceNr()));
     }

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Takes streams over, and records where their unlogged batches were adopted. Without that record,
- * the application's first recovery would log them again, after the printed offset. Thread-safe.
+ * Takes streams over, and records the log position at which their unlogged batches were adopted.
+ * Without that record, the application's first recovery would log them again. They would then
+ * follow the offset that the import prints as the end of the imported events. Thread-safe.
  */
 final class Adoptions implements WriterListener {
   private record Adopted(LogEntry batch, long position) {}

@@ -9,16 +9,18 @@ import io.holdfast.cli.keyspace.FingerprintsTable.Fingerprint;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which ids were equal on both sides, so that the next import can pass over them.
  * Thread-safe.
  *
- * <p>A fingerprint adds up the rows that were compared, not those that were listed. So it also
- * holds if the application wrote during the run. It includes the stream's {@linkplain Copy#owner
- * owner}, because nobody changes a stream without taking it over. Snapshots have no owner; their
- * keys are listed on both sides in each run.
+ * <p>A fingerprint has the {@link RowSum} of the source's rows that were compared. If the
+ * application adds a row after that, even during the run, the next listing has another sum. The
+ * fingerprint also has the stream's {@linkplain Copy#owner owner}, because nobody changes the
+ * target's stream without taking it over. Snapshots have no owner, so each run lists their keys on
+ * both sides.
  */
 final class Fingerprints {
   private final Reads reads;
@@ -41,17 +43,11 @@ final class Fingerprints {
 
   void list(TokenRange range, IdListing listing) {
     if (table != null) {
-      reads.forEachPage(
-          table.scan(range),
-          page ->
-              page.forEach(
-                  one ->
-                      listing.add(
-                          one.persistenceId(),
-                          Fact.FINGERPRINT,
-                          one.highest(),
-                          one.rows(),
-                          one.state())));
+      Consumer<Fingerprint> add =
+          one ->
+              listing.add(
+                  one.persistenceId(), Fact.FINGERPRINT, one.highest(), one.rows(), one.state());
+      reads.forEachPage(table.scan(range), page -> page.forEach(add));
     }
   }
 
@@ -62,7 +58,7 @@ final class Fingerprints {
         && listed.hasEqualSnapshots()
         && listed.hasLastEventInTarget()
         && listed.rows().equals(listed.comparedRows())
-        && listed.comparedState() == state(table, listed.deletedTo(), listed.owner());
+        && listed.comparedState() == stateHash(table, listed.deletedTo(), listed.owner());
   }
 
   /** Ignores a failed write: without its fingerprint, an id is only compared again. */
@@ -71,7 +67,8 @@ final class Fingerprints {
       Answers.get(
           table
               .store(
-                  new Fingerprint(id, rows.highest(), rows.hash(), state(table, deletedTo, owner)))
+                  new Fingerprint(
+                      id, rows.highest(), rows.hash(), stateHash(table, deletedTo, owner)))
               .thenRun(stored::increment)
               .exceptionally(failure -> null));
     }
@@ -82,7 +79,7 @@ final class Fingerprints {
     return stored.sum();
   }
 
-  private static long state(FingerprintsTable table, long deletedTo, long owner) {
+  private static long stateHash(FingerprintsTable table, long deletedTo, long owner) {
     return Hashes.of(Hashes.of(table.eventsTableId()), deletedTo, owner);
   }
 }

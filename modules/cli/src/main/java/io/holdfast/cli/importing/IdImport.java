@@ -39,11 +39,11 @@ final class IdImport {
   private final long from;
   private final ImportFindings findings;
   private final SourceEvents events;
-  private final @Nullable StreamWrites writes;
-  private final EventDigest wanted = new EventDigest();
-  private final EventDigest stored = new EventDigest();
+  private final @Nullable StreamWrites writes; // null in a dry run or a verification
+  private final EventDigest sourceDigest = new EventDigest();
+  private final EventDigest targetDigest = new EventDigest();
   private long snapshotsWritten;
-  private boolean continued;
+  private boolean targetHasLaterEvents;
 
   /**
    * @param target null for a dry run without a keyspace
@@ -93,14 +93,14 @@ final class IdImport {
     if (choices.mode() == Mode.IMPORT && hasOnlyGrown(tables, original, copy)) {
       IdImport brief =
           new IdImport(tables, target, choices, original, copy, original.listed().comparedRows());
-      if (brief.compareCommon() && !brief.findings.has(Kind.DUPLICATE)) {
-        return brief.remember(brief.goOn(), 0);
+      if (brief.commonEventsAreEqual() && !brief.findings.has(Kind.DUPLICATE)) {
+        return brief.storeFingerprint(brief.importRest(), /* unreadTo= */ 0);
       }
     }
     IdImport whole = new IdImport(tables, target, choices, original, copy, RowSum.NONE);
-    return whole.compareCommon()
-        ? whole.remember(whole.goOn(), original.deletedTo())
-        : whole.different();
+    return whole.commonEventsAreEqual()
+        ? whole.storeFingerprint(whole.importRest(), original.deletedTo())
+        : whole.reportDifference();
   }
 
   /** Whether the listed rows are those of the fingerprint, and perhaps later ones. */
@@ -122,7 +122,7 @@ final class IdImport {
    * @param unreadTo the rows up to here are deleted and not added up yet. The old journal may not
    *     have removed them
    */
-  private IdResult remember(IdResult result, long unreadTo) {
+  private IdResult storeFingerprint(IdResult result, long unreadTo) {
     if (target != null
         && writes != null
         && result.equal()
@@ -139,23 +139,23 @@ final class IdImport {
     return result;
   }
 
-  private boolean compareCommon() {
+  private boolean commonEventsAreEqual() {
     for (EventRow event = events.nextUpTo(copy.highest());
         event != null;
         event = events.nextUpTo(copy.highest())) {
       if (event.sequenceNr() >= from) {
-        wanted.add(event);
+        sourceDigest.add(event);
       }
     }
     long to = copy.highest();
     if (copy.holder() == Holder.OTHER && !events.hasNext()) {
       to = Math.min(to, sourceHighest());
-      continued = to < copy.highest();
+      targetHasLaterEvents = to < copy.highest();
     }
     if (target != null) {
-      target.digest(id, Math.max(from, copy.deletedTo() + 1), to, stored);
+      target.digest(id, Math.max(from, copy.deletedTo() + 1), to, targetDigest);
     }
-    return wanted.value().equals(stored.value());
+    return sourceDigest.value().equals(targetDigest.value());
   }
 
   /** Known when all events are read. */
@@ -163,7 +163,7 @@ final class IdImport {
     return Math.max(events.lastRow(), Math.max(original.deletedTo(), original.coveredTo()));
   }
 
-  private IdResult different() {
+  private IdResult reportDifference() {
     if (tables.deletedTo(id) != original.deletedTo()) {
       throw new StorageException("its events were deleted meanwhile: run again", Effect.NONE);
     }
@@ -172,8 +172,8 @@ final class IdImport {
             Locale.ROOT,
             "the events from %d on differ (%,d in the old tables, %,d in Holdfast)",
             from,
-            wanted.value().events(),
-            stored.value().events());
+            sourceDigest.value().events(),
+            targetDigest.value().events());
     if (copy.holder() == Holder.OTHER) {
       clash(counts);
     } else {
@@ -193,10 +193,10 @@ final class IdImport {
             .formatted(detail));
   }
 
-  private IdResult goOn() {
+  private IdResult importRest() {
     if (copy.holder() == Holder.OTHER) {
       if (!isSourceAhead()) {
-        return compareUsed();
+        return compareWithUsedCopy();
       } else if (isTargetAhead()) {
         clash("each side has changes that the other lacks");
         return result();
@@ -213,7 +213,8 @@ final class IdImport {
     for (long sequenceNr : copy.snapshots().keySet()) {
       if (!snapshots.containsKey(sequenceNr)) {
         change(
-            "snapshot %s is deleted".formatted(sequenceNr), all -> all.deleteSnapshot(sequenceNr));
+            "snapshot %s is deleted".formatted(sequenceNr),
+            stream -> stream.deleteSnapshot(sequenceNr));
       }
     }
     if (writes != null
@@ -225,7 +226,7 @@ final class IdImport {
     if (original.latestSnapshot() > highest) {
       findings.problem(Kind.BEHIND, "the application has gone on during the run: run again");
     }
-    return choices.mode() == Mode.DRY_RUN ? result() : compared();
+    return choices.mode() == Mode.DRY_RUN ? result() : compareDigests();
   }
 
   private boolean isSourceAhead() {
@@ -237,20 +238,20 @@ final class IdImport {
   }
 
   private boolean isTargetAhead() {
-    return continued
+    return targetHasLaterEvents
         || copy.hasProperties()
         || copy.hiddenTo() > original.deletedTo()
         || copy.snapshots().keySet().stream()
             .anyMatch(nr -> copy.highest() == 0 && !original.snapshots().containsKey(nr));
   }
 
-  /** The application may have deleted events, and replaced or deleted snapshots. */
-  private IdResult compareUsed() {
+  /** Compares only what both sides have: the application may have deleted or replaced the rest. */
+  private IdResult compareWithUsedCopy() {
     if (events.lastRow() > 0 && events.lastRow() <= copy.deletedTo()) {
       findings.add(
           Kind.CLASH,
-          choices.mode() != Mode.VERIFY,
-          null,
+          /* problem= */ choices.mode() != Mode.VERIFY,
+          /* sequenceNr= */ null,
           "Holdfast has deleted the events up to %s, so nothing shows whether they were those of the old tables"
               .formatted(copy.deletedTo()));
     }
@@ -263,18 +264,18 @@ final class IdImport {
                 readBack(sequenceNr);
               }
             });
-    return compared();
+    return compareDigests();
   }
 
   /** Returns the highest sequence number that the target must have. */
   private long importEvents() {
-    long common = wanted.value().events();
+    long common = sourceDigest.value().events();
     for (EventRow event = events.nextUpTo(Long.MAX_VALUE);
         event != null;
         event = events.nextUpTo(Long.MAX_VALUE)) {
       EventRow next = event;
-      wanted.add(next);
-      write(all -> all.add(next));
+      sourceDigest.add(next);
+      write(stream -> stream.add(next));
     }
     long known = Math.max(copy.highest(), Math.max(events.lastRow(), original.deletedTo()));
     long highest = Math.max(known, original.coveredTo());
@@ -283,14 +284,14 @@ final class IdImport {
       change(
           "%s new, and the highest sequence number is %s instead of %s"
               .formatted(
-                  Plural.of(wanted.value().events() - common, "event is", "events are"),
+                  Plural.of(sourceDigest.value().events() - common, "event is", "events are"),
                   highest,
                   copy.highest()),
-          all -> all.advanceTo(highest));
+          stream -> stream.advanceTo(highest));
     }
     if (writes != null && writes.written() > 0 && !findings.hasProblem()) {
       long first = Math.max(copy.highest(), writes.deletedTo()) + 1;
-      requireNonNull(target).digest(id, first, highest, stored);
+      requireNonNull(target).digest(id, first, highest, targetDigest);
     }
     return highest;
   }
@@ -322,11 +323,13 @@ final class IdImport {
     choices
         .limits()
         .problem(snapshot)
-        .ifPresent(problem -> findings.add(Kind.TOO_LARGE, true, snapshot.sequenceNr(), problem));
+        .ifPresent(
+            problem ->
+                findings.add(Kind.TOO_LARGE, /* problem= */ true, snapshot.sequenceNr(), problem));
     change(
         "snapshot %s is new".formatted(snapshot.sequenceNr()),
-        all -> {
-          all.save(snapshot, choices.limits().chunkBytes());
+        stream -> {
+          stream.save(snapshot, choices.limits().chunkBytes());
           snapshotsWritten++;
           readBack(snapshot.sequenceNr());
         });
@@ -337,23 +340,24 @@ final class IdImport {
     try {
       SnapshotRow snapshot = tables.snapshot(id, sequenceNr);
       if (snapshot != null) {
-        wanted.add(snapshot);
+        sourceDigest.add(snapshot);
       }
       return snapshot;
     } catch (UnreadableException e) {
-      findings.add(Kind.UNREADABLE, true, sequenceNr, "the snapshot: " + e.getMessage());
+      findings.add(
+          Kind.UNREADABLE, /* problem= */ true, sequenceNr, "the snapshot: " + e.getMessage());
       return null;
     }
   }
 
   private void readBack(long sequenceNr) {
-    requireNonNull(target).snapshot(id, sequenceNr).ifPresent(stored::add);
+    requireNonNull(target).snapshot(id, sequenceNr).ifPresent(targetDigest::add);
   }
 
   /** An import makes the change, a verification reports it, and a dry run expects it. */
-  private void change(String news, Consumer<StreamWrites> change) {
+  private void change(String description, Consumer<StreamWrites> change) {
     if (choices.mode() == Mode.VERIFY) {
-      findings.problem(Kind.BEHIND, news + "; run the import again");
+      findings.problem(Kind.BEHIND, description + "; run the import again");
     }
     write(change);
   }
@@ -364,8 +368,8 @@ final class IdImport {
     }
   }
 
-  private IdResult compared() {
-    if (!findings.hasProblem() && !wanted.value().equals(stored.value())) {
+  private IdResult compareDigests() {
+    if (!findings.hasProblem() && !sourceDigest.value().equals(targetDigest.value())) {
       findings.problem(
           Kind.DIFFERENT,
           "the bytes of a snapshot or of a new event differ; check the keyspace with holdfast verify");
@@ -376,11 +380,11 @@ final class IdImport {
   private IdResult result() {
     return new IdResult(
         id,
-        !findings.hasProblem() && wanted.value().equals(stored.value()),
-        continued && !findings.hasProblem(),
+        !findings.hasProblem() && sourceDigest.value().equals(targetDigest.value()),
+        targetHasLaterEvents && !findings.hasProblem(),
         from,
-        Side.of(wanted),
-        Side.of(stored),
+        Side.of(sourceDigest),
+        Side.of(targetDigest),
         writes == null ? 0 : writes.written(),
         snapshotsWritten,
         findings.all());

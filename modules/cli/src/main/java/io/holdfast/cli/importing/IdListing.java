@@ -23,9 +23,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Groups facts by persistence id. The partitions of an id are spread over the ring, so a scan finds
- * them at different times. The facts go to buckets by the id's hash, and from there to temporary
- * files, so that only slices of a few buckets are in memory at a time. Thread-safe.
+ * Groups the results of scans by persistence id, with little memory. The partitions of an id are
+ * spread over the ring, so a scan finds them at different times. Thread-safe.
+ *
+ * <p>Each result is a {@link Fact} with up to three numbers. The id's hash chooses a bucket, which
+ * is a buffer that overflows into a temporary file. A large bucket is read several times, each time
+ * for another share of its ids.
  */
 final class IdListing implements AutoCloseable {
   enum Fact {
@@ -48,7 +51,7 @@ final class IdListing implements AutoCloseable {
   private static final List<Fact> FACTS = List.of(Fact.values());
   private static final int BUCKETS = 1024;
   private static final int BUFFER_BYTES = 4 << 10;
-  private static final int SLICE_BYTES = 512 << 10;
+  private static final int SHARE_BYTES = 512 << 10;
 
   /** The fact and its three numbers. */
   private static final int NUMBER_BYTES = Integer.BYTES + 3 * Long.BYTES;
@@ -100,21 +103,18 @@ final class IdListing implements AutoCloseable {
         .toArray();
   }
 
-  /** Passes the ids of a bucket on, a slice at a time. Call it when all facts are added. */
+  /** Passes the ids of a bucket on, a share at a time. Call it when all facts are added. */
   void read(int bucket, Consumer<List<ListedId>> action) {
     try {
       long fileBytes = Files.exists(file(bucket)) ? Files.size(file(bucket)) : 0;
-      long slices = 1 + fileBytes / SLICE_BYTES;
-      for (long slice = 0; slice < slices; slice++) {
-        long wanted = slice;
-        Predicate<String> isWanted = id -> Math.floorMod(id.hashCode() / BUCKETS, slices) == wanted;
+      long shares = 1 + fileBytes / SHARE_BYTES;
+      for (long share = 0; share < shares; share++) {
+        long wanted = share;
+        Predicate<String> isWanted = id -> Math.floorMod(id.hashCode() / BUCKETS, shares) == wanted;
         Map<String, ListedId> ids = new HashMap<>();
         if (fileBytes > 0) {
-          parse(
-              new BufferedInputStream(Files.newInputStream(file(bucket))),
-              fileBytes,
-              isWanted,
-              ids);
+          InputStream stored = new BufferedInputStream(Files.newInputStream(file(bucket)));
+          parse(stored, fileBytes, isWanted, ids);
         }
         byte[] buffered = buffers.get(bucket).toByteArray();
         parse(new ByteArrayInputStream(buffered), buffered.length, isWanted, ids);

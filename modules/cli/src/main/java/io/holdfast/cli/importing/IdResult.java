@@ -38,8 +38,7 @@ record IdResult(
   /** The result for an id that has not changed since an earlier run found it equal. */
   static IdResult unchanged(ListedId listed) {
     long from = Math.max(listed.deletedTo(), listed.rows().highest()) + 1;
-    return new IdResult(
-        listed.id(), true, false, from, Side.NOTHING, Side.NOTHING, 0, 0, List.of());
+    return unread(listed.id(), /* equal= */ true, from, List.of());
   }
 
   IdResult with(ImportFinding note) {
@@ -56,21 +55,17 @@ record IdResult(
   }
 
   static IdResult failed(String id, ImportFinding.Kind kind, String detail) {
-    return of(new ImportFinding(id, kind, true, null, detail));
+    return of(new ImportFinding(id, kind, /* problem= */ true, /* sequenceNr= */ null, detail));
   }
 
   /** The result for an id of which nothing was compared. */
   static IdResult of(ImportFinding finding) {
 
+    return unread(finding.persistenceId(), !finding.problem(), /* from= */ 0, List.of(finding));
+  }
+
+  private static IdResult unread(String id, boolean equal, long from, List<ImportFinding> found) {
     return new IdResult(
-        finding.persistenceId(),
-        !finding.problem(),
-        false,
-        0,
-        Side.NOTHING,
-        Side.NOTHING,
-        0,
-        0,
-        List.of(finding));
+        id, equal, /* continued= */ false, from, Side.NOTHING, Side.NOTHING, 0, 0, found);
   }
 }

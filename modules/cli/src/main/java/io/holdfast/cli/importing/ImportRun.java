@@ -38,7 +38,7 @@ final class ImportRun {
   private final @Nullable Target target;
   private final Choices choices;
   private final Results results;
-  private final AtomicInteger failures = new AtomicInteger();
+  private final AtomicInteger consecutiveFailures = new AtomicInteger();
   private final StopEstimate estimate = new StopEstimate();
   private volatile boolean hasDeletions;
 
@@ -59,15 +59,16 @@ final class ImportRun {
    */
   void run(PassRunner runner, long startNanos) {
     long began = System.nanoTime();
-    long searched;
+    long listingEnded;
     Target written = choices.mode() == Mode.IMPORT ? target : null;
     try (IdListing listing = new IdListing();
         IdListing toVisit = new IdListing()) {
       scan(runner, "Listing snapshots and deletions", listing, tables::listDeletionsAndSnapshots);
       scan(runner, "Listing events", listing, this::listEvents);
-      read(runner, "Looking for changes", listing, ids -> ids.forEach(id -> select(id, toVisit)));
-      searched = System.nanoTime();
-      read(
+      forEachBucket(
+          runner, "Looking for changes", listing, ids -> ids.forEach(id -> select(id, toVisit)));
+      listingEnded = System.nanoTime();
+      forEachBucket(
           runner,
           written == null ? "Reading" : "Importing",
           toVisit,
@@ -77,16 +78,18 @@ final class ImportRun {
         written.end();
       }
     }
-    long visitNanos = System.nanoTime() - searched;
-    results.expect(
-        estimate.seconds(
-            startNanos,
-            searched - began,
-            written == null
-                ? 0
-                : estimate.repeatedNanos(visitNanos, written.fingerprints().stored())),
-        written == null ? null : estimate.millisPerId(visitNanos));
-    results.complete(written == null ? Optional.empty() : written.feedEnd());
+    long visitNanos = System.nanoTime() - listingEnded;
+    long listingNanos = listingEnded - began;
+    if (written == null) {
+      results.expect(estimate.seconds(startNanos, listingNanos, /* repeatedNanos= */ 0), null);
+      results.complete(Optional.empty());
+    } else {
+      long repeatedNanos = estimate.repeatedNanos(visitNanos, written.fingerprints().stored());
+      results.expect(
+          estimate.seconds(startNanos, listingNanos, repeatedNanos),
+          estimate.millisPerId(visitNanos));
+      results.complete(written.feedEnd());
+    }
   }
 
   /** Whether the run has found that the application deletes events, and uses tags. */
@@ -118,18 +121,18 @@ final class ImportRun {
     }
   }
 
-  private void read(
+  private void forEachBucket(
       PassRunner runner, String title, IdListing listing, Consumer<List<ListedId>> action) {
     int[] buckets = listing.buckets();
-    run(runner, new Pass(title, buckets.length, index -> listing.read(buckets[index], action)));
+    runPass(runner, new Pass(title, buckets.length, index -> listing.read(buckets[index], action)));
   }
 
   private void scan(
       PassRunner runner, String title, IdListing listing, BiConsumer<TokenRange, IdListing> list) {
-    run(runner, new Pass(title, RANGES, i -> list.accept(TokenRange.part(i, RANGES), listing)));
+    runPass(runner, new Pass(title, RANGES, i -> list.accept(TokenRange.part(i, RANGES), listing)));
   }
 
-  private void run(PassRunner runner, Pass pass) {
+  private void runPass(PassRunner runner, Pass pass) {
     runner.run(
         pass,
         new BitSet(),
@@ -152,7 +155,7 @@ final class ImportRun {
       try {
         attempt(listed, attempt > 1).ifPresent(results::add);
         estimate.visited();
-        failures.set(0);
+        consecutiveFailures.set(0);
         return;
       } catch (CancellationException | UncheckedIOException e) {
         throw e;
@@ -160,7 +163,7 @@ final class ImportRun {
         if (attempt == ATTEMPTS) {
           String reason = e instanceof StorageException ? e.getMessage() : e.toString();
           results.add(IdResult.failed(listed.id(), Kind.FAILED, String.valueOf(reason)));
-          if (failures.incrementAndGet() >= MAX_FAILURES) {
+          if (consecutiveFailures.incrementAndGet() >= MAX_FAILURES) {
             throw e;
           }
           return;
@@ -174,23 +177,22 @@ final class ImportRun {
   private Optional<IdResult> attempt(ListedId listed, boolean isRetry) {
     Copy copy = target == null ? Copy.withoutStream(new TreeMap<>()) : target.read(listed, isRetry);
     if (choices.mode() == Mode.IMPORT && !copy.isLogged()) {
-      // Also for an id with findings: its batch must not reach the feed after the printed offset.
+      // Log the last batch now, even if the id has problems. Otherwise the batch would reach the
+      // feed after the offset that this run prints.
       requireNonNull(target).own(listed.id());
       copy = target.read(listed, isRetry);
     }
     if (copy.holder() == Holder.IMPORT && Original.hasNoEvents(tables, listed)) {
-      return withoutEvents(Original.read(tables, listed, true), copy);
+      return withoutEvents(Original.read(tables, listed, /* isRetry= */ true), copy);
     }
-    return Optional.of(
-        IdImport.run(
-            tables,
-            target,
-            choices,
-            Original.read(tables, listed, isRetry || !listed.isInSource()),
-            copy));
+    Original original = Original.read(tables, listed, isRetry || !listed.isInSource());
+    return Optional.of(IdImport.run(tables, target, choices, original, copy));
   }
 
-  /** Deletes only on request: emptied old tables must not empty the new ones. */
+  /**
+   * Handles an imported id that has no events in the source. Its copy is deleted only on request:
+   * emptied old tables must not empty the new ones. Empty if neither side has anything left.
+   */
   private Optional<IdResult> withoutEvents(Original original, Copy copy) {
     String id = original.listed().id();
     boolean isGone = original.snapshots().isEmpty();
@@ -214,19 +216,13 @@ final class ImportRun {
     }
     StreamWrites writes = new StreamWrites(requireNonNull(target), id, copy, copy.highest());
     writes.delete();
-    ImportFinding note =
-        new ImportFinding(
-            id,
-            Kind.REMOVED,
-            false,
-            null,
-            detail + (isGone ? "it is" : "they are") + " deleted now");
+    String deleted = detail + (isGone ? "it is" : "they are") + " deleted now";
+    ImportFinding note = new ImportFinding(id, Kind.REMOVED, /* problem= */ false, null, deleted);
     if (isGone) {
       copy.snapshots().keySet().forEach(writes::deleteSnapshot);
       return Optional.of(IdResult.of(note));
     }
-    return Optional.of(
-        IdImport.run(tables, target, choices, original, target.read(original.listed(), true))
-            .with(note));
+    Copy emptied = target.read(original.listed(), /* isRetry= */ true);
+    return Optional.of(IdImport.run(tables, target, choices, original, emptied).with(note));
   }
 }

@@ -17,7 +17,7 @@ final class ListedId {
 
   private final String id;
 
-  /** The other numbers of each fact, by its first one. */
+  /** Each fact has three numbers, which {@link Fact} explains. The first one is the key. */
   private final Map<Fact, NavigableMap<Long, Values>> facts = new EnumMap<>(Fact.class);
 
   ListedId(String id) {
@@ -33,8 +33,8 @@ final class ListedId {
 
   void copyTo(IdListing listing) {
     facts.forEach(
-        (fact, all) ->
-            all.forEach(
+        (fact, entries) ->
+            entries.forEach(
                 (first, rest) -> listing.add(id, fact, first, rest.second(), rest.third())));
   }
 
@@ -51,7 +51,7 @@ final class ListedId {
   }
 
   NavigableSet<Long> partitions() {
-    return all(Fact.PARTITION).navigableKeySet();
+    return entries(Fact.PARTITION).navigableKeySet();
   }
 
   /**
@@ -59,31 +59,31 @@ final class ListedId {
    * partitions. So an event up to here that the partitions lack will never appear.
    */
   long latestSnapshot() {
-    return has(Fact.SNAPSHOT) ? all(Fact.SNAPSHOT).lastKey() : -1;
+    return has(Fact.SNAPSHOT) ? entries(Fact.SNAPSHOT).lastKey() : -1;
   }
 
   boolean hasEqualSnapshots() {
-    return all(Fact.SNAPSHOT).equals(all(Fact.TARGET_SNAPSHOT));
+    return entries(Fact.SNAPSHOT).equals(entries(Fact.TARGET_SNAPSHOT));
   }
 
   /** Whether the target has a row at the source's last event, unless that is deleted. */
   boolean hasLastEventInTarget() {
     long last = rows().highest();
-    return last <= deletedTo() || all(Fact.TARGET_PARTITION).ceilingKey(last) != null;
+    return last <= deletedTo() || entries(Fact.TARGET_PARTITION).ceilingKey(last) != null;
   }
 
   long deletedTo() {
-    return has(Fact.DELETION) ? Math.max(0, all(Fact.DELETION).lastKey()) : 0;
+    return has(Fact.DELETION) ? Math.max(0, entries(Fact.DELETION).lastKey()) : 0;
   }
 
   long highestIn(long partition) {
-    return requireNonNull(all(Fact.PARTITION).get(partition)).second();
+    return requireNonNull(entries(Fact.PARTITION).get(partition)).second();
   }
 
   /** All rows of the source's events. */
   RowSum rows() {
     RowSum sum = RowSum.NONE;
-    for (Values partition : all(Fact.PARTITION).values()) {
+    for (Values partition : entries(Fact.PARTITION).values()) {
       sum = sum.plus(new RowSum(partition.second(), partition.third()));
     }
     return sum;
@@ -91,21 +91,23 @@ final class ListedId {
 
   /** The rows that an earlier run has found equal. */
   RowSum comparedRows() {
-    Map.Entry<Long, Values> print = all(Fact.FINGERPRINT).lastEntry();
-    return print == null ? RowSum.NONE : new RowSum(print.getKey(), print.getValue().second());
+    Map.Entry<Long, Values> fingerprint = entries(Fact.FINGERPRINT).lastEntry();
+    return fingerprint == null
+        ? RowSum.NONE
+        : new RowSum(fingerprint.getKey(), fingerprint.getValue().second());
   }
 
   /** Only for an id with a fingerprint. */
   long comparedState() {
-    return all(Fact.FINGERPRINT).lastEntry().getValue().third();
+    return entries(Fact.FINGERPRINT).lastEntry().getValue().third();
   }
 
   /** See {@link Copy#owner}. Only for an imported id. */
   long owner() {
-    return all(Fact.IMPORTED).lastKey();
+    return entries(Fact.IMPORTED).lastKey();
   }
 
-  private NavigableMap<Long, Values> all(Fact fact) {
+  private NavigableMap<Long, Values> entries(Fact fact) {
     return facts.getOrDefault(fact, Collections.emptyNavigableMap());
   }
 }

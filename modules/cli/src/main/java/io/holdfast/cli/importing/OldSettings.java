@@ -126,31 +126,23 @@ final class OldSettings {
   List<SettingAdvice> advice(Config old) {
     Map<String, String> actions = new TreeMap<>();
     List<String> sections = Stream.concat(sections(config), sections(old)).distinct().toList();
-    Stream.concat(own(config), own(old))
-        .forEach(setting -> advise(setting.getKey(), sections, actions));
+    Stream.concat(explicitSettings(config), explicitSettings(old))
+        .forEach(setting -> adviseOnPath(setting.getKey(), sections, actions));
+    // Matches a class or a section of the old plugin. Group 1 is its part, such as "journal".
     Pattern names =
         Pattern.compile(
             Stream.concat(Stream.of(PACKAGE), sections.stream())
                 .map(Pattern::quote)
                 .collect(Collectors.joining("|", "(?:", ")(?:\\.|$)([\\w-]*)[\\w.-]*")));
-    own(config)
-        .forEach(
-            setting ->
-                values(setting.getValue())
-                    .map(names::matcher)
-                    .filter(Matcher::matches)
-                    .forEach(
-                        name ->
-                            actions.putIfAbsent(
-                                setting.getKey(),
-                                "it names the old plugin; use " + replacement(name.group(1)))));
+    explicitSettings(config).forEach(setting -> adviseOnValue(setting, names, actions));
     return actions.entrySet().stream()
         .map(one -> new SettingAdvice(one.getKey(), one.getValue()))
         .toList();
   }
 
   /**
-   * The old plugin's section and its copies. The tool's {@code reference.conf} gives them a class.
+   * The old plugin's section, and its copies. A copy is recognized by its journal's class, which it
+   * inherits from the tool's {@code reference.conf}.
    */
   private static Stream<String> sections(Config config) {
     return Stream.concat(
@@ -170,7 +162,16 @@ final class OldSettings {
         : Stream.of(String.valueOf(value.unwrapped()));
   }
 
-  private void advise(String path, List<String> sections, Map<String, String> actions) {
+  private void adviseOnValue(
+      Map.Entry<String, ConfigValue> setting, Pattern oldNames, Map<String, String> actions) {
+    values(setting.getValue())
+        .map(oldNames::matcher)
+        .filter(Matcher::matches)
+        .map(name -> "it names the old plugin; use " + replacement(name.group(1)))
+        .forEach(action -> actions.putIfAbsent(setting.getKey(), action));
+  }
+
+  private void adviseOnPath(String path, List<String> sections, Map<String, String> actions) {
     Matcher profile = PROFILE.matcher(path);
     if (profile.lookingAt()) {
       actions.put(
@@ -190,8 +191,8 @@ final class OldSettings {
       Matcher old = rule.old().matcher(path);
       if (old.lookingAt()) {
         String ours = store + "." + rule.old().matcher(old.group()).replaceFirst(rule.ours());
-        if (rule.ours().isEmpty()
-            || !isSet(rule.action().equals(MOVE) ? ours + path.substring(old.end()) : ours)) {
+        String replacing = rule.action().equals(MOVE) ? ours + path.substring(old.end()) : ours;
+        if (rule.ours().isEmpty() || !isSet(replacing)) {
           actions.put(section + "." + old.group(), rule.action().replace("%s", ours));
         }
       }
@@ -220,11 +221,11 @@ final class OldSettings {
   }
 
   private boolean isSet(String path) {
-    return own(config.withOnlyPath(path)).findAny().isPresent();
+    return explicitSettings(config.withOnlyPath(path)).findAny().isPresent();
   }
 
   /** The settings that are no defaults of a library. */
-  private static Stream<Map.Entry<String, ConfigValue>> own(Config config) {
+  private static Stream<Map.Entry<String, ConfigValue>> explicitSettings(Config config) {
     return config.entrySet().stream()
         .filter(setting -> !"reference.conf".equals(setting.getValue().origin().resource()));
   }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * @param snapshots their timestamps, by sequence number
  */
 record Original(ListedId listed, long deletedTo, NavigableMap<Long, Long> snapshots) {
-  /** Reads only tables in which the listing has found the id. The next run finds newer rows. */
+  /** Unless this is a retry, reads only the tables in which the listing has found the id. */
   static Original read(SourceTables tables, ListedId listed, boolean isRetry) {
     return new Original(
         listed,
@@ -23,7 +23,7 @@ record Original(ListedId listed, long deletedTo, NavigableMap<Long, Long> snapsh
 
   /**
    * Whether the source has neither events nor a record of their deletion. The old journal records a
-   * deletion first, so the record is read last.
+   * deletion before it removes rows. So if rows have just vanished, the last read finds the record.
    */
   static boolean hasNoEvents(SourceTables tables, ListedId listed) {
     return listed.deletedTo() == 0
@@ -31,7 +31,7 @@ record Original(ListedId listed, long deletedTo, NavigableMap<Long, Long> snapsh
         && tables.deletedTo(listed.id()) == 0;
   }
 
-  /** Missing events up to here never appear, and a snapshot has the state after them. */
+  /** The end of the events for which a snapshot can stand; see {@link ListedId#latestSnapshot}. */
   long coveredTo() {
     return Math.min(listed.latestSnapshot(), latestSnapshot());
   }

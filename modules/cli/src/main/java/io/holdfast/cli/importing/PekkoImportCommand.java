@@ -118,16 +118,16 @@ final class PekkoImportCommand extends HoldfastCommand {
         return GracefulEnd.run(
             pace::stop,
             () -> {
-              List<SettingAdvice> all = new ArrayList<>(advice);
+              List<SettingAdvice> allAdvice = new ArrayList<>(advice);
               try {
                 run.run(new PassRunner(pace, parallel, this::tell), startNanos);
                 settings
                     .forDeletedTags()
                     .filter(one -> run.hasTagsAndDeletions())
-                    .ifPresent(all::add);
+                    .ifPresent(allAdvice::add);
               } finally {
                 // The results so far, even if the run has ended early.
-                ImportReport report = results.report(all);
+                ImportReport report = results.report(allAdvice);
                 print(report, report::print);
               }
               return results.exitCode();
@@ -136,7 +136,7 @@ final class PekkoImportCommand extends HoldfastCommand {
     }
   }
 
-  /** The cause of a failure may be a setting that only the old plugin reads. */
+  /** Prints the advice if it fails: the cause may be a setting that only the old plugin reads. */
   private SourceSession connect(Pace pace, List<SettingAdvice> advice) {
     try {
       return source.connect(connection(), pace);

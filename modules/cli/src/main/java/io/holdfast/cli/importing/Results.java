@@ -82,8 +82,8 @@ final class Results implements AutoCloseable {
   /**
    * Records that all ids were visited.
    *
-   * @param feedEnd is dropped if the application has written to imported ids: it is after these
-   *     events
+   * @param feedEnd is not reported if the application has continued imported ids, because a reader
+   *     that began there would miss the application's events
    */
   synchronized void complete(Optional<FeedOffset> feedEnd) {
     complete = true;

@@ -5,8 +5,8 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import java.nio.ByteBuffer;
 
 /**
- * Stands for a set of an id's rows in the source's table of events. The order of the rows does not
- * matter.
+ * A checksum of a set of an id's rows in the source's table of events. The order of the rows does
+ * not matter.
  *
  * @param highest their highest sequence number; 0 for none
  * @param hash the sum of their hashes
@@ -36,9 +36,7 @@ record RowSum(long highest, long hash) {
             word(row, WRITE_TIME, 0)));
   }
 
-  /**
-   * Eight bytes of a column; 0 if it is null. The driver's getters look up a codec in each call.
-   */
+  /** Eight raw bytes of a column; 0 if null. Saves the codec lookup of the driver's getters. */
   private static long word(Row row, int column, int index) {
     ByteBuffer bytes = row.getBytesUnsafe(column);
     return bytes == null ? 0 : bytes.getLong(bytes.position() + index * Long.BYTES);

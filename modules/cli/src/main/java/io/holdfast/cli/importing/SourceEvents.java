@@ -21,8 +21,13 @@ import org.jspecify.annotations.Nullable;
  * Reads the events of one id as a recovery of the old journal finds them, and reports duplicates,
  * gaps and rows that cannot be imported. Each is reported before any later event is returned. Not
  * thread-safe.
+ *
+ * <p>The source has several rows for a sequence number if two writers wrote at once. Rows are read
+ * partition by partition, and pass through a {@link ReplayFilter}, which chooses between them.
  */
 final class SourceEvents {
+  private static final boolean PROBLEM = true;
+  private static final boolean NOTE = false;
   private final SourceTables tables;
   private final Original original;
   private final Choices choices;
@@ -30,7 +35,7 @@ final class SourceEvents {
   private final String id;
   private final long from;
   private final long comparedTo;
-  private final long imported;
+  private final long importedTo;
   private final Deque<Long> partitions;
   private final ReplayFilter filter = new ReplayFilter(this::discarded);
 
@@ -54,14 +59,14 @@ final class SourceEvents {
    * @param from the first sequence number to read
    * @param compared the rows that an earlier run has found equal, which end at {@code from}; or
    *     none
-   * @param imported the target's highest sequence number. Up to there, all choices are made
+   * @param importedTo the target's highest sequence number. No duplicate up to there is refused
    */
   SourceEvents(
       SourceTables tables,
       Original original,
       long from,
       RowSum compared,
-      long imported,
+      long importedTo,
       Choices choices,
       ImportFindings findings) {
     this.tables = tables;
@@ -72,8 +77,9 @@ final class SourceEvents {
     this.from = from;
     this.comparedTo = compared.highest();
     this.sum = compared;
-    this.imported = imported;
-    this.partitions = tables.partitions(original.listed(), from, from > original.deletedTo() + 1);
+    this.importedTo = importedTo;
+    boolean onlyTheEnd = from > original.deletedTo() + 1;
+    this.partitions = tables.partitions(original.listed(), from, onlyTheEnd);
   }
 
   /** The highest sequence number of the rows that were read, discarded or not; 0 for none. */
@@ -127,11 +133,11 @@ final class SourceEvents {
     if (sequenceNr > comparedTo) {
       sum = sum.plus(RowSum.of(row));
     }
-    long before = Math.max(lastRow, from - 1);
-    if (sequenceNr > before) {
+    long previousNr = Math.max(lastRow, from - 1);
+    if (sequenceNr > previousNr) {
       rivals.forEach(this::offer);
       rivals.clear();
-      checkGap(Math.max(before, imported) + 1, sequenceNr - 1);
+      checkGap(Math.max(previousNr, importedTo) + 1, sequenceNr - 1);
       if (lastRow > 0 && original.hasSnapshot(lastRow, sequenceNr - 1)) {
         filter.forgetWriters();
       }
@@ -142,22 +148,22 @@ final class SourceEvents {
       if (sequenceNr <= lastOfEarlierPartitions) {
         // The old journal reads a partition only from the end of the one before.
         discarded(event);
-      } else if (sequenceNr > before) {
+      } else if (sequenceNr > previousNr) {
         offer(event);
       } else {
         rivals.add(event);
       }
     } catch (UnreadableException e) {
-      findings.add(Kind.UNREADABLE, true, sequenceNr, "the event: " + e.getMessage());
+      findings.add(Kind.UNREADABLE, PROBLEM, sequenceNr, "the event: " + e.getMessage());
     }
   }
 
   private void offer(EventRow event) {
-    if (event.sequenceNr() > imported) {
+    if (event.sequenceNr() > importedTo) {
       choices
           .limits()
           .problem(event)
-          .ifPresent(problem -> findings.add(Kind.TOO_LARGE, true, event.sequenceNr(), problem));
+          .ifPresent(problem -> findings.add(Kind.TOO_LARGE, PROBLEM, event.sequenceNr(), problem));
     }
     filter.add(event);
   }
@@ -179,7 +185,7 @@ final class SourceEvents {
     if (last > Limits.MAX_SEQUENCE_NR || (followsEvents && last - first >= Limits.MAX_GAP)) {
       findings.add(
           Kind.TOO_LARGE,
-          true,
+          PROBLEM,
           first,
           String.format(
               Locale.ROOT,
@@ -187,16 +193,16 @@ final class SourceEvents {
               missing,
               followsEvents ? Limits.MAX_GAP : Limits.MAX_SEQUENCE_NR));
     } else if (last <= original.coveredTo()) {
-      findings.add(Kind.GAP, false, first, missing + "; a snapshot has the state after them");
+      findings.add(Kind.GAP, NOTE, first, missing + "; a snapshot has the state after them");
     } else if (choices.gaps() == Gaps.KEEP) {
-      findings.add(Kind.GAP, false, first, missing + "; the actor recovers without them");
+      findings.add(Kind.GAP, NOTE, first, missing + "; the actor recovers without them");
     } else {
-      findings.add(Kind.GAP, true, first, missing + "; restore them, or give --gaps keep");
+      findings.add(Kind.GAP, PROBLEM, first, missing + "; restore them, or give --gaps keep");
     }
   }
 
   private void discarded(EventRow event) {
-    boolean refused = choices.duplicates() == Duplicates.REFUSE && event.sequenceNr() > imported;
+    boolean refused = choices.duplicates() == Duplicates.REFUSE && event.sequenceNr() > importedTo;
     findings.add(
         Kind.DUPLICATE,
         refused,

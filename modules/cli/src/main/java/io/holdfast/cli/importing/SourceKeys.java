@@ -12,10 +12,10 @@ import io.holdfast.cli.importing.SourceSession.Rows;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.Objects;
 
-/** Adds up the rows of the source's events, without fetching their content. Thread-safe. */
+/** Computes {@link RowSum}s of the source's events, without fetching their content. Thread-safe. */
 final class SourceKeys {
 
-  private static final int ID = 4;
+  private static final int ID_COLUMN = 4;
 
   private final SourceSession session;
   private final PreparedStatement scan;
@@ -49,7 +49,9 @@ final class SourceKeys {
     while (row != null) {
       Row first = row;
       RowSum sum = RowSum.NONE;
-      while (row != null && isSame(first, row, ID) && isSame(first, row, RowSum.PARTITION_NR)) {
+      while (row != null
+          && isSame(first, row, ID_COLUMN)
+          && isSame(first, row, RowSum.PARTITION_NR)) {
         if (!row.isNull(RowSum.SEQUENCE_NR)) {
           sum = sum.plus(RowSum.of(row));
         }
@@ -57,7 +59,7 @@ final class SourceKeys {
       }
       if (!sum.equals(RowSum.NONE)) {
         listing.add(
-            requireNonNull(first.getString(ID)),
+            requireNonNull(first.getString(ID_COLUMN)),
             Fact.PARTITION,
             first.getLong(RowSum.PARTITION_NR),
             sum.highest(),

@@ -95,32 +95,34 @@ final class SourceOptions {
    * @throws IllegalArgumentException if a table is missing, or is not one of the old journal
    */
   SourceTables tables(SourceSession session) {
+    String messagesTable =
+        find(session, List.of(keyspace), messages, "--from-keyspace and --messages-table");
     return new SourceTables(
         session,
         DefaultConsistencyLevel.valueOf(consistency.name()),
-        find(session, List.of(keyspace), messages, "--from-keyspace and --messages-table"),
-        metadata.equals("none")
-            ? null
-            : find(
-                session,
-                List.of(keyspace),
-                metadata,
-                "--metadata-table, or give --metadata-table none if events were never deleted"),
-        snapshots.equals("none")
-            ? null
-            : new SourceSnapshots(
-                session,
-                find(
-                    session,
-                    snapshotKeyspace == null
-                        ? List.of(keyspace + "_snapshot", keyspace)
-                        : List.of(snapshotKeyspace),
-                    snapshots,
-                    "--from-snapshot-keyspace and --snapshots-table, or give --snapshots-table none"),
-                DefaultConsistencyLevel.valueOf(snapshotConsistency.name())),
+        messagesTable,
+        metadata.equals("none") ? null : findMetadata(session),
+        snapshots.equals("none") ? null : findSnapshots(session),
         session.hasTable(identifier(keyspace), identifier("tag_views"))
             ? identifier(keyspace).asCql(true) + ".tag_views"
             : null);
+  }
+
+  private String findMetadata(SourceSession session) {
+    String options = "--metadata-table, or give --metadata-table none if events were never deleted";
+    return find(session, List.of(keyspace), metadata, options);
+  }
+
+  private SourceSnapshots findSnapshots(SourceSession session) {
+    List<String> keyspaces =
+        snapshotKeyspace == null
+            ? List.of(keyspace + "_snapshot", keyspace)
+            : List.of(snapshotKeyspace);
+    String options =
+        "--from-snapshot-keyspace and --snapshots-table, or give --snapshots-table none";
+    String table = find(session, keyspaces, snapshots, options);
+    return new SourceSnapshots(
+        session, table, DefaultConsistencyLevel.valueOf(snapshotConsistency.name()));
   }
 
   /** The table's name for CQL. The old journal does not quote names, so their case is ignored. */

@@ -79,7 +79,7 @@ final class SourceSession implements AutoCloseable {
   }
 
   Rows read(PreparedStatement query, Object... values) {
-    return new Rows(query.bind(values), 1);
+    return new Rows(query.bind(values), /* rowsCountedAsOne= */ 1);
   }
 
   /** For a query that selects only keys and numbers. */
@@ -102,15 +102,15 @@ final class SourceSession implements AutoCloseable {
 
   /** The rows of a query. Pages are sized by the bytes of the rows so far. Not thread-safe. */
   final class Rows {
-    private final int countAsOne;
-    private @Nullable BoundStatement query;
+    private final int rowsCountedAsOne;
+    private @Nullable BoundStatement query; // for the next page; null after the last one
     private Iterator<Row> page = Collections.emptyIterator();
     private int pageRows;
     private int maxPageRows = MAX_PAGE_ROWS;
 
-    private Rows(BoundStatement query, int countAsOne) {
-      this.countAsOne = countAsOne;
-      this.pageRows = FIRST_PAGE_ROWS * countAsOne;
+    private Rows(BoundStatement query, int rowsCountedAsOne) {
+      this.rowsCountedAsOne = rowsCountedAsOne;
+      this.pageRows = FIRST_PAGE_ROWS * rowsCountedAsOne;
       this.query = query;
     }
 
@@ -133,7 +133,7 @@ final class SourceSession implements AutoCloseable {
 
     private void fetch(BoundStatement statement) {
       ResultSet answer = execute(statement);
-      ByteBuffer following = answer.getExecutionInfo().getPagingState();
+      ByteBuffer pagingState = answer.getExecutionInfo().getPagingState();
       List<Row> rows = new ArrayList<>();
       for (int left = answer.getAvailableWithoutFetching(); left > 0; left--) {
         rows.add(answer.one());
@@ -141,9 +141,9 @@ final class SourceSession implements AutoCloseable {
       int rowBytes = answer.getExecutionInfo().getResponseSizeInBytes() / Math.max(1, rows.size());
       int fitting = PAGE_BYTES / Math.max(1, rowBytes);
       pageRows = Math.max(1, Math.min(fitting, Math.min(maxPageRows, pageRows * STEP)));
-      query = following == null ? null : statement.setPagingState(following);
+      query = pagingState == null ? null : statement.setPagingState(pagingState);
       page = rows.iterator();
-      pace.count(Math.max(1, rows.size() / countAsOne));
+      pace.count(Math.max(1, rows.size() / rowsCountedAsOne));
     }
 
     /** A page may fail for its bytes or its tombstones, so each retry asks for fewer rows. */
@@ -153,8 +153,8 @@ final class SourceSession implements AutoCloseable {
           return session.execute(statement.setPageSize(pageRows));
         } catch (DriverException e) {
           boolean tombstones = Failures.isTooManyTombstones(failure(e));
-          if ((tombstones ? pageRows == 1 : attempt >= ATTEMPTS)
-              || e instanceof QueryValidationException) {
+          boolean isLastAttempt = tombstones ? pageRows == 1 : attempt >= ATTEMPTS;
+          if (isLastAttempt || e instanceof QueryValidationException) {
             throw failure(e);
           }
           pageRows = Math.max(1, pageRows / STEP);

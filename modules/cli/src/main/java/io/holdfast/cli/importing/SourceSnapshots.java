@@ -16,14 +16,18 @@ import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The source's table of snapshots. Thread-safe. */
+/**
+ * The source's table of snapshots. Deleted snapshots leave tombstones, and Cassandra fails a read
+ * that passes too many. Such a read is split by sequence numbers, and then by tokens. Thread-safe.
+ */
 final class SourceSnapshots {
   private static final String BETWEEN = " AND sequence_nr >= ? AND sequence_nr <= ?";
 
   /** Reads the snapshots between two sequence numbers, both inclusive. */
-  private interface Slice {
+  private interface RangeRead {
     void read(long first, long last);
   }
 
@@ -53,25 +57,18 @@ final class SourceSnapshots {
   }
 
   void list(TokenRange range, IdListing listing) {
+    Consumer<Row> add =
+        row ->
+            listing.add(
+                requireNonNull(row.getString(0)), Fact.SNAPSHOT, row.getLong(1), row.getLong(2));
     try {
-      inSlices(
-          0,
-          Long.MAX_VALUE,
-          (first, last) ->
-              scan(range, first, last)
-                  .forEach(
-                      row ->
-                          listing.add(
-                              requireNonNull(row.getString(0)),
-                              Fact.SNAPSHOT,
-                              row.getLong(1),
-                              row.getLong(2))));
+      readOrSplit(0, Long.MAX_VALUE, (first, last) -> scan(range, first, last).forEach(add));
     } catch (StorageException e) {
       long middle = (range.after() >> 1) + (range.upTo() >> 1);
       if (!Failures.isTooManyTombstones(e) || middle <= range.after()) {
         throw withRemedy(e);
       }
-      // Many ids have deleted a snapshot with the same number.
+      // Even one sequence number has too many tombstones, from many ids. So read fewer ids.
       list(new TokenRange(range.after(), middle), listing);
       list(new TokenRange(middle, range.upTo()), listing);
     }
@@ -103,31 +100,27 @@ final class SourceSnapshots {
   /** The timestamps of an id's snapshots, by sequence number. */
   NavigableMap<Long, Long> times(String id) {
     NavigableMap<Long, Long> found = new TreeMap<>();
-    inSlices(
-        0,
-        Long.MAX_VALUE,
-        (first, last) ->
-            session
-                .read(times, id, first, last)
-                .forEach(row -> found.put(row.getLong(1), row.getLong(2))));
+    Consumer<Row> add = row -> found.put(row.getLong(1), row.getLong(2));
+    readOrSplit(
+        0, Long.MAX_VALUE, (first, last) -> session.read(times, id, first, last).forEach(add));
     return found;
   }
 
   /**
-   * Splits a read that passes too many tombstones, so a row may be read twice. The geometric mean
-   * comes down to the numbers in use within a few steps.
+   * A split may read a row twice. It is made at the geometric mean, which comes down from {@code
+   * Long.MAX_VALUE} to the sequence numbers in use within a few steps.
    */
-  private static void inSlices(long first, long last, Slice slice) {
+  private static void readOrSplit(long first, long last, RangeRead reader) {
     try {
-      slice.read(first, last);
+      reader.read(first, last);
     } catch (StorageException e) {
       if (first == last || !Failures.isTooManyTombstones(e)) {
         throw e;
       }
       long middle =
           Math.max(first, Math.min(last - 1, (long) Math.sqrt((first + 1.0) * (double) last)));
-      inSlices(middle + 1, last, slice);
-      inSlices(first, middle, slice);
+      readOrSplit(middle + 1, last, reader);
+      readOrSplit(first, middle, reader);
     }
   }
 

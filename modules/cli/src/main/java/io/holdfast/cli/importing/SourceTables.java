@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** The queries of the source. It never writes. Thread-safe. */
 final class SourceTables {
   /**
-   * A batch over a border goes to the later partition, so one partition in between may be empty.
+   * How many partitions before a known one are probed. The old journal puts a batch that crosses a
+   * border into the later partition, so one partition in between may be empty.
    */
-  private static final int EMPTY_PARTITIONS = 2;
+  private static final int LOOK_BACK = 2;
 
   static final String ID = " WHERE persistence_id = ?";
   private static final String PARTITION = ID + " AND partition_nr = ? AND sequence_nr >= ?";
@@ -124,6 +125,8 @@ final class SourceTables {
   /**
    * The partitions that may have events from a sequence number on, ascending. It also finds
    * partitions that the listing has missed because they were begun while it ran.
+   *
+   * @param onlyTheEnd whether the search, which goes backwards, ends at one without such events
    */
   Deque<Long> partitions(ListedId listed, long from, boolean onlyTheEnd) {
     Deque<Long> found = new ArrayDeque<>();
@@ -133,13 +136,13 @@ final class SourceTables {
         break;
       }
       found.addFirst(partition);
-      partition = before(listed, partition, from);
+      partition = previousPartition(listed, partition, from);
     }
     return found;
   }
 
-  private @Nullable Long before(ListedId listed, long partition, long from) {
-    for (long nr = partition - 1; nr >= Math.max(0, partition - EMPTY_PARTITIONS); nr--) {
+  private @Nullable Long previousPartition(ListedId listed, long partition, long from) {
+    for (long nr = partition - 1; nr >= Math.max(0, partition - LOOK_BACK); nr--) {
       if (listed.partitions().contains(nr) || hasEvents(listed.id(), nr, from)) {
         return nr;
       }

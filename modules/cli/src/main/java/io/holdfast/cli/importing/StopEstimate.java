@@ -7,9 +7,13 @@ import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the time of the last run from the times of this one. Thread-safe. */
+/**
+ * Estimates how long the application must stop for the last import, from the times of this run.
+ * That import connects, lists all ids, and visits those without a fingerprint. Its listing takes
+ * longer than this run's, because the target then has more ids. Thread-safe.
+ */
 final class StopEstimate {
-  /** Listing an id on one side takes about as long as listing this many of its events. */
+  /** The work of listing an id on one side. The unit of work is the listing of one event. */
   private static final int ID_WORK = 5;
 
   private final DoubleAdder work = new DoubleAdder();
@@ -36,8 +40,9 @@ final class StopEstimate {
 
   /** The seconds of a run that finds no change. */
   long seconds(long startNanos, long listingNanos, long repeatedNanos) {
-    double listing = (double) listingNanos * (1 + comingWork.sum() / Math.max(1, work.sum()));
-    return (long) Math.ceil(((double) (startNanos + repeatedNanos) + listing) / 1e9);
+    double nextListingNanos =
+        (double) listingNanos * (1 + comingWork.sum() / Math.max(1, work.sum()));
+    return (long) Math.ceil(((double) (startNanos + repeatedNanos) + nextListingNanos) / 1e9);
   }
 
   /** The milliseconds that each changed id adds; null if this run has read none. */

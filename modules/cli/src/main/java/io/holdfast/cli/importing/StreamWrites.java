@@ -29,7 +29,7 @@ final class StreamWrites {
   private final WritingNode node;
   private final Writer<EventRow> writer;
   private final String id;
-  private final long deleteTo;
+  private final long sourceDeletedTo;
   private final List<EventRow> waiting = new ArrayList<>();
   private long waitingBytes;
   private boolean owned;
@@ -37,15 +37,12 @@ final class StreamWrites {
   private long deletedTo;
   private long written;
 
-  /**
-   * @param deleteTo the events up to here are deleted in the source
-   */
-  StreamWrites(Target target, String id, Copy found, long deleteTo) {
+  StreamWrites(Target target, String id, Copy found, long sourceDeletedTo) {
     this.target = target;
     this.node = target.node();
     this.writer = node.writer();
     this.id = id;
-    this.deleteTo = deleteTo;
+    this.sourceDeletedTo = sourceDeletedTo;
     this.highest = found.highest();
     this.deletedTo = found.deletedTo();
   }
@@ -98,7 +95,8 @@ final class StreamWrites {
       waiting.clear();
       waitingBytes = 0;
     }
-    if (sequenceNr > highest && highest <= Math.max(deleteTo, deletedTo)) {
+    // If no event is to be kept, the numbers can be skipped. Otherwise each needs a filler.
+    if (sequenceNr > highest && highest <= Math.max(sourceDeletedTo, deletedTo)) {
       delete();
       skipTo(sequenceNr);
     }
@@ -123,7 +121,7 @@ final class StreamWrites {
 
   /** Deletes the events that the source has deleted. */
   void delete() {
-    long to = Math.min(deleteTo, highest);
+    long to = Math.min(sourceDeletedTo, highest);
     if (to > deletedTo) {
       own();
       Answers.get(writer.deleteTo(id, to));
@@ -133,7 +131,7 @@ final class StreamWrites {
 
   void save(SnapshotRow snapshot, int chunkBytes) {
     if (highest == 0) {
-      skipTo(0); // Only a stream has an owner, which shows that the snapshot is imported.
+      skipTo(0); // Creates an empty stream, whose owner shows that the snapshot is imported.
     }
     Answers.get(node.snapshots().save(snapshot, chunkBytes));
   }

@@ -39,14 +39,15 @@ import java.util.stream.Collectors;
 /**
  * The keyspace of Holdfast during a run. Thread-safe.
  *
- * <p>The ids of all writers that import one source end with the same mark. So the owner of a stream
- * shows whether anybody else has used the stream since it was imported.
+ * <p>The ids of all writers that import one source end with the same <em>mark</em>, a hash of the
+ * source's name. So the owner of a stream shows whether anybody else has used the stream since it
+ * was imported.
  */
 final class Target implements AutoCloseable {
-  /** The node of a time UUID. */
+  /** The mark replaces the last 48 bits of a time UUID, its field "node". */
   private static final long MARK_BITS = (1L << 48) - 1;
 
-  /** Others retire a writer only after days of silence. */
+  /** A log that ends this soon after a heartbeat was ended by its writer. Others wait for days. */
   private static final Duration OWN_END = Duration.ofHours(1);
 
   private final WritingNode node;
@@ -124,7 +125,10 @@ final class Target implements AutoCloseable {
     return row.owners().size() == 1 && finished.contains(row.owner());
   }
 
-  /** Without a feed, writers are not listed, and have nothing to finish. */
+  /**
+   * The {@link Copy#owner}. It is inverted if the owner has not ended in good order, so that no
+   * fingerprint of {@link #self} matches. Without a feed, writers have no log to end.
+   */
   private long ownerOf(StreamOwnership row) {
     long writers = 0;
     for (Owner owner : row.owners()) {
@@ -183,6 +187,7 @@ final class Target implements AutoCloseable {
       return Copy.withoutStream(snapshots);
     }
     boolean imported = isImported(row);
+    // A shortcut: the events that a finished import has written are settled and logged.
     if (imported && hasFinishedOwner(row)) {
       Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
       long highest = Math.max(tail.sequenceNr(), Math.max(row.head(), row.deletedTo()));
@@ -193,8 +198,8 @@ final class Target implements AutoCloseable {
             row.deletedTo(),
             KeptDeletions.deletedTo(row.deletedTo(), row.properties()),
             highest,
-            true,
-            false,
+            /* isLogged= */ true,
+            /* hasProperties= */ false,
             snapshots);
       }
     }

@@ -43,7 +43,7 @@ public final class DatacenterSwitch {
     this.replicas = replicas;
     this.keyspace = replicas.keyspace();
     this.isLost = isLost;
-    this.to = replicas.localDatacenter().orElseThrow(this::hasNone);
+    this.to = replicas.localDatacenter().orElseThrow(this::nothingToSwitch);
     named.ifPresent(this::checkIsMeant);
     Replication replication = replicas.replication();
     if (!hasReplicas(replication, to)) {
@@ -58,11 +58,11 @@ public final class DatacenterSwitch {
         replicas.explaining(() -> settings.read().toCompletableFuture().join());
     String present = stored.get(Schema.LOCAL_DATACENTER);
     if (present == null || Consistency.QUORUM.setting().equals(stored.get(Schema.CONSISTENCY))) {
-      throw hasNone();
+      throw nothingToSwitch();
     }
     this.from = present;
     if (!from.equals(to)) {
-      checkFormer(replication);
+      checkFormerDatacenter(replication);
     }
   }
 
@@ -120,7 +120,7 @@ public final class DatacenterSwitch {
     }
   }
 
-  private void checkFormer(Replication replication) {
+  private void checkFormerDatacenter(Replication replication) {
     boolean hasReplicas = hasReplicas(replication, from);
     if (isLost && (hasReplicas || hasNodes(replicas.session(), from))) {
       throw new IllegalArgumentException(
@@ -135,7 +135,7 @@ public final class DatacenterSwitch {
     }
   }
 
-  private IllegalArgumentException hasNone() {
+  private IllegalArgumentException nothingToSwitch() {
     return new IllegalArgumentException(
         ("keyspace '%s' has no local-datacenter to switch: it is used with consistency = quorum, no"
                 + " node has used it, or this data centre lacks rows and needs `nodetool repair -full`")

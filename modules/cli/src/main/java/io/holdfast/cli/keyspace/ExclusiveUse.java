@@ -65,7 +65,10 @@ public final class ExclusiveUse {
     return new ExclusiveUse(requests, isLockKnown);
   }
 
-  /** An interrupted restore has dropped the settings, after its own run has passed this check. */
+  /**
+   * Whether the schema version is from before the lock. An interrupted restore may have dropped the
+   * settings with the version, but only after it had passed this check itself.
+   */
   private static boolean mayLackLock(LockRequests requests, Set<String> names) {
     return names.contains(SettingsTable.DEFINITION.name())
         ? !SchemaVersion.of(requests.readSettings()).hasLock()
@@ -75,7 +78,8 @@ public final class ExclusiveUse {
   /** Reaches the nodes that use the reader's quorum. A reader opens only with all tables. */
   public static ExclusiveUse of(KeyspaceReader keyspace) {
     return new ExclusiveUse(
-        atQuorum(keyspace.session().session(), keyspace.session().settings()), true);
+        atQuorum(keyspace.session().session(), keyspace.session().settings()),
+        /* isLockKnown= */ true);
   }
 
   private static LockRequests atQuorum(CqlSession session, CassandraSettings settings) {
@@ -129,7 +133,7 @@ public final class ExclusiveUse {
           requests.has(SettingsTable.DEFINITION) ? requests.readSettings() : Map.of();
       CassandraSettings agreed =
           CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store);
-      ExclusiveUse use = new ExclusiveUse(atQuorum(session, agreed), false);
+      ExclusiveUse use = new ExclusiveUse(atQuorum(session, agreed), /* isLockKnown= */ false);
       return task.apply(use, SchemaVersion.of(stored));
     } catch (RuntimeException e) {
       throw KeyspaceSession.explained(given, Stages.unwrap(e));
@@ -165,20 +169,20 @@ public final class ExclusiveUse {
 
   /** See {@link StoreLock#stopWriters}. */
   void stopWriters() {
-    withTable(lock::stopWriters);
+    ifLockExists(lock::stopWriters);
   }
 
   /** See {@link StoreLock#unlock}. */
   public void unlock(UUID generation) {
-    withTable(() -> lock.unlock(generation));
+    ifLockExists(() -> lock.unlock(generation));
   }
 
   /** Shuts out the nodes that do not support this build's schema version. */
   public void requireLatestVersion() {
-    withTable(() -> lock.requireSchemaVersion(Schema.VERSION));
+    ifLockExists(() -> lock.requireSchemaVersion(Schema.VERSION));
   }
 
-  private void withTable(Runnable change) {
+  private void ifLockExists(Runnable change) {
     if (hasLock()) {
       change.run();
     }

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 public final class FingerprintsTable {
   public static final String NAME = "import_fingerprints";
 
-  /** A scan costs more for each partition than for each row. */
+  /** Ids share this many partitions, because a scan costs more for a partition than for a row. */
   private static final int BUCKETS = 1024;
 
   private static final String COLUMNS =
@@ -113,7 +113,7 @@ public final class FingerprintsTable {
     }
   }
 
-  /** A restore changes this id, and leaves the fingerprints in place. */
+  /** The id of the table {@code events}. A restore changes it, which outdates all fingerprints. */
   public UUID eventsTableId() {
     return eventsTableId;
   }

@@ -9,15 +9,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The statement that each journal of versions 7 and 8 sends every 20 to 25 s, and no later one. It
- * is the only trace of such a node while it is idle: if Cassandra forgets the prepared statement,
- * the node prepares it again. Methods block, and throw the driver's exceptions.
+ * Detects an idle node of schema version 7 or 8. Its only trace is a prepared statement, the probe,
+ * which it sends every 20–25 s and later builds never send. So make Cassandra forget the statement,
+ * and watch whether somebody prepares it again. Methods block, and throw the driver's exceptions.
  */
 record FormerProbe(KeyspaceSession keyspace) {
   private static final Duration WATCH = Duration.ofSeconds(40);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** Whether some node still sends it. */
+  /** Whether some node still sends the probe. */
   boolean isSent() {
     if (!isPrepared()) {
       return false;
@@ -38,7 +38,7 @@ record FormerProbe(KeyspaceSession keyspace) {
         .anyMatch(row -> text.equals(row.string("query_string")));
   }
 
-  /** Cassandra forgets the statements of a table when this option changes. */
+  /** Changes an option and changes it back. Cassandra then forgets the table's statements. */
   private void forget() {
     SimpleStatement select =
         statement(

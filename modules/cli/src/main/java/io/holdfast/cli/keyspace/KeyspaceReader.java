@@ -44,6 +44,7 @@ import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.LostBatches;
 import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.writerlog.LogBegin;
@@ -98,7 +99,7 @@ public final class KeyspaceReader implements AutoCloseable {
             settings,
             InLimits.of(servers),
             new ReplicationWatch(settings)::check,
-            false,
+            /* isShared= */ false,
             (problem, text) -> {});
     this.reads = new ReadBudget(settings.path("cassandra"), settings.reads(), Runnable::run);
     this.tables = Tables.of(requests, statements, settings, reads, keyspace.stored(), "");
@@ -203,6 +204,11 @@ public final class KeyspaceReader implements AutoCloseable {
         requests, pages, keyspace.statements().get(select).bind(values), operation, reader);
   }
 
+  private <T> TableScan<T> scanRange(
+      TableStatement select, TokenRange range, String operation, Function<Row, T> reader) {
+    return scan(select, new LargestLately(), operation, reader, range.after(), range.upTo());
+  }
+
   /** All rows of events whose partitions are in a range. The rows of a partition are in order. */
   public TableScan<StoredEvent> scanEvents(TokenRange range) {
     return scan(
@@ -261,28 +267,28 @@ public final class KeyspaceReader implements AutoCloseable {
    * belongs to a transaction counts only if the transaction is committed.
    */
   public CompletionStage<Long> readHighestSequenceNr(String persistenceId, StreamOwnership owner) {
-    long known = Math.max(owner.head(), owner.deletedTo());
+    long settledTo = Math.max(owner.head(), owner.deletedTo());
     return tables
         .events()
         .batches()
         .readTail(persistenceId, owner.head(), owner.deletedTo())
-        .thenCompose(
-            tail ->
-                tail.sequenceNr() <= known
-                    ? CompletableFuture.completedFuture(known)
-                    : tables
-                        .events()
-                        .batches()
-                        .readBatch(persistenceId, tail.sequenceNr())
-                        .thenCompose(this::isHistory)
-                        .thenApply(
-                            history ->
-                                history
-                                    ? tail.sequenceNr()
-                                    : Math.max(known, tail.batchFirstSequenceNr() - 1)));
+        .thenCompose(tail -> committedEnd(persistenceId, tail, settledTo));
   }
 
-  private CompletionStage<Boolean> isHistory(Optional<StoredBatch> batch) {
+  private CompletionStage<Long> committedEnd(String persistenceId, Tail tail, long settledTo) {
+    if (tail.sequenceNr() <= settledTo) {
+      return CompletableFuture.completedFuture(settledTo);
+    }
+    long beforeTail = Math.max(settledTo, tail.batchFirstSequenceNr() - 1);
+    return tables
+        .events()
+        .batches()
+        .readBatch(persistenceId, tail.sequenceNr())
+        .thenCompose(this::isCommitted)
+        .thenApply(committed -> committed ? tail.sequenceNr() : beforeTail);
+  }
+
+  private CompletionStage<Boolean> isCommitted(Optional<StoredBatch> batch) {
     UUID transaction = batch.isPresent() ? batch.get().transaction() : null;
     return transaction == null
         ? CompletableFuture.completedFuture(true)
@@ -314,24 +320,16 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /** All rows of {@code streams} in a range. */
   public TableScan<StoredStream> scanStreams(TokenRange range) {
-    return scan(
-        StreamsTable.SCAN,
-        new LargestLately(),
-        "scan streams",
-        StoredStream::of,
-        range.after(),
-        range.upTo());
+    return scanRange(StreamsTable.SCAN, range, "scan streams", StoredStream::of);
   }
 
   /** For each row of {@code event_copies} in a range, see {@code StoredCopies.batches}. */
   public TableScan<List<LogEntry>> scanCopies(TokenRange range) {
-    return scan(
+    return scanRange(
         EventCopiesTable.SCAN,
-        new LargestLately(),
+        range,
         "scan the copies of events",
-        row -> tables.copies().copies(row).batches(),
-        range.after(),
-        range.upTo());
+        row -> tables.copies().copies(row).batches());
   }
 
   /**
@@ -352,25 +350,14 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /** All snapshots of the persistent actors in a range. */
   public TableScan<StoredSnapshot> scanSnapshots(TokenRange range) {
-    return scanSnapshots(SnapshotsTable.SCAN, range);
+    return scanRange(SnapshotsTable.SCAN, range, "scan snapshots", StoredSnapshot::of);
   }
 
   /** The latest snapshot of each persistent actor in a range. */
   public TableScan<StoredSnapshot> scanLatestSnapshots(TokenRange range) {
-    return scanSnapshots(SnapshotsTable.SCAN_LATEST, range);
+    return scanRange(SnapshotsTable.SCAN_LATEST, range, "scan snapshots", StoredSnapshot::of);
   }
 
-  private TableScan<StoredSnapshot> scanSnapshots(TableStatement select, TokenRange range) {
-    return scan(
-        select,
-        new LargestLately(),
-        "scan snapshots",
-        StoredSnapshot::of,
-        range.after(),
-        range.upTo());
-  }
-
-  /** The latest snapshot of a persistent actor. */
   public CompletionStage<Optional<StoredSnapshot>> readLatestSnapshot(String persistenceId) {
     return readSnapshots(persistenceId, 1).thenApply(found -> found.stream().findFirst());
   }
@@ -412,13 +399,11 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /** For each row of {@code stream_snapshots} in a range, the snapshot whose checksum it has. */
   public TableScan<Optional<SerializedSnapshot.Key>> scanStreamSnapshots(TokenRange range) {
-    return scan(
+    return scanRange(
         StreamSnapshotsTable.SCAN,
-        new LargestLately(),
+        range,
         "scan the snapshots of streams",
-        StreamSnapshotsTable::checkedKey,
-        range.after(),
-        range.upTo());
+        StreamSnapshotsTable::checkedKey);
   }
 
   /** Reads a snapshot of a stream, and tells whether it does not match its checksum. */
@@ -428,27 +413,16 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /** For each durable state in a range, its revision if that does not match its checksum. */
   public TableScan<Optional<DurableStateRow>> scanChangedStates(TokenRange range) {
-    return scan(
-        DurableStatesTable.SCAN,
-        new LargestLately(),
-        "scan durable states",
-        DurableStatesTable::changed,
-        range.after(),
-        range.upTo());
+    return scanRange(
+        DurableStatesTable.SCAN, range, "scan durable states", DurableStatesTable::changed);
   }
 
   /** The snapshots of which chunks are stored, in a range of the chunks' partitions. */
   public TableScan<StoredChunks> scanChunks(TokenRange range) {
-    return scan(
-        SnapshotChunksTable.SCAN_IDS,
-        new LargestLately(),
-        "scan the chunks of snapshots",
-        StoredChunks::of,
-        range.after(),
-        range.upTo());
+    return scanRange(
+        SnapshotChunksTable.SCAN_IDS, range, "scan the chunks of snapshots", StoredChunks::of);
   }
 
-  /** The number of stored chunks of a snapshot. */
   public CompletionStage<Integer> countChunks(UUID snapshotId) {
     return scan(
             SnapshotChunksTable.SCAN,

@@ -66,16 +66,16 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
         StoreLockTable.REPLACE_STATE,
         next.generation(),
         next.holder(),
-        cell(next.minSchemaVersion()),
+        nullIfZero(next.minSchemaVersion()),
         STATE,
         STATE,
         expected.generation(),
         expected.holder(),
-        cell(expected.minSchemaVersion()));
+        nullIfZero(expected.minSchemaVersion()));
     return readLock().equals(next);
   }
 
-  private static @Nullable Integer cell(int minSchemaVersion) {
+  private static @Nullable Integer nullIfZero(int minSchemaVersion) {
     return minSchemaVersion == 0 ? null : minSchemaVersion;
   }
 
@@ -92,12 +92,12 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
   }
 
   /**
-   * A conditional write that changes nothing decides an interrupted one. It says nothing about the
-   * writes of another data centre's quorum.
+   * An interrupted conditional write of the version may still take effect. Another one, which
+   * changes nothing, makes Paxos decide it. This works only in the quorum that the nodes use.
    */
   @Override
   public boolean confirmSchemaVersion(int version) {
-    if (!has(SettingsTable.DEFINITION) || !hasQuorumOfNodes()) {
+    if (!has(SettingsTable.DEFINITION) || !usesSameQuorumAsNodes()) {
       return false;
     }
     String value = Integer.toString(version);
@@ -105,15 +105,15 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
     return run(new TableStatement(same)).get(0).getBoolean("[applied]");
   }
 
-  private boolean hasQuorumOfNodes() {
-    String used = readSettings().get(Schema.LOCAL_DATACENTER);
+  private boolean usesSameQuorumAsNodes() {
+    String nodesDatacenter = readSettings().get(Schema.LOCAL_DATACENTER);
     TableStatement own = new TableStatement("SELECT data_center FROM system.local");
     return settings.consistency() == Consistency.QUORUM
-        || used == null
-        || used.equals(run(own).get(0).getString(0));
+        || nodesDatacenter == null
+        || nodesDatacenter.equals(run(own).get(0).getString(0));
   }
 
-  /** Without the table, every fence read fails anyway. */
+  /** Puts a notice into the writer's inbox. Without that table, its fence reads fail anyway. */
   @Override
   public void stop(UUID writer) {
     if (has(RevocationsTable.DEFINITION)) {

@@ -53,16 +53,17 @@ public final class RestorePreparation {
     this.replicas = replicas;
     this.keyspace = replicas.keyspace();
     Set<String> names = replicas.names();
-    List<String> signs =
+    List<String> signsOfHoldfast =
         Stream.of(PLAN, "events.partition_nr", "streams.epoch").filter(names::contains).toList();
-    if (signs.isEmpty()) {
+    if (signsOfHoldfast.isEmpty()) {
       throw new IllegalArgumentException(
           "keyspace '%s' does not have the tables of Holdfast. To restore into a new keyspace, create it with the statements of `holdfast schema print`"
               .formatted(keyspace));
     }
     List<String> dropped =
         Stream.concat(tables().stream(), Stream.of(PLAN)).filter(names::contains).toList();
-    SchemaRights.require(replicas, signs.get(0).replaceFirst("\\..*", ""), dropped);
+    String existingTable = signsOfHoldfast.get(0).replaceFirst("\\..*", "");
+    SchemaRights.require(replicas, existingTable, dropped);
     // Refuses a table that cannot be dropped, before the command locks the store.
     tables().stream().filter(names::contains).forEach(this::describe);
   }
@@ -84,7 +85,7 @@ public final class RestorePreparation {
   public void run(Consumer<String> progress) {
     replicas.awaitSchema(); // An interrupted run may have left a change on its way.
     List<String> plan = plan();
-    // The rights on a table have ended with it, and Cassandra checks them in spite of IF EXISTS.
+    // Skip dropped tables: their rights are gone, and Cassandra checks rights despite IF EXISTS.
     for (String table : tables().stream().filter(replicas.names()::contains).toList()) {
       replicas.beginSchemaChange("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, table));
       progress.accept("Dropped " + table);
@@ -95,7 +96,8 @@ public final class RestorePreparation {
       replicas.beginSchemaChange(
           statement.replaceFirst(
               "\\) WITH ID = [0-9a-f-]{36}", ") WITH ID = " + UUID.randomUUID()));
-      // The inboxes come first, and have their notices again before any event can be stored.
+      // The notices that stop writers were dropped with the inboxes. That table is created first,
+      // so that it has the notices again before any event can be stored.
       if (statement.equals(plan.get(0))) {
         ExclusiveUse.of(replicas).stopWriters();
       }

@@ -98,10 +98,11 @@ public final class SchemaDiff {
       // Explains an unknown data centre, in which no request would find a node.
       new DriverCheck(session, given).run();
       SchemaDiff diff = new SchemaDiff(session, config, given);
-      Map<String, String> existing = get(diff.setup.existing());
+      // The names of the live tables, and the types of their columns by "table.column".
+      Map<String, String> existing = await(diff.setup.existing());
       Map<String, String> stored =
           existing.containsKey(SettingsTable.DEFINITION.name())
-              ? get(diff.stored.read())
+              ? await(diff.stored.read())
               : Map.of();
       Config agreed = KeyspaceSession.agreeing(config, store, stored);
       CassandraSettings settings = CassandraSettings.of(agreed, store);
@@ -128,12 +129,12 @@ public final class SchemaDiff {
     CqlSession session = KeyspaceSession.connect(config, given);
     try {
       Map<String, String> stored =
-          get(new StoredSettings(new SetupRequests(session, given), given).read());
+          await(new StoredSettings(new SetupRequests(session, given), given).read());
       CassandraSettings settings =
           CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store);
       List<String> statements =
           differences.stream().map(one -> requireNonNull(one.statement(), "statement")).toList();
-      get(new SetupRequests(session, settings).runAll(statements));
+      await(new SetupRequests(session, settings).runAll(statements));
     } catch (RuntimeException e) {
       throw KeyspaceSession.explained(given, Stages.unwrap(e));
     } finally {
@@ -141,21 +142,21 @@ public final class SchemaDiff {
     }
   }
 
-  private static <T> T get(CompletionStage<T> answer) {
+  private static <T> T await(CompletionStage<T> answer) {
     return answer.toCompletableFuture().join(); // The requests have a timeout.
   }
 
   private void compareAll(
-      Map<String, String> existing, Map<String, String> found, Optional<String> datacenter) {
+      Map<String, String> existing, Map<String, String> storedValues, Optional<String> datacenter) {
     SchemaCheck check = new SchemaCheck(settings);
-    SchemaSetup.Keyspace keyspace = get(setup.check(check, datacenter));
+    SchemaSetup.Keyspace keyspace = await(setup.check(check, datacenter));
     if (!existing.containsKey(SettingsTable.DEFINITION.name())) {
       add(Kind.MISSING, "the tables in keyspace " + settings.keyspace(), schema.createKeyspace());
     }
-    if (agrees(found, datacenter)) {
+    if (agrees(storedValues, datacenter)) {
       int version =
-          found.containsKey(Schema.SCHEMA_VERSION)
-              ? SchemaVersion.of(found).number()
+          storedValues.containsKey(Schema.SCHEMA_VERSION)
+              ? SchemaVersion.of(storedValues).number()
               : Schema.VERSION;
       if (version == Schema.FIRST_VERSION) {
         add(
@@ -164,19 +165,19 @@ public final class SchemaDiff {
             null);
       }
       List<Addition> missing =
-          Addition.missing(settings, existing.keySet(), found, keyspace.unrecorded());
+          Addition.missing(settings, existing.keySet(), storedValues, keyspace.unrecorded());
       missing.forEach(one -> addMissing(one, existing.containsKey(EventsTable.DEFINITION.name())));
       compareColumns(existing, missing.stream().map(Addition::name).toList());
       if (version < Schema.VERSION) {
         add(
             Kind.WARNING,
             "for nodes of earlier builds, the keyspace has schema version %s, so %s; if none runs any more, change it"
-                .formatted(version, SchemaVersion.of(found).limits()),
+                .formatted(version, SchemaVersion.of(storedValues).limits()),
             schema.changeToLatest(Math.max(version, Schema.CLAIMING_VERSION)));
       }
     }
     if (existing.containsKey(StoreLockTable.DEFINITION.name())) {
-      get(StoreLockTable.readAtStart(new SetupRequests(session, settings), settings.keyspace()))
+      await(StoreLockTable.readAtStart(new SetupRequests(session, settings), settings.keyspace()))
           .refusalOfStart(settings.keyspace(), Schema.VERSION, null)
           .ifPresent(refusal -> add(Kind.REFUSED, refusal, null));
     }
@@ -189,9 +190,9 @@ public final class SchemaDiff {
   }
 
   /** Compares the stored settings as a start does, and notes its refusal. */
-  private boolean agrees(Map<String, String> found, Optional<String> datacenter) {
+  private boolean agrees(Map<String, String> storedValues, Optional<String> datacenter) {
     try {
-      stored.checkFound(found, datacenter);
+      stored.checkFound(storedValues, datacenter);
       return true;
     } catch (IllegalStateException refusal) {
       add(Kind.REFUSED, String.valueOf(refusal.getMessage()), null);
@@ -234,24 +235,22 @@ public final class SchemaDiff {
     Set<String> known = new HashSet<>();
     for (TableDefinition table : Schema.TABLES) {
       known.add(table.name());
-      table
-          .columns()
-          .forEach(
-              (column, type) -> {
-                String name = table.name() + "." + column;
-                known.add(name);
-                String live = existing.get(name);
-                if (live == null) {
-                  if (existing.containsKey(table.name()) && !additions.contains(name)) {
-                    add(Kind.REFUSED, "column %s %s is missing".formatted(name, type), null);
-                  }
-                } else if (!plain(live).equals(plain(type))) {
-                  add(
-                      Kind.REFUSED,
-                      "column %s is a %s, and must be a %s".formatted(name, live, type),
-                      null);
-                }
-              });
+      for (Map.Entry<String, String> column : table.columns().entrySet()) {
+        String name = table.name() + "." + column.getKey();
+        String type = column.getValue();
+        known.add(name);
+        String live = existing.get(name);
+        if (live == null) {
+          if (existing.containsKey(table.name()) && !additions.contains(name)) {
+            add(Kind.REFUSED, "column %s %s is missing".formatted(name, type), null);
+          }
+        } else if (!withoutFrozen(live).equals(withoutFrozen(type))) {
+          add(
+              Kind.REFUSED,
+              "column %s is a %s, and must be a %s".formatted(name, live, type),
+              null);
+        }
+      }
     }
     existing.keySet().stream()
         .filter(name -> !known.contains(name) && (isTable(name) || known.contains(tableOf(name))))
@@ -267,7 +266,7 @@ public final class SchemaDiff {
   }
 
   /** A type without what Cassandra adds to its name: inner types are always frozen. */
-  private static String plain(String type) {
+  private static String withoutFrozen(String type) {
     return type.replaceAll("frozen<|>|\\s", "");
   }
 

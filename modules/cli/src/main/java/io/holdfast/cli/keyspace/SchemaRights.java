@@ -61,10 +61,10 @@ final class SchemaRights {
     String create = "CREATE TABLE IF NOT EXISTS " + keyspace + "." + existing;
     List<String> denied =
         Stream.of(
-                new Probe("CREATE", create + " (id int PRIMARY KEY)", true),
-                new Probe("DROP", "DROP TABLE IF EXISTS " + absent, true),
+                new Probe("CREATE", create + " (id int PRIMARY KEY)", /* isValid= */ true),
+                new Probe("DROP", "DROP TABLE IF EXISTS " + absent, /* isValid= */ true),
                 new Probe("ALTER", "ALTER TABLE " + absent + " WITH comment = ''", false),
-                new Probe("MODIFY", "TRUNCATE " + absent, false))
+                new Probe("MODIFY", "TRUNCATE " + absent, /* isValid= */ false))
             .filter(probe -> probe.isDenied(replicas))
             .map(Probe::right)
             .toList();

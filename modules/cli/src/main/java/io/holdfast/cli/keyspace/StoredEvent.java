@@ -54,7 +54,7 @@ public record StoredEvent(
     boolean isFiller) {
   static StoredEvent of(Row row) {
     if (!HeaderColumns.isIn(row)) {
-      return withoutHeader(row, 0, Set.of("header"), null);
+      return withoutHeader(row, /* epoch= */ 0, Set.of("header"), /* change= */ null);
     }
     EventHeader header;
     try {
@@ -89,19 +89,19 @@ public record StoredEvent(
         epoch,
         sequenceNr,
         sequenceNr,
-        null,
-        0,
+        /* writer= */ null,
+        /* logPosition= */ 0,
         missing,
         change,
-        null,
-        false);
+        /* subject= */ null,
+        /* isFiller= */ false);
   }
 
   private static String persistenceId(Row row) {
     return Objects.requireNonNull(row.getString("persistence_id"));
   }
 
-  /** Write times do not count beside checksums, so that a column can be restored. */
+  /** A row with checksums is judged by them alone: a restored column may have a new write time. */
   private static Optional<String> change(Row row, EventHeader header) {
     return header.checksums() == null
         ? UncheckedRows.change(row, header)

@@ -29,7 +29,7 @@ record DeleteSnapshots(
                 "delete the snapshots after event %s%s"
                     .formatted(
                         snapshot.sequenceNr(),
-                        earlier().isEmpty() ? "" : ", and the changed ones before it"))
+                        findingsBeforeKept().isEmpty() ? "" : ", and the changed ones before it"))
         .orElse("delete all snapshots, so that the actor recovers from its events");
   }
 
@@ -37,8 +37,7 @@ record DeleteSnapshots(
     return kept.map(StoredSnapshot::sequenceNr).orElse(-1L);
   }
 
-  /** The findings before the snapshot that is kept. */
-  private List<Finding> earlier() {
+  private List<Finding> findingsBeforeKept() {
     return findings.stream().filter(finding -> finding.last() < lastKept()).toList();
   }
 
@@ -53,7 +52,7 @@ record DeleteSnapshots(
       return Optional.of("the snapshot of event %s cannot be loaded".formatted(last));
     }
     delete(node, last + 1, Long.MAX_VALUE);
-    earlier().forEach(finding -> delete(node, finding.first(), finding.last()));
+    findingsBeforeKept().forEach(finding -> delete(node, finding.first(), finding.last()));
     return Optional.empty();
   }
 

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Puts rows without entries where a log has a gap, so that readers of the feed pass over it. Only
- * if nothing else has the missing rows, as after the restore of a backup. The rows settle nothing:
- * readers ask the streams of the rows before.
+ * Fills a gap in a writer log with empty rows, so that readers of the feed pass over it. Only for
+ * rows that are lost for good, as after the restore of a backup. The new rows repeat the {@link
+ * LogRow#settledTo} of the row before the gap, so they declare no further batch acknowledged.
  *
  * @param findings one gap
  */
@@ -30,12 +30,13 @@ record FillLog(List<Finding> findings) implements Mend {
     LogRow before =
         node.change(() -> node.storage().readLog(writer, gap.first() - 1)).stream()
             .findFirst()
-            // All rows that were deleted were settled.
+            // The rows before the gap were deleted, which happens only to decided rows.
             .orElseGet(() -> empty(gap.first() - 1, gap.first(), 0, Instant.EPOCH));
     for (long position = gap.first(); position <= gap.last(); position++) {
       LogRow row = empty(position, before.settledTo(), before.deletableTo(), before.loggedAt());
       node.change(() -> node.storage().insertLogRow(writer, row));
     }
+    // Read the new rows back.
     long next = gap.first();
     while (next <= gap.last()) {
       long from = next;

@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * have the two from different moments: then the row lacks the last owner or the last deletion, or
  * knows events that the backup does not have. Only for a time in which no node runs.
  *
+ * <p>The new row is computed from the events. For example, the row has the head 9 and no deletion,
+ * but only the events 3–7 exist. The new row is deleted up to 2, and has the head 7. Its owner is
+ * the later one of the row's owner and the last batch's writer.
+ *
  * @param findings all of the stream that say so, by kind and number
  * @param found the stream's row when the change was planned; empty if there is none, but events
  */
@@ -43,19 +47,21 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
       if (finding.kind() == FindingKind.MISSING_EVENTS
           || finding.kind() == FindingKind.PARTIAL_BATCH) {
         if (finding.first() <= deletedTo + 1) {
-          // They were deleted. If they are lost instead, their numbers are not used again either.
+          // Missing first events count as deleted, even if lost. Their numbers are not used again.
           deletedTo = Math.max(deletedTo, finding.last());
         } else if (finding.kind() == FindingKind.PARTIAL_BATCH
-            || read(node, finding.last() + 1).isPresent()) {
+            || readBatch(node, finding.last() + 1).isPresent()) {
           return Optional.of("the missing events are neither the first nor the last ones");
         }
       }
     }
-    long begin = deletedTo;
-    Tail tail = node.change(() -> storage.readTail(persistenceId, 0, begin));
-    Optional<StoredBatch> last = read(node, tail.sequenceNr());
-    boolean isHistory = last.filter(batch -> isCommitted(node, batch.transaction())).isPresent();
-    long head = Math.max(begin, isHistory ? tail.sequenceNr() : tail.batchFirstSequenceNr() - 1);
+    long newDeletedTo = deletedTo;
+    Tail tail = node.change(() -> storage.readTail(persistenceId, /* head= */ 0, newDeletedTo));
+    Optional<StoredBatch> last = readBatch(node, tail.sequenceNr());
+    boolean keepsLastBatch = last.isPresent() && isCommitted(node, last.get().transaction());
+    long head =
+        Math.max(
+            newDeletedTo, keepsLastBatch ? tail.sequenceNr() : tail.batchFirstSequenceNr() - 1);
     Owner owner =
         Stream.concat(
                 found.map(row -> new Owner(row.owner(), row.epoch())).stream(),
@@ -64,15 +70,15 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
             .orElseThrow();
     StreamOwnership before = found.orElseGet(() -> StreamOwnership.createdBy(owner));
     StreamOwnership fitting =
-        new StreamOwnership(owner.writer(), owner.epoch(), head, begin, before.properties());
+        new StreamOwnership(owner.writer(), owner.epoch(), head, newDeletedTo, before.properties());
     if (!node.change(() -> storage.takeOwnership(persistenceId, fitting, before))) {
       return Optional.of("the stream was used meanwhile");
     }
-    // A take-over would go by the row that does not fit.
+    // Read the row back first. If the write had no effect, the takeover would use the old row.
     if (node.reads()
         .owner(persistenceId)
         .filter(row -> row.owner().equals(fitting.owner()) && row.epoch() == fitting.epoch())
-        .filter(row -> row.head() == head && row.deletedTo() == begin)
+        .filter(row -> row.head() == head && row.deletedTo() == newDeletedTo)
         .isEmpty()) {
       throw new HiddenChangeException("the stream's row still does not fit");
     }
@@ -91,12 +97,11 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
         - 1;
   }
 
-  /** The batch of an event. */
-  private Optional<StoredBatch> read(WritingNode node, long sequenceNr) {
+  private Optional<StoredBatch> readBatch(WritingNode node, long sequenceNr) {
     return node.change(() -> node.storage().readBatch(subject(), sequenceNr));
   }
 
-  /** A claim decides about the last batch in the same way. */
+  /** Aborts the transaction if it is undecided, as a claim does. */
   private static boolean isCommitted(WritingNode node, @Nullable UUID transaction) {
     return transaction == null
         || node.change(() -> node.storage().decide(transaction, Decision.ABORT)) == Decision.COMMIT;

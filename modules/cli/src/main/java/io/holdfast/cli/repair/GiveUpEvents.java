@@ -22,7 +22,7 @@ import java.util.Set;
  *
  * @param found the stream's row when the change was planned
  * @param end the last sequence number that stays
- * @param torn the batch of which something is left
+ * @param torn the last batch, if it has lost only some of its data
  * @param logged the entries of all lost batches
  */
 record GiveUpEvents(
@@ -50,7 +50,8 @@ record GiveUpEvents(
       boolean isMissing = finding.kind() == FindingKind.MISSING_EVENTS;
       boolean isLast =
           finding.first() > end && !(isMissing && beginsBatch(reads, id, finding.last() + 1));
-      if (!isLast && !(isMissing && beginsBatch(reads, id, finding.first()))) {
+      boolean isReplaced = !isLast && isMissing && beginsBatch(reads, id, finding.first());
+      if (!isLast && !isReplaced) {
         return Optional.empty();
       }
     }
@@ -88,7 +89,7 @@ record GiveUpEvents(
     return "take the lost batches out of the feed, and let the stream end at event " + end;
   }
 
-  /** Derived data goes first, so that an interrupted repair still finds the damage. */
+  /** Removes the events last, so that the next repair finds the damage if this one is cut off. */
   @Override
   public Optional<String> apply(WritingNode node) {
     String id = subject();
@@ -106,7 +107,8 @@ record GiveUpEvents(
       new VoidBatches(findings, logged).apply(node);
     }
     if (torn.isPresent()) {
-      // With this row, the batch is of an earlier epoch, and a claim clears it.
+      // A claim clears the rows after the head that are older than the stream's epoch. So raise the
+      // epoch, put the head before the torn batch, and then claim the stream.
       StreamOwnership ended =
           new StreamOwnership(
               found.owner(), found.epoch() + 2, end, found.deletedTo(), found.properties());

@@ -31,6 +31,9 @@ import java.util.stream.Collectors;
 /**
  * Decides which findings are mended, and how. All others are left, with the reason if it is not in
  * the finding's remedy. Changes nothing. To be used once.
+ *
+ * <p>{@link #plan} groups the findings by their remedy, and by stream. A method for each remedy
+ * then checks whether it is safe, and either adds a {@link Mend} or leaves the findings.
  */
 final class Planner {
   /**
@@ -40,7 +43,7 @@ final class Planner {
    */
   record Plan(List<Mend> mends, List<Finding> left) {}
 
-  /** A take-over reads logs, and may add a writer to the list. */
+  /** Damage that forbids takeovers, because they read logs and may add a writer to the list. */
   private static final Set<FindingKind> DAMAGED_LOGS =
       EnumSet.of(
           FindingKind.MISSING_LOG_ROWS, FindingKind.MISSING_WRITER, FindingKind.UNLISTED_WRITER);
@@ -69,8 +72,8 @@ final class Planner {
   /** Whether the writer logs may have more such batches than the report. */
   private final boolean hasMoreLost;
 
-  /** Streams that {@link #giveUpLost} leaves: they go on after missing events, or are named. */
-  private final Set<String> broken = new HashSet<>();
+  /** Streams that go on after missing events, or that {@code --give-up-events} names. */
+  private final Set<String> notToVoid = new HashSet<>();
 
   private final List<Mend> mends = new ArrayList<>();
   private final List<Finding> left = new ArrayList<>();
@@ -118,12 +121,12 @@ final class Planner {
     }
     Map<String, List<Finding>> leftovers = new LinkedHashMap<>();
     Map<String, List<Finding>> unfit = new LinkedHashMap<>();
-    Map<String, List<Finding>> unusable = new LinkedHashMap<>();
-    List<Finding> silent = new ArrayList<>();
-    List<Finding> list = new ArrayList<>();
-    List<Finding> gaps = new ArrayList<>();
+    Map<String, List<Finding>> badSnapshots = new LinkedHashMap<>();
+    List<Finding> silentWriters = new ArrayList<>();
+    List<Finding> writerListFaults = new ArrayList<>();
+    List<Finding> logGaps = new ArrayList<>();
     Map<String, List<Finding>> givenUp = new LinkedHashMap<>();
-    List<Finding> stale = new ArrayList<>();
+    List<Finding> staleCopies = new ArrayList<>();
     for (Finding finding : report.findings()) {
       if (consent.events().contains(finding.subject())
           && GiveUpEvents.LOSSES.contains(finding.kind())) {
@@ -133,34 +136,34 @@ final class Planner {
       switch (finding.kind()) {
         case UNDELETED_EVENTS, UNCLEARED_EVENTS, UNADOPTED_BATCH ->
             leftovers.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
-        case MISSING_WRITER, UNLISTED_WRITER -> list.add(finding);
-        case STALE_COPIES -> stale.add(finding);
-        case SILENT_WRITER -> silent.add(finding);
+        case MISSING_WRITER, UNLISTED_WRITER -> writerListFaults.add(finding);
+        case STALE_COPIES -> staleCopies.add(finding);
+        case SILENT_WRITER -> silentWriters.add(finding);
         case ORPHANED_CHUNKS -> mends.add(new DeleteChunks(List.of(finding)));
         case SNAPSHOT_BEYOND_STREAM, MISSING_CHUNKS, CHANGED_SNAPSHOT ->
-            unusable.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
+            badSnapshots.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
         case EPOCHS_OUT_OF_ORDER -> clearEvents(finding);
         case MISSING_EVENTS, PARTIAL_BATCH, FOREIGN_EPOCH, UNKNOWN_STREAM ->
             (restored ? unfit.computeIfAbsent(finding.subject(), id -> new ArrayList<>()) : left)
                 .add(finding);
-        case MISSING_LOG_ROWS -> (restored ? gaps : left).add(finding);
+        case MISSING_LOG_ROWS -> (restored ? logGaps : left).add(finding);
         default -> left.add(finding);
       }
     }
-    if (!stale.isEmpty()) {
-      mends.add(new RemoveCopies(stale));
+    if (!staleCopies.isEmpty()) {
+      mends.add(new RemoveCopies(staleCopies));
     }
     givenUp.forEach(this::giveUp);
-    unusable.forEach(this::deleteSnapshots);
+    badSnapshots.forEach(this::deleteSnapshots);
     leftovers.forEach(this::takeOver);
-    listWriter(list);
+    listWriter(writerListFaults);
     if (restored) {
-      gaps.forEach(gap -> mends.add(new FillLog(List.of(gap))));
+      logGaps.forEach(gap -> mends.add(new FillLog(List.of(gap))));
       unfit.forEach(this::fitStream);
-      giveUpLost();
+      voidLostBatches();
       endLogs();
     } else {
-      silent.forEach(this::endLog);
+      silentWriters.forEach(this::endLog);
     }
     return new Plan(mends, left);
   }
@@ -173,26 +176,22 @@ final class Planner {
     left.add(finding.with(reason));
   }
 
-  /** Whether the stream or writer has damage of another kind. */
-  private boolean isDamaged(String subject, Set<FindingKind> except) {
+  private boolean hasDamageBesides(String subject, Set<FindingKind> except) {
     return !except.containsAll(damage.getOrDefault(subject, Set.of()));
   }
 
   private void giveUp(String persistenceId, List<Finding> findings) {
-    broken.add(persistenceId);
+    notToVoid.add(persistenceId);
     Optional<StreamOwnership> row = reads.owner(persistenceId);
     Set<FindingKind> expected = EnumSet.copyOf(UNUSABLE_SNAPSHOTS);
     expected.addAll(GiveUpEvents.LOSSES);
-    if (row.isEmpty() || logsAreDamaged || isDamaged(persistenceId, expected)) {
+    if (row.isEmpty() || logsAreDamaged || hasDamageBesides(persistenceId, expected)) {
       leave(findings, "not given up, since the stream or the writer logs have other damage");
     } else {
+      String reason =
+          "not given up, since the stream goes on after lost events; restore them, or truncate it";
       GiveUpEvents.plan(reads, report, findings, row.get())
-          .ifPresentOrElse(
-              mends::add,
-              () ->
-                  leave(
-                      findings,
-                      "not given up, since the stream goes on after lost events; restore them, or truncate it"));
+          .ifPresentOrElse(mends::add, () -> leave(findings, reason));
     }
   }
 
@@ -201,7 +200,8 @@ final class Planner {
     Optional<StreamOwnership> found = reads.owner(persistenceId);
     if (logsAreDamaged) {
       leave(findings, "not mended before the writer logs are");
-    } else if (isDamaged(persistenceId, restored ? Set.of(FindingKind.UNLOGGED_BATCH) : Set.of())) {
+    } else if (hasDamageBesides(
+        persistenceId, restored ? Set.of(FindingKind.UNLOGGED_BATCH) : Set.of())) {
       leave(findings, "not mended, since the stream is damaged");
     } else if (found.isEmpty()) {
       leave(findings, "not mended, since the stream has changed");
@@ -222,12 +222,12 @@ final class Planner {
         && WriterState.of(row.entry(), Instant.now()) == WriterState.WRITING;
   }
 
-  /** The tables of a backup may be from different moments. */
+  /** Plans a {@link FitStream}, unless it is enough to void the lost batches in the logs. */
   private void fitStream(String persistenceId, List<Finding> findings) {
     Optional<StreamOwnership> found = reads.owner(persistenceId);
     long deletedTo = found.map(StreamOwnership::deletedTo).orElse(0L);
     if (findings.stream().anyMatch(one -> goesOnAfter(one, deletedTo))) {
-      broken.add(persistenceId);
+      notToVoid.add(persistenceId);
       leave(findings, "not mended, since the stream goes on after missing events");
       return;
     }
@@ -249,26 +249,25 @@ final class Planner {
     long next = finding.last() + 1;
     return finding.kind() == FindingKind.MISSING_EVENTS
         && finding.first() > deletedTo + 1
-        && !reads
-            .get(
-                keyspace ->
-                    keyspace
-                        .scanEvents(
-                            finding.subject(), keyspace.partitions().after(next - 1), next, next)
-                        .all())
-            .isEmpty();
+        && !readFirstOfBatch(finding.subject(), next).isEmpty();
   }
 
-  private void giveUpLost() {
+  /** Reads a row in the partition that a batch has if it begins with that row. */
+  private List<StoredEvent> readFirstOfBatch(String id, long first) {
+    long partitionNr = reads.keyspace().partitions().after(first - 1);
+    return reads.get(keyspace -> keyspace.scanEvents(id, partitionNr, first, first).all());
+  }
+
+  private void voidLostBatches() {
     List<Finding> lost =
-        of(FindingKind.MISSING_EVENTS, report.findings()).stream()
+        ofKind(FindingKind.MISSING_EVENTS, report.findings()).stream()
             .filter(finding -> lostStreams.contains(finding.subject()))
-            .filter(finding -> !broken.contains(finding.subject()))
+            .filter(finding -> !notToVoid.contains(finding.subject()))
             .toList();
     if (!lost.isEmpty()) {
       Set<LoggedBatch> batches =
           report.lost().stream()
-              .filter(batch -> !broken.contains(batch.persistenceId()))
+              .filter(batch -> !notToVoid.contains(batch.persistenceId()))
               .collect(Collectors.toSet());
       mends.add(new VoidBatches(lost, batches));
       if (hasMoreLost) {
@@ -293,7 +292,7 @@ final class Planner {
 
   private void endLog(Finding finding) {
     WriterRow row = writers.byId().get(UUID.fromString(finding.subject()));
-    if (isDamaged(finding.subject(), Set.of())) {
+    if (hasDamageBesides(finding.subject(), Set.of())) {
       leave(finding, "not mended, since its log lacks rows");
     } else if (row == null || row.entry().end().isPresent()) {
       leave(finding, "not mended, since a node has just done it");
@@ -304,8 +303,8 @@ final class Planner {
 
   /** With one gap and one writer, it is certain which number the writer had. */
   private void listWriter(List<Finding> findings) {
-    List<Finding> gaps = of(FindingKind.MISSING_WRITER, findings);
-    List<Finding> unlisted = of(FindingKind.UNLISTED_WRITER, findings);
+    List<Finding> gaps = ofKind(FindingKind.MISSING_WRITER, findings);
+    List<Finding> unlisted = ofKind(FindingKind.UNLISTED_WRITER, findings);
     if (gaps.size() == 1 && gaps.get(0).first() == gaps.get(0).last() && unlisted.size() == 1) {
       mends.add(
           new ListWriter(
@@ -315,7 +314,7 @@ final class Planner {
     }
   }
 
-  private static List<Finding> of(FindingKind kind, List<Finding> findings) {
+  private static List<Finding> ofKind(FindingKind kind, List<Finding> findings) {
     return findings.stream().filter(finding -> finding.kind() == kind).toList();
   }
 
@@ -323,20 +322,20 @@ final class Planner {
     Optional<StreamOwnership> owner = reads.owner(persistenceId);
     if (!stopped) {
       left.addAll(findings);
-    } else if (owner.isEmpty() || isDamaged(persistenceId, UNUSABLE_SNAPSHOTS)) {
+    } else if (owner.isEmpty() || hasDamageBesides(persistenceId, UNUSABLE_SNAPSHOTS)) {
       leave(findings, "not mended, since the actor's events are damaged or in another journal");
     } else {
       long highest =
           KeptDeletions.usedTo(
               reads.get(keyspace -> keyspace.readHighestSequenceNr(persistenceId, owner.get())),
               owner.get().properties());
-      List<StoredSnapshot> all = reads.get(keyspace -> keyspace.readSnapshots(persistenceId));
-      Optional<StoredSnapshot> kept = latestUsable(all, highest);
+      List<StoredSnapshot> snapshots = reads.get(keyspace -> keyspace.readSnapshots(persistenceId));
+      Optional<StoredSnapshot> kept = latestUsable(snapshots, highest);
       Optional<String> loss =
           consent.snapshots().contains(persistenceId)
               ? Optional.empty()
               : lossOfState(
-                  all,
+                  snapshots,
                   kept,
                   KeptDeletions.deletedTo(owner.get().deletedTo(), owner.get().properties()),
                   highest);
@@ -346,7 +345,7 @@ final class Planner {
             "not mended, since %s; --give-up-snapshots deletes it all the same"
                 .formatted(loss.get()));
       } else {
-        mends.add(new DeleteSnapshots(findings, all, kept));
+        mends.add(new DeleteSnapshots(findings, snapshots, kept));
       }
     }
   }
@@ -355,20 +354,21 @@ final class Planner {
    * Why events cannot rebuild the snapshots after the kept one; empty if they can. A filler may
    * stand for imported state, and so may a snapshot before the first event.
    *
-   * @param all the latest first
+   * @param snapshots the latest first
    */
   private Optional<String> lossOfState(
-      List<StoredSnapshot> all, Optional<StoredSnapshot> kept, long deletedTo, long highest) {
+      List<StoredSnapshot> snapshots, Optional<StoredSnapshot> kept, long deletedTo, long highest) {
     long from = kept.map(StoredSnapshot::sequenceNr).orElse(0L);
     if (from < deletedTo) {
       return Optional.of(
           "the events up to %s are deleted and no other snapshot has them".formatted(deletedTo));
     }
-    if (all.isEmpty()) {
+    if (snapshots.isEmpty()) {
       return Optional.empty();
     }
-    StoredSnapshot latest = all.get(0);
-    boolean precedesEvents = kept.isEmpty() && all.get(all.size() - 1).sequenceNr() == 0;
+    StoredSnapshot latest = snapshots.get(0);
+    boolean precedesEvents =
+        kept.isEmpty() && snapshots.get(snapshots.size() - 1).sequenceNr() == 0;
     return precedesEvents
             || latest.sequenceNr() > highest
             || countEvents(latest.persistenceId(), from + 1, latest.sequenceNr())
@@ -392,16 +392,16 @@ final class Planner {
   }
 
   /** Of several snapshots of one event, the first one counts. */
-  private Optional<StoredSnapshot> latestUsable(List<StoredSnapshot> all, long highest) {
-    long before = -1;
-    for (StoredSnapshot snapshot : all) {
-      if (snapshot.sequenceNr() != before
+  private Optional<StoredSnapshot> latestUsable(List<StoredSnapshot> snapshots, long highest) {
+    long previousNr = -1;
+    for (StoredSnapshot snapshot : snapshots) {
+      if (snapshot.sequenceNr() != previousNr
           && snapshot.sequenceNr() <= highest
           && isWhole(snapshot)
           && !reads.get(keyspace -> keyspace.isChanged(snapshot))) {
         return Optional.of(snapshot);
       }
-      before = snapshot.sequenceNr();
+      previousNr = snapshot.sequenceNr();
     }
     return Optional.empty();
   }
@@ -411,13 +411,13 @@ final class Planner {
         || reads.get(keyspace -> keyspace.countChunks(snapshot.id())) == snapshot.chunks();
   }
 
-  /** After the head, only the present owner can have written events of the stream. */
+  /** Clears an earlier owner's event after the head, where only the present owner may write. */
   private void clearEvents(Finding finding) {
     Optional<StreamOwnership> owner = reads.owner(finding.subject());
     if (!stopped) {
       left.add(finding);
     } else if (owner.isEmpty()
-        || isDamaged(finding.subject(), EnumSet.of(FindingKind.EPOCHS_OUT_OF_ORDER))) {
+        || hasDamageBesides(finding.subject(), EnumSet.of(FindingKind.EPOCHS_OUT_OF_ORDER))) {
       leave(finding, "not mended, since the stream is damaged");
     } else if (isAfterHead(finding, owner.get())) {
       mends.add(new ClearEvents(List.of(finding), owner.get()));
@@ -428,10 +428,7 @@ final class Planner {
 
   private boolean isAfterHead(Finding finding, StreamOwnership owner) {
     long first = finding.first();
-    long partitionNr = reads.keyspace().partitions().after(first - 1);
-    List<StoredEvent> rows =
-        reads.get(
-            keyspace -> keyspace.scanEvents(finding.subject(), partitionNr, first, first).all());
+    List<StoredEvent> rows = readFirstOfBatch(finding.subject(), first);
     return owner.owners().size() <= 1
         && first > Math.max(owner.head(), owner.deletedTo())
         && rows.size() == 1

@@ -8,21 +8,20 @@ import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads a stream after a change. Each method throws a {@link HiddenChangeException}, or passes. */
 final class ReadBack {
   private ReadBack() {}
 
   /**
-   * The stream has a later owner, and the leftovers among the findings are gone.
+   * Checks that the stream has a later owner, and that the leftovers among the findings are gone.
    *
    * @param before the stream's row before the take-over
    */
   static void takenOver(Reads reads, List<Finding> findings, StreamOwnership before) {
-    if (reads
-        .owner(findings.get(0).subject())
-        .filter(now -> now.epoch() > before.epoch())
-        .isEmpty()) {
+    Optional<StreamOwnership> now = reads.owner(findings.get(0).subject());
+    if (now.isEmpty() || now.get().epoch() <= before.epoch()) {
       throw new HiddenChangeException("the stream has no new owner");
     }
     for (Finding finding : findings) {
@@ -34,7 +33,7 @@ final class ReadBack {
     }
   }
 
-  /** No row is left of the finding's events, except those of this epoch or a later one. */
+  /** Checks that the finding's events have no row left that was written before an epoch. */
   static void eventsGone(Reads reads, Finding finding, long epoch) {
     Partitions partitions = reads.keyspace().partitions();
     for (long p = partitions.lowestOf(finding.first());

@@ -4,6 +4,7 @@ package io.holdfast.cli.repair;
 import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.verify.Finding;
+import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.util.List;
@@ -12,8 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Removes the copies of streams that have deleted events. Their rows may be gone, so it searches
- * the whole table. This is safe at any time: readers take the streams instead.
+ * Removes the batches of some streams from {@code event_copies}, the feed's cache. The rows of
+ * their events may be gone, so this searches the whole table. It is safe at any time: a reader that
+ * finds no copy reads the stream.
  */
 record RemoveCopies(List<Finding> findings) implements Mend {
   @Override
@@ -28,20 +30,18 @@ record RemoveCopies(List<Finding> findings) implements Mend {
   @Override
   public Optional<String> apply(WritingNode node) {
     Set<String> streams = streams();
-    node.reads()
-        .forEachPage(
-            node.reads().keyspace().scanCopies(TokenRange.part(0, 1)),
-            page ->
-                remove(
-                    node,
-                    page.stream()
-                        .flatMap(List::stream)
-                        .filter(batch -> streams.contains(batch.persistenceId()))
-                        .toList()));
+    TokenRange wholeRing = TokenRange.part(0, 1);
+    TableScan<List<LogEntry>> copies = node.reads().keyspace().scanCopies(wholeRing);
+    node.reads().forEachPage(copies, page -> remove(node, streams, page));
     return Optional.empty();
   }
 
-  private static void remove(WritingNode node, List<LogEntry> batches) {
+  private static void remove(WritingNode node, Set<String> streams, List<List<LogEntry>> page) {
+    List<LogEntry> batches =
+        page.stream()
+            .flatMap(List::stream)
+            .filter(batch -> streams.contains(batch.persistenceId()))
+            .toList();
     node.change(() -> node.storage().with(tables -> tables.copies().remove(batches)));
     for (LogEntry batch : batches) {
       if (node.reads().get(keyspace -> keyspace.hasCopy(batch))) {

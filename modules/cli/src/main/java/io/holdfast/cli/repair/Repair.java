@@ -34,8 +34,8 @@ final class Repair {
    * Makes the changes. Blocks. After {@link Reads#stop}, the changes that have begun are completed,
    * and no others begin.
    *
-   * @throws RuntimeException the first failure, which also ends the repair. A hidden change does
-   *     not
+   * @throws RuntimeException the first failure, which also ends the repair. After a {@link
+   *     HiddenChangeException}, the repair goes on
    */
   void run(int threads, Consumer<String> progress) {
     List<Result> planned = results();

@@ -18,7 +18,6 @@ import picocli.CommandLine.Mixin;
         "Deletes all data but the keys of subjects, so that a backup can be loaded: replaces the"
             + " tables by empty ones with the same options and new ids. Stop all nodes before.")
 public final class PrepareRestoreCommand extends HoldfastCommand {
-  /** The result. */
   record Prepared(String keyspace, List<String> emptiedTables) {}
 
   @Mixin private Confirmation confirmation = new Confirmation();

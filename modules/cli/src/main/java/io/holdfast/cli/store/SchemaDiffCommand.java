@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 
-/** Compares the live tables with those of this version. */
 @Command(
     name = "diff",
     description =

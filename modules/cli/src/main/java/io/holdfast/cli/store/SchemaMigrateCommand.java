@@ -21,9 +21,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Brings the live tables to this version, in two steps: nodes of an earlier build may run during
- * the first one, and not during the second one. So a run takes only one step, unless all nodes are
- * stopped. Then shows the differences that are left.
+ * Brings the live tables to this version, and shows the differences that are left. The first step
+ * adds what is missing, while nodes of an earlier build may run. The second one raises the schema
+ * version, after they have ended. So a run takes only one step, unless all nodes are stopped.
  */
 @Command(
     name = "migrate",
@@ -57,6 +57,7 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
     List<Difference> found = SchemaDiff.read(connection().config(), connection().store());
     boolean isPossible = found.stream().noneMatch(SchemaMigrateCommand::needsOperator);
     List<Difference> missing = statements(found, Kind.MISSING);
+    // Apart from tunings, the only warning with a statement is that of an old schema version.
     List<Difference> raise =
         missing.isEmpty() || areNodesStopped ? statements(found, Kind.WARNING) : List.of();
     List<Difference> tunings = found.stream().filter(Difference::tunes).toList();

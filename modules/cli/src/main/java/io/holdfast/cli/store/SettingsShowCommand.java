@@ -11,10 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
-/** Shows the stored settings. */
 @Command(name = "show", description = "Shows each setting with its meaning.")
 final class SettingsShowCommand extends KeyspaceCommand {
-  /** A stored setting. */
   record Setting(String name, String value, String meaning) {}
 
   private static final Map<String, String> MEANINGS =

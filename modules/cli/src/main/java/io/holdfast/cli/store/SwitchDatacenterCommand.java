@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
         "Makes the local data centre, that of the configuration or else of the contact points, the"
             + " one whose replicas count. Stop all nodes and repair the keyspace before.")
 public final class SwitchDatacenterCommand extends HoldfastCommand {
-  /** The result. */
   record Switched(String keyspace, String from, String to) {}
 
   @Option(
@@ -32,7 +31,7 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
   public Integer call() {
     try (AllReplicas replicas = AllReplicas.connect(connection().config(), connection().store())) {
       DatacenterSwitch change = new DatacenterSwitch(replicas, lost, connection().datacenter());
-      // Such contact points may be meant to replace the data centre of the file, and do not.
+      // The operator may expect --contact-points to choose the data centre, but the file's wins.
       if (connection().namesContactPoints() && connection().datacenter().isEmpty()) {
         change.checkContactPoints();
       }

@@ -27,18 +27,19 @@ final class VersionObstacles {
   /** Blocks, and returns a sentence for each reason. */
   static List<String> find(EarlierBuilds builds, Consumer<String> tell) {
     long began = System.nanoTime();
-    List<WriterRow> first = writing(builds);
-    if (!first.isEmpty()) {
+    List<WriterRow> atStart = writing(builds);
+    if (!atStart.isEmpty()) {
       tell.accept(
           "Checking whether writers of earlier builds still run. If one was killed, this takes three minutes.");
     }
     while (true) {
       List<WriterRow> writers = writing(builds);
       List<String> found = new ArrayList<>(builds.processes());
-      boolean hasHeartbeat = !first.containsAll(writers);
-      boolean isFinal =
+      // A killed writer counts as writing for three minutes. A changed row shows that one is alive.
+      boolean hasHeartbeat = !atStart.containsAll(writers);
+      boolean hasWaitedEnough =
           found.isEmpty() ? writers.isEmpty() : System.nanoTime() - began > REMOVAL.toNanos();
-      if (hasHeartbeat || isFinal) {
+      if (hasHeartbeat || hasWaitedEnough) {
         writers.forEach(writer -> found.add(describe(writer)));
         return found.isEmpty() ? builds.idleOutsider().stream().toList() : found;
       }

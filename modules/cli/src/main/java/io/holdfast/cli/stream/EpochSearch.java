@@ -14,7 +14,7 @@ import java.util.List;
  * one, the events between them need not be read.
  */
 final class EpochSearch {
-  /** Events that are so close to each other are read together. */
+  /** A range of at most this many events is read whole. A longer one is halved. */
   private static final int CLOSE = 100;
 
   private final Reads reads;

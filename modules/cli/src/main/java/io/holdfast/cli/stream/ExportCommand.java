@@ -17,14 +17,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Prints the events of a stream. */
 @Command(
     name = "export",
     description =
         "Prints the events of a stream as CloudEvents, one JSON object in each line, as the sample"
             + " application exports and imports them.")
 final class ExportCommand extends OneStreamCommand {
-  private static final Duration LONGEST = Duration.ofDays(365);
+  private static final Duration NO_TIMEOUT = Duration.ofDays(365);
 
   @Option(
       names = "--from",
@@ -46,7 +45,7 @@ final class ExportCommand extends OneStreamCommand {
     StreamReply.Info info = StreamSummary.info(node.settled(id()));
     long oldestMillis = KeptEvents.oldestMillis(info.metadata(), Instant.now());
     EventLines lines = new EventLines();
-    AtomicLong printed = new AtomicLong();
+    AtomicLong lastPrinted = new AtomicLong();
     try {
       Answers.get(
           node.events()
@@ -58,16 +57,16 @@ final class ExportCommand extends OneStreamCommand {
               .runForeach(
                   row -> {
                     printLine(lines.writeIntact(row));
-                    printed.set(row.sequenceNr());
+                    lastPrinted.set(row.sequenceNr());
                   },
                   node.system()),
-          LONGEST);
+          NO_TIMEOUT);
     } catch (RuntimeException e) {
-      if (printed.get() > 0) {
+      if (lastPrinted.get() > 0) {
         String when = DamageException.in(e).isPresent() ? "After the repair, go" : "Go";
         tell(
             "The export is incomplete: the last event is %s. %s on with --from %s."
-                .formatted(printed.get(), when, printed.get() + 1));
+                .formatted(lastPrinted.get(), when, lastPrinted.get() + 1));
       }
       throw e;
     }

@@ -15,7 +15,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
-/** Shows who owned a stream. */
 @Command(
     name = "history",
     description =
@@ -65,7 +64,8 @@ final class HistoryCommand extends OneStreamCommand {
                 isLast ? settled.sequenceNr() : begins.get(i + 1).sequenceNr() - 1));
       }
     }
-    // Of several bids, only one has written events. Without events, nobody knows which one will.
+    // Add the present owner if it has no events. With several bids, the row names the latest one,
+    // which need not have won. That bid is shown only if there are no events at all.
     if (present.epoch() > epoch && (present.owners().size() == 1 || epoch == 0)) {
       tenures.add(new Tenure(writers.owner(present.owner(), present.epoch()), null, null));
     }

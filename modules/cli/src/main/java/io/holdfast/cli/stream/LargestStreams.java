@@ -26,16 +26,15 @@ final class LargestStreams {
         "Streams",
         reads,
         reads.keyspace()::scanStreams,
-        range ->
-            reads.forEachPage(
-                range,
-                page -> {
-                  List<StoredStream> streams =
-                      page.stream().filter(stream -> stream.owner().isPresent()).toList();
-                  for (int i = 0; i < streams.size(); i += TOGETHER) {
-                    rank(streams.subList(i, Math.min(streams.size(), i + TOGETHER)));
-                  }
-                }));
+        range -> reads.forEachPage(range, this::rankPage));
+  }
+
+  private void rankPage(List<StoredStream> page) {
+    List<StoredStream> streams =
+        page.stream().filter(stream -> stream.owner().isPresent()).toList();
+    for (int i = 0; i < streams.size(); i += TOGETHER) {
+      rank(streams.subList(i, Math.min(streams.size(), i + TOGETHER)));
+    }
   }
 
   private void rank(List<StoredStream> streams) {

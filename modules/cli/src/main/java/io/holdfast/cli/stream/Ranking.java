@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /** Keeps the streams with the highest ranks, and takes memory for these only. Thread-safe. */
 final class Ranking {
   /**
-   * A stream with its rank.
+   * A stream with its rank: the number of its events, or the time of its last write.
    *
    * @param version the version that it had when it got this rank
    */
@@ -19,16 +19,13 @@ final class Ranking {
   private static final Comparator<Ranked> BY_RANK =
       Comparator.comparingLong(Ranked::rank).thenComparingLong(Ranked::version);
 
-  private final int size;
+  private final int capacity;
   private final Map<String, Ranked> streams = new HashMap<>();
   private final TreeSet<Ranked> lowestFirst =
       new TreeSet<>(BY_RANK.thenComparing(Ranked::stream, Comparator.reverseOrder()));
 
-  /**
-   * @param size the number of streams to keep
-   */
-  Ranking(int size) {
-    this.size = size;
+  Ranking(int capacity) {
+    this.capacity = capacity;
   }
 
   /** Adds a stream. If it was added before, its higher rank counts. */
@@ -42,7 +39,7 @@ final class Ranking {
     }
     streams.put(stream.stream(), stream);
     lowestFirst.add(stream);
-    if (lowestFirst.size() > size) {
+    if (lowestFirst.size() > capacity) {
       Ranked lowest = lowestFirst.first();
       lowestFirst.remove(lowest);
       streams.remove(lowest.stream());
@@ -51,10 +48,9 @@ final class Ranking {
 
   /** Streams with a lower rank are not kept. */
   synchronized long lowestRank() {
-    return lowestFirst.size() < size ? Long.MIN_VALUE : lowestFirst.first().rank();
+    return lowestFirst.size() < capacity ? Long.MIN_VALUE : lowestFirst.first().rank();
   }
 
-  /** The streams, with the highest rank first. */
   synchronized List<Ranked> highestFirst() {
     return List.copyOf(lowestFirst.descendingSet());
   }

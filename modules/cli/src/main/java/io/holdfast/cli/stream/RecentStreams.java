@@ -14,14 +14,13 @@ import java.util.List;
 
 /**
  * Ranks streams by the time at which they were last written. Reads the writer logs backwards, until
- * no earlier row can have a stream that is still missing.
+ * their rows are older than the last stream of a full ranking.
  */
 final class RecentStreams {
-  /** The rows of a log that are read at a time. */
-  private static final int ROWS = 100;
+  private static final int PAGE_ROWS = 100;
 
-  /** A stream whose last event is before so many rows of a log is not found there. */
-  private static final int MAX_ROWS = 10_000;
+  /** Only the end of each log is read. A stream that was last written before it is not found. */
+  private static final int MAX_ROWS_PER_LOG = 10_000;
 
   /** The most rows that are read of all logs. A store may have fewer streams than are asked for. */
   private static final int MAX_ROWS_IN_ALL = 100_000;
@@ -31,7 +30,7 @@ final class RecentStreams {
 
   private final Reads reads;
   private final Ranking ranking;
-  private int read;
+  private int rowsRead;
 
   RecentStreams(Reads reads, Ranking ranking) {
     this.reads = reads;
@@ -44,27 +43,27 @@ final class RecentStreams {
             .sorted(Comparator.comparing(RegisteredWriter::lastHeartbeat).reversed())
             .toList();
     for (RegisteredWriter writer : latestFirst) {
-      long latest = writer.lastHeartbeat().plus(LATEST_AFTER_HEARTBEAT).toEpochMilli();
-      if (latest < ranking.lowestRank() || read >= MAX_ROWS_IN_ALL) {
+      long latestMillis = writer.lastHeartbeat().plus(LATEST_AFTER_HEARTBEAT).toEpochMilli();
+      if (latestMillis < ranking.lowestRank() || rowsRead >= MAX_ROWS_IN_ALL) {
         return;
       }
-      rank(writer);
+      rankLog(writer);
     }
   }
 
-  private void rank(RegisteredWriter writer) {
+  private void rankLog(RegisteredWriter writer) {
     long end = LogEnds.read(reads, writer);
     long kept = reads.get(keyspace -> keyspace.readLogBegin(writer.id())).position();
-    long begin = Math.max(kept, end - MAX_ROWS);
-    boolean isLateEnough = true;
-    for (long to = end; to > begin && isLateEnough; to -= ROWS) {
-      isLateEnough = rank(writer, Math.max(begin, to - ROWS), to);
+    long begin = Math.max(kept, end - MAX_ROWS_PER_LOG);
+    boolean mayFindMore = true;
+    for (long to = end; to > begin && mayFindMore; to -= PAGE_ROWS) {
+      mayFindMore = rankRows(writer, Math.max(begin, to - PAGE_ROWS), to);
     }
   }
 
-  /** Returns whether earlier rows may be late enough. */
-  private boolean rank(RegisteredWriter writer, long from, long to) {
-    long earliest = Long.MAX_VALUE;
+  /** Returns whether earlier rows may still be recent enough to enter the ranking. */
+  private boolean rankRows(RegisteredWriter writer, long from, long to) {
+    long earliestMillis = Long.MAX_VALUE;
     long next = from;
     while (next < to) {
       long position = next;
@@ -73,10 +72,10 @@ final class RecentStreams {
         break; // The log is damaged there.
       }
       reads.count(rows.size());
-      read += rows.size();
+      rowsRead += rows.size();
       for (LogRow row : rows) {
         long time = row.loggedAt().toEpochMilli();
-        earliest = Math.min(earliest, time);
+        earliestMillis = Math.min(earliestMillis, time);
         for (LogEntry entry : row.entries()) {
           if (!entry.isState()) {
             ranking.add(new Ranked(entry.persistenceId(), time, entry.lastSequenceNr()));
@@ -85,6 +84,6 @@ final class RecentStreams {
       }
       next += rows.size();
     }
-    return earliest >= ranking.lowestRank();
+    return earliestMillis >= ranking.lowestRank();
   }
 }

@@ -46,8 +46,6 @@ record StreamSummary(
     ShownOwner owner,
     @Nullable LastEvent lastEvent) {
   /**
-   * The last event.
-   *
    * @param id null for an event of another persistent actor
    */
   record LastEvent(String type, @Nullable String id, Instant recordedAt) {

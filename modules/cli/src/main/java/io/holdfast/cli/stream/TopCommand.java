@@ -17,12 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Finds the largest or the latest streams. */
 @Command(
     name = "top",
     description = "Lists the streams with the most events, or those that were written last.")
 final class TopCommand extends KeyspaceCommand {
-  /** The order of the streams. */
   enum Order {
     EVENTS,
     TIME

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Deletes a subscription. */
 @Command(
     name = "delete",
     description = "Stops a subscription on all nodes, and deletes its offsets and parked events.")

@@ -22,7 +22,6 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Tells whether all subscriptions have finished with an erased subject. */
 @Command(
     name = "erasure",
     description =
@@ -79,12 +78,9 @@ final class ErasureCommand extends KeyspaceCommand {
   }
 
   private static boolean isKept(Subscription subscription) {
-    return Retirement.in(subscription.build())
-        .filter(
-            mark ->
-                mark.stage() == Retirement.Stage.RENAMED
-                    || mark.stage() == Retirement.Stage.DELETING)
-        .isEmpty();
+    Retirement.Stage stage =
+        Retirement.in(subscription.build()).map(Retirement::stage).orElse(null);
+    return stage != Retirement.Stage.RENAMED && stage != Retirement.Stage.DELETING;
   }
 
   private static Report report(
@@ -92,10 +88,11 @@ final class ErasureCommand extends KeyspaceCommand {
     boolean hasCallback = false;
     List<Integer> waiting = new ArrayList<>();
     for (int instance = 0; instance < found.instances(); instance++) {
-      Optional<Mark> mark =
+      // Erasures are numbered. An instance with a callback reports the last one it has handled.
+      Optional<Mark> handled =
           Answers.get(new ErasureReport(store, name, instance).read(found.generation()));
-      hasCallback |= mark.isPresent();
-      if (Answers.get(log.verified(mark.orElse(Mark.NONE))).number() < erasure.mark().number()) {
+      hasCallback |= handled.isPresent();
+      if (Answers.get(log.verified(handled.orElse(Mark.NONE))).number() < erasure.mark().number()) {
         waiting.add(instance);
       }
     }

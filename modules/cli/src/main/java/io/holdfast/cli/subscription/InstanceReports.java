@@ -29,7 +29,7 @@ import org.apache.pekko.stream.javadsl.Source;
 final class InstanceReports {
   private static final int MAX_EVENTS = 1_000;
   private static final int PARALLELISM = 8;
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /** An older report says nothing about today's events: its node may have died. */
   private static final Duration RECENT = Duration.ofSeconds(15);
@@ -50,12 +50,13 @@ final class InstanceReports {
     return Answers.get(
         Source.range(0, subscription.instances() - 1)
             .mapAsync(
-                PARALLELISM, instance -> read(name, subscription, instance, slices.get(instance)))
+                PARALLELISM,
+                instance -> readInstance(name, subscription, instance, slices.get(instance)))
             .runWith(Sink.seq(), node.system()),
-        PATIENCE);
+        TIMEOUT);
   }
 
-  private CompletionStage<InstanceReport> read(
+  private CompletionStage<InstanceReport> readInstance(
       String name, Subscription subscription, int instance, SliceRange slices) {
     return store
         .progress(name, instance)

@@ -18,7 +18,6 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
-/** Lists all subscriptions. */
 @Command(
     name = "list",
     description =
@@ -36,7 +35,8 @@ final class ListCommand extends KeyspaceCommand {
             (name, row) ->
                 Retirement.in(row.build())
                     .ifPresentOrElse(
-                        mark -> tell("Subscription '%s': %s.".formatted(name, mark.explanation())),
+                        retired ->
+                            tell("Subscription '%s': %s.".formatted(name, retired.explanation())),
                         () -> names.add(name)));
     List<InstanceReport> instances = new ArrayList<>();
     if (!names.isEmpty()) {

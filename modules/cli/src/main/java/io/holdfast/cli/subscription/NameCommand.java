@@ -17,8 +17,8 @@ import picocli.CommandLine.Mixin;
 
 /** Deletes or renames a subscription. If the command is interrupted, a second run finishes it. */
 abstract class NameCommand extends SubscriptionCommand {
-  /** A large read model has a row for each stream. */
-  private static final Duration PATIENCE = Duration.ofHours(2);
+  /** Long, because the change may touch a row in SQL for each stream of a large read model. */
+  private static final Duration TIMEOUT = Duration.ofHours(2);
 
   @Mixin private Confirmation confirmation = new Confirmation();
   @Mixin SqlOptions sql = new SqlOptions();
@@ -35,7 +35,7 @@ abstract class NameCommand extends SubscriptionCommand {
           SubscriptionNames names = SubscriptionNames.of(node.subscriptions(), ledger(rows));
           confirmation.require(question(), this::tell);
           try {
-            Answers.get(change(names), PATIENCE);
+            Answers.get(change(names), TIMEOUT);
           } catch (RejectedException refused) {
             throw new IllegalArgumentException(refused.getMessage(), refused);
           } catch (UnknownOutcomeException unfinished) {
@@ -49,6 +49,7 @@ abstract class NameCommand extends SubscriptionCommand {
         });
   }
 
+  /** The subscription's progress in SQL, to be changed too; by default at {@code --jdbc-url}. */
   Optional<LedgerRows> ledger(Optional<LedgerRows> named) {
     return named;
   }

@@ -13,12 +13,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows a parked event with its content. */
 @Command(name = "show", description = "Shows a parked event, with its whole error and its content.")
 final class ParkedShowCommand extends SubscriptionCommand {
   /**
-   * A parked event with its content.
-   *
    * @param event as a CloudEvent; null if it is deleted
    */
   record ParkedContent(ParkedReport parked, @Nullable JsonNode event) {}

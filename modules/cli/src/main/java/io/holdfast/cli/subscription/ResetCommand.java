@@ -11,7 +11,6 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** Lets a subscription begin at another place. */
 @Command(
     name = "reset",
     description = "Lets all instances of a subscription begin at another place of the feed.")
@@ -19,7 +18,6 @@ final class ResetCommand extends ChangeCommand {
   /** A place of the feed, as somebody has named it. */
   record Place(String name, FeedOffset offset) {}
 
-  /** Reads the name of a place. */
   static final class PlaceConverter implements ITypeConverter<Place> {
     @Override
     public Place convert(String text) {

@@ -30,9 +30,10 @@ abstract class SubscriptionCommand extends KeyspaceCommand {
           "There is no subscription '%s' in keyspace '%s'. There are: %s"
               .formatted(name, keyspace.keyspace(), all.keySet()));
     }
-    Optional<Retirement> mark = Retirement.in(subscription == null ? null : subscription.build());
-    if (mark.isPresent() && needsService()) {
-      return absent("Subscription '%s': %s.".formatted(name, mark.get().explanation()));
+    Optional<Retirement> retirement =
+        Retirement.in(subscription == null ? null : subscription.build());
+    if (retirement.isPresent() && needsService()) {
+      return absent("Subscription '%s': %s.".formatted(name, retirement.get().explanation()));
     }
     try (LocalNode node = LocalNode.start(keyspace)) {
       return run(node);

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** The file with which an interrupted verification goes on. It is replaced as a whole. */
+/**
+ * The file with which an interrupted verification goes on. It is replaced as a whole. It has the
+ * {@link Knowledge} so far, and names passes by their index in {@code Verification.passes}.
+ */
 final class Checkpoint {
   /** Changes whenever the passes or their parts do. Files of releases must stay readable. */
   private static final int VERSION = 7;

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkPasses {
   /**
-   * The age from which chunks must have a snapshot. A save stores the chunks first, and its process
-   * may be suspended before it stores the snapshot. Holdfast assumes that no process is suspended
-   * for longer than this, which is {@code gc_grace_seconds} of new tables.
+   * Younger chunks may lack their snapshot. A save stores the chunks first, and its process may be
+   * suspended before it stores the snapshot. Holdfast assumes that no process is suspended for
+   * longer than this, which is {@code gc_grace_seconds} of new tables.
    */
   private static final Duration MIN_AGE = Duration.ofDays(10);
 
   private final Reads reads;
   private final Knowledge knowledge;
-  private @Nullable Boolean anyChunks;
+  private @Nullable Boolean anyChunks; // null until it is read
 
   ChunkPasses(Reads reads, Knowledge knowledge) {
     this.reads = reads;
@@ -68,13 +68,13 @@ final class ChunkPasses {
         reads,
         reads.keyspace()::scanChunks,
         range -> {
-          Instant latest = Instant.now().minus(MIN_AGE);
+          Instant cutoff = Instant.now().minus(MIN_AGE);
           List<StoredChunks> suspects = new ArrayList<>();
           reads.forEachPage(
               range,
               page -> {
                 for (StoredChunks chunks : page) {
-                  if (chunks.savedAt().isBefore(latest)
+                  if (chunks.savedAt().isBefore(cutoff)
                       && !knowledge.stored().mayHave(KeyFilter.snapshot(chunks.snapshotId()))) {
                     suspects.add(chunks);
                   }

@@ -20,11 +20,14 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all events, and then all streams, by ranges of the ring. */
+/**
+ * Scans all events, and then all streams, by ranges of the ring. The rows of each partition go into
+ * a {@link PartitionRows}, which {@link StreamCheck} judges when the partition has ended. Suspects
+ * are collected, and {@linkplain Reads#confirm confirmed} together.
+ */
 final class EventPasses {
 
-  /** The most partitions that are looked at again together. */
-  private static final int LOOKED_UP = 1_000;
+  private static final int MAX_SUSPECTS = 1_000;
 
   private final Reads reads;
   private final Knowledge knowledge;
@@ -43,7 +46,6 @@ final class EventPasses {
         "Events", reads, reads.keyspace()::scanEvents, range -> new RangeScan().run(range));
   }
 
-  /** Reads one range. */
   private final class RangeScan {
     private final List<PartitionRows> ended = new ArrayList<>();
     private final Set<Place> suspects = new LinkedHashSet<>();
@@ -59,7 +61,7 @@ final class EventPasses {
             events += page.size();
             checkEnded();
           });
-      end();
+      endPartition();
       checkEnded();
       confirm();
       knowledge.events().add(events);
@@ -68,19 +70,20 @@ final class EventPasses {
     private void add(StoredEvent row) {
       if (row.subject() != null
           && !knowledge.stored().mayHave(KeyFilter.subject(row.subject()))
-          && withoutKey.size() < LOOKED_UP) {
+          && withoutKey.size() < MAX_SUSPECTS) {
         withoutKey.add(row);
       }
       PartitionRows partition = current;
       if (partition != null && partition.contains(row)) {
         partition.add(row);
       } else {
-        end();
-        current = new PartitionRows(reads.keyspace().partitions(), row, EventPasses.this::note);
+        endPartition();
+        current =
+            new PartitionRows(reads.keyspace().partitions(), row, EventPasses.this::noteBatch);
       }
     }
 
-    private void end() {
+    private void endPartition() {
       PartitionRows partition = current;
       if (partition != null) {
         ended.add(partition);
@@ -103,7 +106,7 @@ final class EventPasses {
         }
       }
       ended.clear();
-      if (suspects.size() >= LOOKED_UP) {
+      if (suspects.size() >= MAX_SUSPECTS) {
         confirm();
       }
     }
@@ -133,7 +136,7 @@ final class EventPasses {
   /**
    * Notes whether a batch has all its rows, and whether it should be in a log and seems not to be.
    */
-  private void note(StoredEvent last, boolean whole) {
+  private void noteBatch(StoredEvent last, boolean whole) {
     Batch batch = Batch.of(last);
     if (whole) {
       knowledge.stored().add(batch.key());
@@ -157,29 +160,31 @@ final class EventPasses {
 
   /** Counts the streams, and finds those that have lost all their events. */
   Pass streams() {
-    return Pass.overRanges(
-        "Streams",
-        reads,
-        reads.keyspace()::scanStreams,
-        range -> {
-          List<String> suspects = new ArrayList<>();
-          long[] streams = new long[1];
-          reads.forEachPage(
-              range,
-              page -> {
-                for (StoredStream stream : page) {
-                  streams[0] += stream.owner().isPresent() ? 1 : 0;
-                  if (stream.owner().filter(owner -> owner.deletedTo() > 0).isPresent()) {
-                    knowledge.stored().add(KeyFilter.deletion(stream.persistenceId()));
-                  }
-                  if (stream.owner().filter(owner -> owner.head() > owner.deletedTo()).isPresent()
-                      && !knowledge.stored().mayHave(KeyFilter.stream(stream.persistenceId()))) {
-                    suspects.add(stream.persistenceId());
-                  }
-                }
-              });
-          knowledge.findings().addAll(reads.confirm(suspects, check::checkEmpty));
-          knowledge.streams().add(streams[0]);
+    return Pass.overRanges("Streams", reads, reads.keyspace()::scanStreams, this::checkStreams);
+  }
+
+  private void checkStreams(TableScan<StoredStream> range) {
+    List<String> suspects = new ArrayList<>();
+    long[] streams = new long[1];
+    reads.forEachPage(
+        range,
+        page -> {
+          for (StoredStream stream : page) {
+            if (stream.owner().isEmpty()) {
+              continue;
+            }
+            StreamOwnership owner = stream.owner().get();
+            streams[0]++;
+            if (owner.deletedTo() > 0) {
+              knowledge.stored().add(KeyFilter.deletion(stream.persistenceId()));
+            }
+            if (owner.head() > owner.deletedTo()
+                && !knowledge.stored().mayHave(KeyFilter.stream(stream.persistenceId()))) {
+              suspects.add(stream.persistenceId());
+            }
+          }
         });
+    knowledge.findings().addAll(reads.confirm(suspects, check::checkEmpty));
+    knowledge.streams().add(streams[0]);
   }
 }

@@ -39,7 +39,6 @@ final class KeyFilter {
     return batch(entry.persistenceId(), entry.firstSequenceNr(), entry.epoch());
   }
 
-  /** The key of a stream. */
   static long stream(String persistenceId) {
     long hash = persistenceId.length();
     for (int i = 0; i < persistenceId.length(); i++) {
@@ -49,7 +48,7 @@ final class KeyFilter {
     return mix(hash);
   }
 
-  /** The key of a subject that has a key, or was erased. */
+  /** The key of a subject. Adding 1, or 2 below, keeps it apart from a stream of that name. */
   static long subject(String subject) {
     return mix(stream(subject) + 1);
   }
@@ -59,7 +58,6 @@ final class KeyFilter {
     return mix(stream(persistenceId) + 2);
   }
 
-  /** The key of a snapshot. */
   static long snapshot(UUID id) {
     return mix(mix(id.getMostSignificantBits()) + id.getLeastSignificantBits());
   }
@@ -94,7 +92,7 @@ final class KeyFilter {
     return true;
   }
 
-  /** The lowest six bits of a hash choose the bit in the word. */
+  /** The index of a hash's word. It omits the low six bits, which {@code 1L << hash} uses. */
   private int word(long hash) {
     return (int) Long.remainderUnsigned(hash >>> 6, words.length());
   }

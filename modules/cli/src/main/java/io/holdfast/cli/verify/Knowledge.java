@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The state of a verification. Thread-safe.
+ * The state that the passes of a verification hand on to later ones. Thread-safe.
  *
  * @param logEnds for each writer, the first position of its log that had no row when the
  *     verification began. Only earlier rows are compared with the events
@@ -65,8 +65,8 @@ record Knowledge(
   }
 
   /**
-   * Notes a batch that seems to be in no log, and was written after the verification began or after
-   * its log ends. On a busy keyspace, there are many of the former. So they leave room for others.
+   * Notes a batch that names a position after its log's known end. Either the log has lost rows, or
+   * the batch is new. A busy keyspace has many new ones, so these may fill only half of the set.
    */
   void addLater(Batch batch) {
     if (unlogged.size() < MAX_LOOKED_UP / 2) {

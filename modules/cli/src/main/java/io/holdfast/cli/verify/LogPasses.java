@@ -22,11 +22,9 @@ import java.util.UUID;
  * batches are logged. The last one, after that, looks for logged batches that have no rows.
  */
 final class LogPasses {
-  /** The most batches that are looked up together. */
-  private static final int LOOKED_UP = 1_000;
+  private static final int MAX_SUSPECTS = 1_000;
 
-  /** The most streams whose deletions a part remembers. */
-  private static final int REMEMBERED = 10_000;
+  private static final int MAX_CACHED_DELETIONS = 10_000;
 
   private final Reads reads;
   private final Knowledge knowledge;
@@ -34,13 +32,13 @@ final class LogPasses {
   private final List<Part> parts;
 
   /** Up to where the batches of each log are noted. */
-  private final Map<UUID, Long> noted;
+  private final Map<UUID, Long> notedTo;
 
   LogPasses(Reads reads, LogBegins begins, Knowledge knowledge) {
     this.reads = reads;
     this.knowledge = knowledge;
     this.logs = new LogReader(reads, begins);
-    this.noted = new HashMap<>(knowledge.logEnds());
+    this.notedTo = new HashMap<>(knowledge.logEnds());
     this.parts = new ArrayList<>();
     new TreeMap<>(knowledge.logEnds())
         .forEach((writer, end) -> parts.addAll(Part.of(writer, LogRow.FIRST_POSITION, end)));
@@ -52,6 +50,7 @@ final class LogPasses {
   }
 
   private void note(Part part) {
+    String writer = part.writer().toString();
     logs.read(
         part,
         (row, decided) ->
@@ -59,9 +58,7 @@ final class LogPasses {
         (first, last) ->
             knowledge
                 .findings()
-                .add(
-                    new Finding(
-                        FindingKind.MISSING_LOG_ROWS, part.writer().toString(), first, last)));
+                .add(new Finding(FindingKind.MISSING_LOG_ROWS, writer, first, last)));
   }
 
   /** Notes the batches that were in flight when the verification began. */
@@ -74,9 +71,9 @@ final class LogPasses {
     LogEnds.read(reads)
         .forEach(
             (writer, end) -> {
-              long from = noted.getOrDefault(writer, LogRow.FIRST_POSITION);
+              long from = notedTo.getOrDefault(writer, LogRow.FIRST_POSITION);
               Part.of(writer, from, end).forEach(this::note);
-              noted.put(writer, end);
+              notedTo.put(writer, end);
             });
   }
 
@@ -117,7 +114,7 @@ final class LogPasses {
               .distinct()
               .toList());
       unknown.stream().filter(batch -> !isDeleted(batch)).forEach(suspects::add);
-      if (suspects.size() >= LOOKED_UP) {
+      if (suspects.size() >= MAX_SUSPECTS) {
         confirm();
       }
     }
@@ -127,7 +124,7 @@ final class LogPasses {
     }
 
     private void readDeletions(List<String> persistenceIds) {
-      if (deletedTo.size() > REMEMBERED) {
+      if (deletedTo.size() > MAX_CACHED_DELETIONS) {
         deletedTo.clear();
       }
       if (!persistenceIds.isEmpty()) {
@@ -140,7 +137,7 @@ final class LogPasses {
     private void confirm() {
       for (Missing missing : reads.confirm(suspects, LogPasses.this::findMissing)) {
         knowledge.findings().addAll(missing.findings());
-        if (missing.isWhole()) {
+        if (missing.hasNoRows()) {
           Knowledge.addTo(knowledge.lost(), missing.batch());
         }
       }
@@ -152,34 +149,24 @@ final class LogPasses {
     return owner.map(StreamOwnership::deletedTo).orElse(0L);
   }
 
-  /**
-   * The missing part of a logged batch.
-   *
-   * @param isWhole whether the batch has no row at all
-   */
-  private record Missing(LoggedBatch batch, boolean isWhole, List<Finding> findings) {}
+  /** The missing part of a logged batch. */
+  private record Missing(LoggedBatch batch, boolean hasNoRows, List<Finding> findings) {}
 
   /** The events of an acknowledged batch that are not there and were not deleted. */
   private List<Missing> findMissing(LoggedBatch batch) {
     String id = batch.persistenceId();
+    long first = batch.firstSequenceNr();
+    long last = batch.lastSequenceNr();
+    long partitionNr = reads.keyspace().partitions().after(first - 1);
+    // A row with the epoch 0 has lost its header, and may be of this batch.
     List<StoredEvent> rows =
-        reads
-            .get(
-                keyspace ->
-                    keyspace
-                        .scanEvents(
-                            id,
-                            reads.keyspace().partitions().after(batch.firstSequenceNr() - 1),
-                            batch.firstSequenceNr(),
-                            batch.lastSequenceNr())
-                        .all())
-            .stream()
+        reads.get(keyspace -> keyspace.scanEvents(id, partitionNr, first, last).all()).stream()
             .filter(row -> row.epoch() == 0 || row.epoch() == batch.epoch())
             .toList();
-    // A deletion is recorded there before it removes rows.
+    // Read the stream's row after the events: a deletion is recorded there before it removes rows.
     long deletedTo = deletedTo(reads.owner(id));
     List<Finding> missing = new ArrayList<>();
-    long next = Math.max(batch.firstSequenceNr(), deletedTo + 1);
+    long next = Math.max(first, deletedTo + 1);
     FindingKind kind = rows.isEmpty() ? FindingKind.MISSING_EVENTS : FindingKind.PARTIAL_BATCH;
     for (StoredEvent row : rows) {
       if (row.sequenceNr() < next) {
@@ -193,8 +180,8 @@ final class LogPasses {
       }
       next = row.sequenceNr() + 1;
     }
-    if (next <= batch.lastSequenceNr()) {
-      missing.add(new Finding(kind, id, next, batch.lastSequenceNr()));
+    if (next <= last) {
+      missing.add(new Finding(kind, id, next, last));
     }
     return missing.isEmpty() ? List.of() : List.of(new Missing(batch, rows.isEmpty(), missing));
   }

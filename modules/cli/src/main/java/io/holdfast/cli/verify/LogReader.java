@@ -13,7 +13,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 
-/** Reads a part of a writer's log, with the same rules as readers of the feed. */
+/**
+ * Reads a part of a writer's log, with the same rules as readers of the feed. Only a later row
+ * <em>decides</em> which batches of a row are void, so {@link MergedLogs} holds each row back until
+ * then. At a gap or at the log's end, the rows that still wait are passed on as undecided.
+ */
 final class LogReader {
   /**
    * A part of a log, within one partition.
@@ -34,10 +38,9 @@ final class LogReader {
     }
   }
 
-  /** Gets the batches in a log. */
   interface Batches {
     /**
-     * Gets those of one row.
+     * Gets the batches of one row.
      *
      * @param row a row with its batches, without those that are void
      * @param decided whether it is certain that they were acknowledged or adopted
@@ -68,21 +71,21 @@ final class LogReader {
    */
   void read(Part part, Batches batches, Gaps gaps) {
     UUID writer = part.writer();
-    long taken = firstKept(part, part.from());
-    MergedLogs log = from(writer, taken);
-    while (taken < part.to()) {
+    long position = firstKept(part, part.from());
+    MergedLogs log = openAt(writer, position);
+    while (position < part.to()) {
       long next = log.nextToRead(writer);
-      List<LogRow> rows = read(writer, next);
+      List<LogRow> rows = readPage(writer, next);
       log.read(writer, rows);
       for (Optional<Taken> row = take(log, writer, rows.isEmpty());
-          row.isPresent() && taken < part.to();
+          row.isPresent() && position < part.to();
           row = take(log, writer, rows.isEmpty())) {
-        batches.accept(row.get(), !rows.isEmpty());
-        taken++;
+        batches.accept(row.get(), /* decided= */ !rows.isEmpty());
+        position++;
       }
-      if (rows.isEmpty() && taken < part.to()) {
-        taken = skip(part, next, gaps);
-        log = from(writer, taken);
+      if (rows.isEmpty() && position < part.to()) {
+        position = skip(part, next, gaps);
+        log = openAt(writer, position);
       }
     }
   }
@@ -91,18 +94,18 @@ final class LogReader {
   private static Optional<Taken> take(MergedLogs log, UUID writer, boolean ended) {
     Optional<Taken> row = log.take(writer);
     return row.isEmpty() && ended && log.undecided(writer).isPresent()
-        ? Optional.of(log.decide(writer, Set.of()))
+        ? Optional.of(log.decide(writer, /* voided= */ Set.of()))
         : row;
   }
 
-  /** The rows of one log alone do not wait for those of others. */
-  private static MergedLogs from(UUID writer, long position) {
+  /** Treats all other logs as finished, so that no row waits for theirs. */
+  private static MergedLogs openAt(UUID writer, long position) {
     MergedLogs log = new MergedLogs(other -> true);
     log.add(writer, position);
     return log;
   }
 
-  private List<LogRow> read(UUID writer, long position) {
+  private List<LogRow> readPage(UUID writer, long position) {
     List<LogRow> rows = reads.get(keyspace -> keyspace.readLog(writer, position));
     int entries = rows.stream().mapToInt(row -> row.entries().size()).sum();
     reads.count(rows.size() + entries / ENTRIES_TO_A_ROW);

@@ -10,11 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at the rows of one partition of a stream, in their order, and keeps what is strange about
- * them. {@link StreamCheck} decides what of it is wrong.
+ * Takes the rows of one partition of a stream in order, and collects suspicions: gaps, incomplete,
+ * changed or misplaced rows, and falling epochs. A deletion or an unacknowledged write may explain
+ * them, which {@link StreamCheck} decides. A row without a header has the epoch 0.
  */
 final class PartitionRows {
-  /** The most findings of a partition. */
   private static final int MAX_FINDINGS = 100;
 
   private final Partitions partitions;
@@ -47,43 +47,43 @@ final class PartitionRows {
   }
 
   void add(StoredEvent row) {
-    StoredEvent before = last;
-    boolean follows = before != null && before.sequenceNr() + 1 == row.sequenceNr();
-    if (before != null && !follows) {
-      tell(gap(before, before.sequenceNr() + 1, row));
+    StoredEvent previous = last;
+    boolean follows = previous != null && previous.sequenceNr() + 1 == row.sequenceNr();
+    if (previous != null && !follows) {
+      suspect(gap(previous, previous.sequenceNr() + 1, row));
     }
     String change = row.change();
     if (!row.isComplete()) {
-      tell(incomplete(row));
+      suspect(incomplete(row));
     } else if (change != null) {
-      tell(finding(FindingKind.CHANGED_EVENTS, row, change));
+      suspect(finding(FindingKind.CHANGED_EVENTS, row, change));
     }
     if (row.epoch() > 0) {
       if (row.writer() != null
           && partitions.after(row.batchFirstSequenceNr() - 1) != row.partitionNr()) {
-        tell(finding(FindingKind.MISPLACED_EVENTS, row, "in partition " + row.partitionNr()));
+        suspect(finding(FindingKind.MISPLACED_EVENTS, row, "in partition " + row.partitionNr()));
       }
       if (row.epoch() < lastEpoch) {
-        tell(outOfOrder(row));
+        suspect(outOfOrder(row));
       }
       if (row.epoch() != lastEpoch) {
         lastEpoch = row.epoch();
         lastEpochBegins = row.sequenceNr();
       }
     }
-    follow(before, row, follows);
+    trackBatch(previous, row, follows);
     last = row;
   }
 
-  private void follow(@Nullable StoredEvent before, StoredEvent row, boolean follows) {
-    boolean sameBatch = before != null && isSameBatch(before, row);
+  private void trackBatch(@Nullable StoredEvent previous, StoredEvent row, boolean follows) {
+    boolean sameBatch = previous != null && isSameBatch(previous, row);
     lastBatchBegins =
         sameBatch
             ? Math.min(lastBatchBegins, row.batchFirstSequenceNr())
             : row.batchFirstSequenceNr();
     if (!row.isComplete()) {
       unbrokenFrom = 0;
-    } else if (before == null || row.sequenceNr() == row.batchFirstSequenceNr()) {
+    } else if (previous == null || row.sequenceNr() == row.batchFirstSequenceNr()) {
       unbrokenFrom = row.sequenceNr();
     } else if (!follows || !sameBatch) {
       unbrokenFrom = 0;
@@ -94,14 +94,14 @@ final class PartitionRows {
   }
 
   /** A row without a header counts to the batch around it. */
-  private static boolean isSameBatch(StoredEvent before, StoredEvent row) {
+  private static boolean isSameBatch(StoredEvent previous, StoredEvent row) {
     return row.epoch() == 0
-        ? before.epoch() == 0 || before.batchLastSequenceNr() >= row.sequenceNr()
-        : row.batchFirstSequenceNr() <= before.sequenceNr()
-            && (before.epoch() == 0 || before.epoch() == row.epoch());
+        ? previous.epoch() == 0 || previous.batchLastSequenceNr() >= row.sequenceNr()
+        : row.batchFirstSequenceNr() <= previous.sequenceNr()
+            && (previous.epoch() == 0 || previous.epoch() == row.epoch());
   }
 
-  private void tell(Finding finding) {
+  private void suspect(Finding finding) {
     if (strange.size() < MAX_FINDINGS) {
       strange.add(finding);
     }
@@ -125,13 +125,13 @@ final class PartitionRows {
   /**
    * The sequence numbers without rows between two rows.
    *
-   * @param before null if there is none
+   * @param previous null if there is none
    * @param from the first missing sequence number
    */
-  static Finding gap(@Nullable StoredEvent before, long from, StoredEvent next) {
+  static Finding gap(@Nullable StoredEvent previous, long from, StoredEvent next) {
     boolean partial =
         next.batchFirstSequenceNr() <= from
-            || (before != null && before.batchLastSequenceNr() >= next.sequenceNr() - 1);
+            || (previous != null && previous.batchLastSequenceNr() >= next.sequenceNr() - 1);
     return new Finding(
         partial ? FindingKind.PARTIAL_BATCH : FindingKind.MISSING_EVENTS,
         next.persistenceId(),

@@ -6,6 +6,7 @@ import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
+import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,26 +25,25 @@ final class SnapshotPass {
 
   Pass snapshots() {
     return Pass.overRanges(
-        "Snapshots",
-        reads,
-        reads.keyspace()::scanLatestSnapshots,
-        range -> {
-          List<String> suspects = new ArrayList<>();
-          reads.forEachPage(
-              range,
-              page -> {
-                Map<String, StreamOwnership> owners =
-                    reads.owners(page.stream().map(StoredSnapshot::persistenceId).toList());
-                for (StoredSnapshot snapshot : page) {
-                  Optional<StreamOwnership> owner =
-                      Optional.ofNullable(owners.get(snapshot.persistenceId()));
-                  if (check(snapshot, owner).isPresent()) {
-                    suspects.add(snapshot.persistenceId());
-                  }
-                }
-              });
-          findings.addAll(reads.confirm(suspects, this::checkLatest));
+        "Snapshots", reads, reads.keyspace()::scanLatestSnapshots, this::checkRange);
+  }
+
+  private void checkRange(TableScan<StoredSnapshot> range) {
+    List<String> suspects = new ArrayList<>();
+    reads.forEachPage(
+        range,
+        page -> {
+          Map<String, StreamOwnership> owners =
+              reads.owners(page.stream().map(StoredSnapshot::persistenceId).toList());
+          for (StoredSnapshot snapshot : page) {
+            Optional<StreamOwnership> owner =
+                Optional.ofNullable(owners.get(snapshot.persistenceId()));
+            if (check(snapshot, owner).isPresent()) {
+              suspects.add(snapshot.persistenceId());
+            }
+          }
         });
+    findings.addAll(reads.confirm(suspects, this::checkLatest));
   }
 
   /** Checks the snapshot that is the latest one now. */
@@ -51,7 +51,7 @@ final class SnapshotPass {
     Optional<StoredSnapshot> snapshot = latest(persistenceId);
     List<Finding> wrong =
         snapshot.flatMap(latest -> check(latest, reads.owner(persistenceId))).stream().toList();
-    // A snapshot that is deleted meanwhile loses its chunks after its row.
+    // A deletion removes the row first, then the chunks. So a fault counts only if the row stays.
     return wrong.isEmpty() || latest(persistenceId).equals(snapshot) ? wrong : List.of();
   }
 
@@ -60,7 +60,8 @@ final class SnapshotPass {
   }
 
   /**
-   * The stream is read after its snapshot, so it cannot be behind it.
+   * Checks that the stream reaches the snapshot, and that no chunk is missing. The stream is read
+   * after the snapshot, so new writes cannot make the snapshot seem ahead.
    *
    * @param owner empty if the actor's events are in another journal
    */
@@ -68,14 +69,11 @@ final class SnapshotPass {
     if (owner.isPresent()
         && !findings.hasChangedEvents(snapshot.persistenceId())
         && snapshot.sequenceNr() > Math.max(owner.get().head(), owner.get().deletedTo())) {
-      long highest =
-          KeptDeletions.usedTo(
-              reads.get(
-                  keyspace ->
-                      keyspace.readHighestSequenceNr(snapshot.persistenceId(), owner.get())),
-              owner.get().properties());
-      // Events that are deleted meanwhile are not missed.
-      if (snapshot.sequenceNr() > highest && reads.owner(snapshot.persistenceId()).equals(owner)) {
+      String id = snapshot.persistenceId();
+      long stored = reads.get(keyspace -> keyspace.readHighestSequenceNr(id, owner.get()));
+      long highest = KeptDeletions.usedTo(stored, owner.get().properties());
+      // A deletion meanwhile may have hidden the stream's end. It would have changed the row.
+      if (snapshot.sequenceNr() > highest && reads.owner(id).equals(owner)) {
         return finding(
             FindingKind.SNAPSHOT_BEYOND_STREAM, snapshot, "the stream ends at " + highest);
       }

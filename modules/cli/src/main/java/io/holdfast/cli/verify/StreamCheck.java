@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A deletion is recorded there before rows vanish. So rows that a deletion has removed are
- *       never missed.
+ *       never reported as missing.
  *   <li>An owner's epoch is recorded there before its first event. So no event has an unknown
  *       epoch.
  * </ul>
@@ -77,14 +77,14 @@ final class StreamCheck {
     }
   }
 
-  /** The events that a stream must have, if it has none. */
+  /** For a stream in which the scan found no rows: reports the events that its head promises. */
   List<Finding> checkEmpty(String persistenceId) {
     Optional<StreamOwnership> owner = reads.owner(persistenceId);
     long head = owner.map(StreamOwnership::head).orElse(0L);
     long deletedTo = owner.map(StreamOwnership::deletedTo).orElse(0L);
     boolean isEmpty =
-        last(persistenceId, partitions.highestOf(head)).isEmpty()
-            && last(persistenceId, partitions.lowestOf(head)).isEmpty();
+        readLastRow(persistenceId, partitions.highestOf(head)).isEmpty()
+            && readLastRow(persistenceId, partitions.lowestOf(head)).isEmpty();
     return deletedTo < head && isEmpty && reads.owner(persistenceId).equals(owner)
         ? List.of(new Finding(FindingKind.MISSING_EVENTS, persistenceId, deletedTo + 1, head))
         : List.of();
@@ -134,24 +134,28 @@ final class StreamCheck {
     boolean ownerStayed = before.map(StreamOwnership::epoch).equals(Optional.of(owner.epoch()));
     if (last <= owner.deletedTo()) {
       if (ownerStayed && owner.deletedTo() < owner.head()) {
-        // All these events are deleted, and not those after them, up to the head.
+        // This partition has only deleted events, but the later ones up to the head must exist.
         checkHead(rows, owner).map(one -> one.from(owner.deletedTo() + 1)).ifPresent(found::add);
       }
       return found;
     }
-    List<Finding> strange = new ArrayList<>(rows.strange());
-    strange.addAll(checkBorder(rows, owner.deletedTo()));
+    List<Finding> suspicions = new ArrayList<>(rows.strange());
+    suspicions.addAll(checkBorder(rows, owner.deletedTo()));
     boolean endsEarly = rows.last().batchLastSequenceNr() > last;
-    boolean settled =
-        (strange.isEmpty() && !endsEarly) || rows.lastBatchBegins() <= owner.head() || goesOn(rows);
-    if (!settled
+    // Missing data in the last batch is damage only if that batch belongs to the stream: an owner
+    // has found it, later events follow, or a claim would fail on it.
+    boolean lastBatchCounts =
+        (suspicions.isEmpty() && !endsEarly)
+            || rows.lastBatchBegins() <= owner.head()
+            || goesOn(rows);
+    if (!lastBatchCounts
         && reads.get(keyspace -> keyspace.findLostBatch(persistenceId, owner)).isPresent()) {
-      settled = true;
+      lastBatchCounts = true;
       finding(FindingKind.PARTIAL_BATCH, rows, last + 1, rows.last().batchLastSequenceNr())
-          .ifPresent(strange::add);
+          .ifPresent(suspicions::add);
     }
-    for (Finding one : strange) {
-      boolean mayBeUnacknowledged = !settled && one.first() >= rows.lastBatchBegins();
+    for (Finding one : suspicions) {
+      boolean mayBeUnacknowledged = !lastBatchCounts && one.first() >= rows.lastBatchBegins();
       if (one.last() > owner.deletedTo() && !(mayBeUnacknowledged && isLoss(one.kind()))) {
         found.add(one.from(owner.deletedTo() + 1));
       }
@@ -172,10 +176,10 @@ final class StreamCheck {
   /** Whether the stream has a later partition, so that the last batch of this one is settled. */
   private boolean goesOn(PartitionRows rows) {
     long next = partitions.after(rows.last().sequenceNr());
-    return next > rows.partitionNr() && last(rows.persistenceId(), next).isPresent();
+    return next > rows.partitionNr() && readLastRow(rows.persistenceId(), next).isPresent();
   }
 
-  private Optional<StoredEvent> last(String persistenceId, long partitionNr) {
+  private Optional<StoredEvent> readLastRow(String persistenceId, long partitionNr) {
     return reads.get(keyspace -> keyspace.readLastEvent(persistenceId, partitionNr));
   }
 
@@ -188,24 +192,24 @@ final class StreamCheck {
     Optional<StoredEvent> before = Optional.empty();
     long lowest = partitions.lowestOf(deletedTo + 1);
     for (long p = rows.partitionNr() - 1; p >= lowest && before.isEmpty(); p--) {
-      before = last(rows.persistenceId(), p);
+      before = readLastRow(rows.persistenceId(), p);
     }
-    long known = Math.max(deletedTo, before.map(StoredEvent::sequenceNr).orElse(0L));
-    if (known >= first.sequenceNr()) {
+    long previousEnd = Math.max(deletedTo, before.map(StoredEvent::sequenceNr).orElse(0L));
+    if (previousEnd >= first.sequenceNr()) {
       return List.of(
           new Finding(
               FindingKind.MISPLACED_EVENTS,
               rows.persistenceId(),
               first.sequenceNr(),
-              Math.min(known, rows.last().sequenceNr()),
+              Math.min(previousEnd, rows.last().sequenceNr()),
               "in partitions %s and %s"
                   .formatted(
                       before.map(StoredEvent::partitionNr).orElse(rows.partitionNr()),
                       rows.partitionNr())));
     }
     List<Finding> found = new ArrayList<>();
-    if (known + 1 < first.sequenceNr()) {
-      found.add(PartitionRows.gap(before.orElse(null), known + 1, first));
+    if (previousEnd + 1 < first.sequenceNr()) {
+      found.add(PartitionRows.gap(before.orElse(null), previousEnd + 1, first));
     }
     if (first.epoch() > 0 && before.filter(row -> row.epoch() > first.epoch()).isPresent()) {
       found.add(PartitionRows.outOfOrder(first));
@@ -213,35 +217,38 @@ final class StreamCheck {
     return found;
   }
 
-  /** Compares the epoch of the last rows with that of the owner, which began after the head. */
+  /**
+   * Checks that the owner's epoch begins right after the head. If it begins elsewhere, or rows have
+   * a later epoch, the tables do not fit. Rows of an earlier epoch after the head are uncleared.
+   */
   private static Optional<Finding> checkEpoch(PartitionRows rows, StreamOwnership owner) {
     long epoch = rows.lastEpoch();
     long last = rows.last().sequenceNr();
-    long begins = Math.max(rows.lastEpochBegins(), owner.deletedTo() + 1);
+    long epochBegins = Math.max(rows.lastEpochBegins(), owner.deletedTo() + 1);
     long afterHead =
         Math.max(rows.first().sequenceNr(), Math.max(owner.head(), owner.deletedTo()) + 1);
     if (epoch == 0) {
       return Optional.empty();
     } else if (owner.hasEpoch(epoch)) {
-      return begins <= owner.head()
-          ? finding(FindingKind.FOREIGN_EPOCH, rows, begins, Math.min(last, owner.head()))
-          : finding(FindingKind.FOREIGN_EPOCH, rows, afterHead, begins - 1);
+      return epochBegins <= owner.head()
+          ? finding(FindingKind.FOREIGN_EPOCH, rows, epochBegins, Math.min(last, owner.head()))
+          : finding(FindingKind.FOREIGN_EPOCH, rows, afterHead, epochBegins - 1);
     } else if (epoch > owner.epoch()) {
-      return finding(FindingKind.FOREIGN_EPOCH, rows, begins, last);
+      return finding(FindingKind.FOREIGN_EPOCH, rows, epochBegins, last);
     }
     return rows.strange().stream().anyMatch(o -> o.kind() == FindingKind.EPOCHS_OUT_OF_ORDER)
         ? Optional.empty()
         : finding(FindingKind.UNCLEARED_EVENTS, rows, afterHead, last);
   }
 
-  /** Whether all events that the owner found are there. */
+  /** Reports the events that are missing between the stream's last row and its head. */
   private Optional<Finding> checkHead(PartitionRows rows, StreamOwnership owner) {
     long last = rows.last().sequenceNr();
     if (last >= owner.head()) {
       return Optional.empty();
     }
     for (long p = rows.partitionNr() + 1; p <= partitions.highestOf(owner.head()); p++) {
-      if (last(rows.persistenceId(), p).isPresent()) {
+      if (readLastRow(rows.persistenceId(), p).isPresent()) {
         // The gap before that partition is found there.
         return Optional.empty();
       }

@@ -36,7 +36,7 @@ final class SubscriptionPass {
   /** The place that an instance has stored, as a string. */
   private record Place(String subscription, int instance, String offset) {}
 
-  /** The logs are read after all offsets, so they cannot be behind them. */
+  /** Reads the offsets before the logs. Logs only grow, so a valid offset is never beyond them. */
   private List<Finding> find() {
     List<Place> places = new ArrayList<>();
     reads
@@ -77,12 +77,12 @@ final class SubscriptionPass {
   private final class Logs {
     private final Map<Long, RegisteredWriter> writers = new HashMap<>();
     private final Map<Long, Long> ends = new HashMap<>();
-    private long last;
+    private long highestWriterNumber;
 
     Logs(List<RegisteredWriter> all) {
       for (RegisteredWriter writer : all) {
         writers.put(writer.number(), writer);
-        last = Math.max(last, writer.number());
+        highestWriterNumber = Math.max(highestWriterNumber, writer.number());
       }
     }
 
@@ -90,7 +90,7 @@ final class SubscriptionPass {
       try {
         return FeedPosition.of(FeedOffset.parse(offset))
             .checkedFor(reads.keyspace().storeId().orElse(""))
-            .isBeyond(last, number -> ends.computeIfAbsent(number, this::readEnd));
+            .isBeyond(highestWriterNumber, number -> ends.computeIfAbsent(number, this::readEnd));
       } catch (IllegalArgumentException e) {
         return true; // an offset of another store, or none at all
       }

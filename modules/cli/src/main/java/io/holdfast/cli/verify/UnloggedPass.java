@@ -17,7 +17,12 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides about the batches that seemed to be in no log. */
+/**
+ * Judges the batches that the scan of events found in no writer log. At a stream's end, they are
+ * harmless: the next claim adopts all batches after the last logged one. Elsewhere, the feed will
+ * never have them. For example, if only b of the batches a, b, c, d is logged, then c and d are
+ * unadopted, and a is damage. So each stream's batches are judged from the last to the first.
+ */
 final class UnloggedPass {
   private final Reads reads;
   private final Knowledge knowledge;
@@ -51,21 +56,21 @@ final class UnloggedPass {
             .collect(Collectors.groupingBy(Batch::persistenceId))
             .entrySet()
             .stream()
-            .flatMap(stream -> history(stream.getKey(), stream.getValue()))
+            .flatMap(stream -> stillInStream(stream.getKey(), stream.getValue()))
             .sorted(Comparator.comparingLong(Batch::firstSequenceNr).reversed())
             .toList();
     List<Finding> found = new ArrayList<>();
     // For each stream, where the batches begin that a claim logs: all after the last logged one.
-    Map<String, Long> unadopted = new HashMap<>();
+    Map<String, Long> unadoptedFrom = new HashMap<>();
     for (Batch batch : lastFirst) {
       String id = batch.persistenceId();
       long after = batch.lastSequenceNr() + 1;
       Optional<StoredEvent> next =
-          unadopted.getOrDefault(id, 0L) == after ? Optional.empty() : read(batch, after, after);
+          unadoptedFrom.getOrDefault(id, 0L) == after ? Optional.empty() : read(id, after, after);
       boolean isAtEnd = next.isEmpty();
       if (isAtEnd) {
-        unadopted.put(id, batch.firstSequenceNr());
-      } else if (next.filter(row -> mayBeAdopted(batch, row)).isPresent()) {
+        unadoptedFrom.put(id, batch.firstSequenceNr());
+      } else if (mayBeAdopted(batch, next.get())) {
         continue;
       }
       found.add(
@@ -83,7 +88,7 @@ final class UnloggedPass {
    * claim, and other events may have taken its place. So its row is read after the owner. The last
    * batch may belong to a transaction that is not committed.
    */
-  private Stream<Batch> history(String id, List<Batch> batches) {
+  private Stream<Batch> stillInStream(String id, List<Batch> batches) {
     Optional<StreamOwnership> found = reads.owner(id);
     if (found.isEmpty()) {
       return Stream.empty();
@@ -98,7 +103,7 @@ final class UnloggedPass {
   private boolean isStored(Batch batch, StreamOwnership owner) {
     return owner.deletedTo() < batch.lastSequenceNr()
         && (batch.lastSequenceNr() <= owner.head() || owner.hasEpoch(batch.epoch()))
-        && read(batch, batch.firstSequenceNr(), batch.lastSequenceNr())
+        && read(batch.persistenceId(), batch.firstSequenceNr(), batch.lastSequenceNr())
             .filter(row -> row.epoch() == batch.epoch())
             .isPresent();
   }
@@ -115,14 +120,10 @@ final class UnloggedPass {
   }
 
   /** Reads a row of the batch that begins with a sequence number. */
-  private Optional<StoredEvent> read(Batch stream, long batchBegins, long sequenceNr) {
+  private Optional<StoredEvent> read(String id, long batchBegins, long sequenceNr) {
     long partitionNr = reads.keyspace().partitions().after(batchBegins - 1);
     return reads
-        .get(
-            keyspace ->
-                keyspace
-                    .scanEvents(stream.persistenceId(), partitionNr, sequenceNr, sequenceNr)
-                    .all())
+        .get(keyspace -> keyspace.scanEvents(id, partitionNr, sequenceNr, sequenceNr).all())
         .stream()
         .findFirst();
   }

@@ -50,13 +50,8 @@ public final class Verification {
     this.settings = settings;
     this.reads = new Reads(reader, settings.maxRowsPerSecond(), settings.moment());
     this.runner = new PassRunner(reads, settings.threads(), progress);
-    this.checkpoint =
-        settings
-            .checkpoint()
-            .map(
-                file ->
-                    new Checkpoint(
-                        file, "%s %s".formatted(reader.keyspace(), reader.storeId().orElse(""))));
+    String keyspace = "%s %s".formatted(reader.keyspace(), reader.storeId().orElse(""));
+    this.checkpoint = settings.checkpoint().map(file -> new Checkpoint(file, keyspace));
   }
 
   /** Ends {@link #run} early. It then throws a {@link CancellationException}. */
@@ -74,12 +69,12 @@ public final class Verification {
     Checkpoint.State state =
         checkpoint
             .flatMap(Checkpoint::load)
-            .orElseGet(() -> new Checkpoint.State(begin(), 0, new BitSet()));
+            .orElseGet(() -> new Checkpoint.State(begin(), /* pass= */ 0, new BitSet()));
     Knowledge knowledge = state.knowledge();
     List<Pass> passes = passes(knowledge);
     BitSet done = state.done();
     for (int i = state.pass(); i < passes.size() && !knowledge.findings().areTooMany(); i++) {
-      run(passes.get(i), new Checkpoint.State(knowledge, i, done));
+      runPass(passes.get(i), new Checkpoint.State(knowledge, i, done));
       done = new BitSet();
     }
     checkpoint.ifPresent(Checkpoint::delete);
@@ -101,6 +96,7 @@ public final class Verification {
         new KeyFilter(settings.filterBytes()));
   }
 
+  /** Later passes use the knowledge of earlier ones, and a {@link Checkpoint} stores an index. */
   private List<Pass> passes(Knowledge knowledge) {
     LogBegins begins = new LogBegins(reads);
     LogPasses logs = new LogPasses(reads, begins, knowledge);
@@ -129,7 +125,7 @@ public final class Verification {
   /**
    * Runs the parts that are not done. Saves what is known from time to time, and after a failure.
    */
-  private void run(Pass pass, Checkpoint.State state) {
+  private void runPass(Pass pass, Checkpoint.State state) {
     try {
       runner.run(
           pass,

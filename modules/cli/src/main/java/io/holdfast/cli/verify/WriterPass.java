@@ -66,9 +66,9 @@ final class WriterPass {
   }
 
   /**
-   * Whether the log has reached the rows that were made before some event. The last of them may
-   * have been in flight when the writer died. How many those can be depends on a setting of that
-   * node, so the highest value counts.
+   * Finds rows that are lost at a log's end. Each event names its writer's next free log position,
+   * so the log should reach it. But the last rows may have been in flight when the writer died.
+   * Their number depends on a setting of that node, so this allows for the highest possible value.
    */
   private Optional<Finding> checkLogEnd(RegisteredWriter writer) {
     Long named = knowledge.laterPositions().get(writer.id());
